@@ -23,7 +23,7 @@ storage.set_storage(host_files.HostStorage())
 
 
 def __dir__() -> list[str]:
-    """Include the lazily imported names, for tab completion."""
+    """Return the module's names, including the lazily imported ones, for tab completion."""
     return sorted({*globals(), *__all__})
 
 

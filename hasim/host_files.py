@@ -23,7 +23,7 @@ PIPE_TIMEOUT = 5.0
 _NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
 _DESCRIPTOR_PATH = re.compile(r"/dev/std(in|out|err)|/(dev|proc/\w+)/fd/\d+")
 _SYSTEM_FOLDERS = {"/etc/corosync/": "COROSYNC_MAIN_CONFIG_FILE", "/var/lib/pacemaker/cib/": "CIB_shadow_dir"}
-"""Where tools write by default, and the environment variable that selects another place."""
+"""The default output directories of the tools, each with the environment variable that overrides it."""
 
 
 def read_text(path: str, *, cut: bool = False, regular_only: bool = False) -> str:
@@ -66,7 +66,7 @@ def read_bytes(path: str, *, regular_only: bool = False) -> bytes:
     with open(path, "rb", opener=lambda name, flags: os.open(name, flags | _NONBLOCKING)) as file:
         mode = os.fstat(file.fileno()).st_mode
         if not stat.S_ISREG(mode):
-            if regular_only:  # It was replaced after the first check.
+            if regular_only:  # The file was replaced after the first check.
                 raise not_regular
             if _NONBLOCKING:
                 _wait_for_writer(file, path, is_pipe=stat.S_ISFIFO(mode))
@@ -133,8 +133,8 @@ def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = ()) -> None:
     data : bytes
         The uncompressed content.
     sources : iterable of str, optional
-        The files from which the data is derived. They are never overwritten, and other users get no access to the
-        output that they lack to one of them.
+        The files from which the data is derived. They are never overwritten, and the output's permissions are no
+        broader than those of any source.
 
     Raises
     ------
@@ -224,15 +224,15 @@ class HostStorage:
     """Session storage backed by the real file system."""
 
     def read(self, path: str) -> str:
-        """See :func:`read_text`; an incomplete character at the end is dropped, as the writer may have been killed."""
+        """Read a file, dropping an incomplete final character because the writer may have been killed."""
         return read_text(path, cut=True)
 
     def write(self, path: str, text: str) -> None:
-        """See :func:`write_text`."""
+        """Write a file with :func:`write_text`."""
         write_text(path, text)
 
     def append(self, path: str, text: str) -> None:
-        """See :func:`append_text`."""
+        """Append to a file with :func:`append_text`."""
         append_text(path, text)
 
 

@@ -28,9 +28,9 @@ from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
-"""Outweighs typical location preferences."""
+"""The command that sets a stickiness high enough to outweigh typical location preferences."""
 SLOW_MONITOR_MS: Final = 300_000
-"""A monitor interval from which the time to detect a failure is reported."""
+"""The minimum monitor interval that is reported as causing slow failure detection."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,7 +120,7 @@ def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
 
 
 def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
-    """Find services that stay down until a rare monitor runs, but would recover sooner with a frequent one."""
+    """Find services that stay down until an infrequent monitor runs, but would recover sooner with a frequent one."""
     for index, service in enumerate(services):
         for part, node in product(service.parts, start.nodes):
             interval = min(list_monitor_intervals(start, node, part.id), default=0)

@@ -55,8 +55,8 @@ def run_check(
 ) -> CheckOutput:
     """Check a configuration and format the report.
 
-    KeyboardInterrupt ends the search, a second one the diagnoses. `limit` turns seconds into a predicate that is true
-    until they have elapsed, `status` receives progress text, and `baseline` has the accepted keys.
+    KeyboardInterrupt ends the search, and a second one the diagnoses. `limit` converts seconds to a predicate that is
+    true until they have elapsed, `status` receives progress text, and `baseline` holds the accepted keys.
     """
     report = (
         _search_outages(config, options, baseline, limit, status, executor)

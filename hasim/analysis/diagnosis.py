@@ -141,9 +141,9 @@ WorldSequence = tuple[World, ...]
 MAX_REMEDIES: Final = 3
 """Maximum number of remedies to try per finding."""
 NO_FENCING: Final = "no-fencing"
-"""The fact behind every service that is active twice in a cluster without fencing."""
+"""The root cause key for a multiple-active service in a cluster without fencing."""
 NO_MONITOR: Final = "no-monitor"
-"""The fact behind every failure of a resource that has no monitor."""
+"""The root cause key for the failure of a resource that has no monitor."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,7 +194,7 @@ def _iter_remedies(explanation: Explanation, lang: str) -> Iterator[tuple[str, l
 
 
 class TraceDiagnoser:
-    """Diagnose one trace, given the world before each of its events and the final one."""
+    """A diagnoser for one trace, given the world before each of its events and the final world."""
 
     def __init__(self, trace: FaultTrace, worlds: WorldSequence, services: Sequence[Service], lang: str) -> None:
         self._trace, self._worlds, self._services, self._lang = trace, worlds, services, lang
@@ -363,7 +363,7 @@ def _explain_missing_constraint(explanation: Explanation, world: World, lang: st
 
 
 def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
-    """Explain an outage that the cluster does not regard as a problem; its own explanation is a placement score."""
+    """Explain an outage that the cluster does not detect, for which it would otherwise report a placement score."""
     resource = explanation.subject
     if not explanation.situation.startswith("here"):
         return translate("check.why.pending", lang, resource=resource)
@@ -373,7 +373,7 @@ def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:
-    """Explain a service that is active twice, distinguishing split brain with and without fencing."""
+    """Explain a multiple-active service, distinguishing split brain with and without fencing."""
     statuses = read_statuses(world)
     names = format_list(list(outcome.nodes), lang)
     isolated = [

@@ -17,7 +17,7 @@ from hasim.replay.sandbox import Sandbox
 from hasim.session import CommandResult, Session
 
 CRM_PATH, XML_PATH, CIB_COPY_PATH = "/root/cluster.crm", "/root/configuration.xml", "/root/cluster.xml"
-"""Files on the node: the edited text as crm statements or as XML, and the copy of the CIB on which it is tried."""
+"""Paths on the node for the edited crm statements, the edited XML, and the trial copy of the CIB."""
 
 UPDATE_COMMAND = f"crm configure load update {CRM_PATH}"
 _COPY = f"cibadmin --query > {CIB_COPY_PATH} && CIB_file={CIB_COPY_PATH}"
@@ -105,7 +105,7 @@ def _write_file(session: Session, node: str, path: str, text: str) -> Sandbox:
 
 
 def _join_output(result: CommandResult) -> str:
-    """Join both output streams and strip colour codes."""
+    """Join both output streams and strip color codes."""
     return re.sub(r"\x1b\[[0-9;]*m", "", result.stderr + result.stdout)
 
 

@@ -32,7 +32,7 @@ WARMUP_TRANSITIONS: Final = 5
 
 
 class LivelockDetector:
-    """Watch a simulation for repeated states."""
+    """A detector of repeated states in a simulation."""
 
     def __init__(self) -> None:
         self.start_ms: int | None = None
@@ -152,7 +152,7 @@ class InjectionResult:
 
 
 class DowntimeMeter:
-    """Accumulate the downtime of each service during a simulation."""
+    """An accumulator for the downtime of each service during a simulation."""
 
     def __init__(self, watcher: ServiceMonitor, world: World) -> None:
         self._watcher = watcher
@@ -161,7 +161,7 @@ class DowntimeMeter:
         self.downtime_ms = [0] * len(self.current)
         self.last_down_ms = [0] * len(self.current)
         self.concurrent_writes: dict[int, ServiceState] = {}
-        """By service index, the first state with two writers; even a brief one corrupts data."""
+        """The first state with two writers, by service index. Even a brief one corrupts data."""
 
     def observe(self, sim: Simulation) -> bool:
         """Account for the time since the last call; always returns False, so the simulation continues."""
@@ -271,7 +271,7 @@ def _settle(sandbox: Sandbox, meter: DowntimeMeter) -> int | None:
 
 
 def _is_retrying_fencing(world: World) -> bool:
-    """Return whether fencing has only failed lately. The DC gives up after ``stonith-max-attempts``."""
+    """Return whether recent activity consists only of failed fencing. The DC stops after ``stonith-max-attempts``."""
     return _has_activity(world, (FenceFailureRecord,), world.time - IDLE_THRESHOLD_MS) and not _has_activity(
         world, (FenceSuccessRecord,), world.time - IDLE_THRESHOLD_MS
     )

@@ -35,7 +35,7 @@ WARMUP_SECONDS: Final = 60
 MAX_DEPTH: Final = 4
 """Default maximum number of events in a sequence."""
 MAX_NAMED_FAULTS: Final = 3
-"""Faults that are named in one sentence."""
+"""The maximum number of faults named in one sentence."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,9 +60,7 @@ class OutageFinding:
 
     @property
     def key(self) -> str:
-        """The identifier in a baseline. For a sequence it has only the kinds of events, which are stable across
-        runs.
-        """
+        """The identifier in a baseline. A sequence is identified by its event kinds, which are stable across runs."""
         outcomes = ",".join(f"{item.service}={item.verdict}" for item in self.trace.outcomes)
         if self.is_single_fault:
             return f"{self.trace.events[0].key} {outcomes}"
@@ -347,7 +345,7 @@ def format_inactive_key(name: str) -> str:
 
 
 HARMLESS_CONFLICTS: Final = (ServicePartKind.PROGRAM,)
-"""Kinds of resources that can be active twice without affecting clients."""
+"""The kinds of resources that can be multiple-active without affecting clients."""
 
 
 def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:

@@ -33,7 +33,7 @@ BATCH_SIZE: Final = 4
 BATCH_PREFETCH: Final = 64
 """Batches submitted ahead of the first awaited result, which bounds the number of busy workers."""
 DEFAULT_PREFETCH: Final = 8
-"""The same limit for other tasks."""
+"""The number of other tasks submitted ahead of the first awaited result."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,7 +154,7 @@ def _run_in_worker(version: str, text: str, function: Callable[[StateSpace, Task
 
 
 class InjectionRunner:
-    """Run injections on an executor, or in this process if there is none or it breaks.
+    """A runner for injections on an executor, or in this process if there is no working executor.
 
     Results are returned in request order, so they do not depend on the number of workers.
     """
@@ -239,7 +239,7 @@ class InjectionRunner:
             return None
         try:
             return self._executor.submit(_run_in_worker, hasim.__version__, self._text, function, task)
-        except OSError:  # No process can be started, which only costs time.
+        except OSError:  # No worker process can be started, so fall back to running the tasks in this process.
             self._executor = None
         except Exception as error:
             self._abandon_executor(error)
@@ -252,7 +252,8 @@ class InjectionRunner:
             if future.done():
                 try:
                     return future.result()
-                except Exception as error:  # Each executor has its own types. An error of the task recurs below.
+                # Exception types vary by executor. An error in the task itself is raised again below.
+                except Exception as error:
                     self._abandon_executor(error)
             elif wait([future], 1).not_done:
                 self.on_wait()

@@ -78,7 +78,7 @@ class TraceSearch:
     def iter_steps(
         self, max_depth: int, should_continue: Callable[[], bool]
     ) -> Iterator[InjectionSummary | FaultTrace]:
-        """Like `run`, but also yield the result of every injection."""
+        """Run the search as `run` does, but also yield the result of every injection."""
         self._initial_count = self.runner.injection_count
         seen = {(self.runner.state_space.compute_initial_key(), frozenset[str](), frozenset[tuple[str, object]]())}
         frontier = [_SearchNode()]

@@ -24,7 +24,7 @@ class Verdict(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CheckResult:
-    """What a check found, and what kept it from being complete.
+    """The findings of a check and the reasons it is incomplete, if any.
 
     Attributes
     ----------

@@ -8,7 +8,7 @@ from hasim.cib.status import HistoryEntry, NodeState
 from hasim.cib.xml import CDATA, parse_xml, write_xml, write_xml_line
 
 INFINITY = 1_000_000
-"""A score of this much or more is infinite."""
+"""The score at or above which a value is treated as infinite."""
 
 __all__ = [
     "CDATA",

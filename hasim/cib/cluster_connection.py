@@ -39,8 +39,9 @@ class PacemakerdStatus:
 
 
 class ClusterConnection(Protocol):
-    """Requests to the cluster daemons. Any of them may raise NotConnectedError; a file supports only `query` and
-    `replace`.
+    """The interface to the cluster daemons.
+
+    Any method may raise NotConnectedError. A CIB file supports only `query` and `replace`.
     """
 
     @property
@@ -61,34 +62,34 @@ class ClusterConnection(Protocol):
     def update_attribute(
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
     ) -> None:
-        """Give a transient attribute a value through the attribute daemon, None to delete it.
+        """Set a transient attribute through the attribute daemon, or delete it if `value` is None.
 
         `value` may be "value++" or "value+=n". `delay_ms` is the dampening: it applies when the attribute is
         created, later only with `update_delay`. An empty `node` means the local one.
         """
 
     def update_attribute_delay(self, name: str, delay_ms: int) -> None:
-        """Change the dampening of an attribute and nothing else."""
+        """Change only the dampening of an attribute."""
 
     def attribute_values(self, name: str) -> dict[str, str]:
         """Return the attribute daemon's current values by node, sorted by node name; empty for an unknown attribute."""
 
     def refresh_attributes(self) -> None:
-        """Have the attribute daemon write all values into the CIB again."""
+        """Ask the attribute daemon to rewrite all values to the CIB."""
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
     ) -> None:
-        """Have the attribute daemon delete the fail-count- and last-failure- attributes that match (None: all)."""
+        """Ask the attribute daemon to delete the matching fail count and last-failure attributes. None matches all."""
 
     def delete_history(self, resource: str, node: str) -> None:
-        """Ask the controller to forget one resource instance's history on a node. It answers with one reply."""
+        """Ask the controller to delete a resource instance's history on a node. It sends one reply."""
 
     def fail_resource(self, resource: str, node: str) -> None:
-        """Ask the controller to record a failed "asyncmon" of a resource instance. It answers with one reply."""
+        """Ask the controller to record a failed "asyncmon" operation for a resource instance. It sends one reply."""
 
     def refresh_all(self, node: str | None) -> None:
-        """Ask the controllers of all nodes (or of `node`) to probe all resources again. They answer with one reply."""
+        """Ask the controllers of all nodes, or of `node`, to reprobe all resources. One reply is sent."""
 
     def replies(self) -> int:
         """Return the number of controller replies received since the previous call."""

@@ -20,10 +20,10 @@ _TIME = re.compile(
 
 
 def parse_date(text: str | None, zone: tzinfo = UTC) -> datetime | None:
-    """The point in time that `text` names, or None.
+    """Parse an ISO 8601 date, or return None if it is invalid.
 
-    Calendar (``2005-01-20``), ordinal (``2005-020``) and week dates (``2005-W03-4``), with or without a time of day
-    and an offset; without an offset it is in `zone`.
+    Calendar (``2005-01-20``), ordinal (``2005-020``), and week dates (``2005-W03-4``) are accepted, with an optional
+    time of day and offset. A date without an offset is interpreted in `zone`.
 
     >>> parse_date("2005-020T12:30").isoformat()
     '2005-01-20T12:30:00+00:00'
@@ -102,7 +102,7 @@ def matches_date_spec(moment: datetime, spec: Element) -> bool:
 
 
 def _in_range(value: int, text: str) -> bool:
-    """Whether `value` is in the inclusive range ``n``, ``n-m``, ``n-`` or ``-m``."""
+    """Return whether `value` is in the inclusive range ``n``, ``n-m``, ``n-``, or ``-m``."""
     low_text, dash, high_text = text.partition("-")
     low, high = parse_integer(low_text), parse_integer(high_text)
     if not dash:

@@ -12,10 +12,9 @@ if TYPE_CHECKING:
 class Dialect(StrEnum):
     """A release of the cluster software.
 
-    It decides texts, names of processes, paths and defaults of the tools, never where resources are placed.
-
-    Its properties are facts: each stands for one change in the real software, on which any number of places depend.
-    What a single place says in other words in each release is a table there.
+    The dialect determines the output, process names, paths, and defaults of the tools, but never resource placement.
+    Each property represents one change in the real software and may be checked in many places. Wording that varies
+    by release in only one place is kept in a table at that place.
     """
 
     V1_1 = "1.1"
@@ -27,27 +26,27 @@ class Dialect(StrEnum):
 
     @classmethod
     def parse(cls, text: str) -> Dialect:
-        """The dialect called `text`; ValueError names the known ones."""
+        """Return the dialect with the given name, or raise a ValueError that lists the known names."""
         try:
             return cls(text)
         except ValueError:
             raise ValueError(f"unknown dialect {text!r}; choose from: {', '.join(cls)}") from None
 
-    # the machines
+    # Operating system
 
     @property
     def has_systemd_219(self) -> bool:
-        """systemd is that of CentOS 7, which words its messages in another way than later ones."""
+        """Whether systemd is version 219 (CentOS 7), whose messages differ from those of later versions."""
         return self is Dialect.V1_1
 
     @property
     def has_centos_7_programs(self) -> bool:
-        """Coreutils, procps, curl, OpenSSH and httpd are those of CentOS 7."""
+        """Whether coreutils, procps, curl, OpenSSH, and httpd are the CentOS 7 versions."""
         return self is Dialect.V1_1
 
     @property
     def has_rsyslog(self) -> bool:
-        """rsyslog writes the log of a machine to a file; later there is only the journal."""
+        """Whether rsyslog writes the system log to a file. Later releases have only the journal."""
         return self is Dialect.V1_1
 
     @property
@@ -64,153 +63,153 @@ class Dialect(StrEnum):
 
     @property
     def has_corosync_2(self) -> bool:
-        """Corosync is release 2: it knows no knet, has other defaults, and its tools print other texts."""
+        """Whether Corosync is version 2, which lacks knet and has different defaults and tool output."""
         return self is Dialect.V1_1
 
     # Pacemaker's daemons
 
     @property
     def has_early_daemons(self) -> bool:
-        """The daemons, and functions named in their logs, have the names of before 2.0, such as crmd."""
+        """Whether the daemons and the functions in their logs use pre-2.0 names, such as crmd."""
         return self is Dialect.V1_1
 
     @property
     def logs_with_corosync(self) -> bool:
-        """The daemons write to Corosync's log file; since 2.0 they have a directory of their own."""
+        """Whether the daemons write to Corosync's log file. Since 2.0, they use a separate directory."""
         return self is Dialect.V1_1
 
     @property
     def has_master_role_names(self) -> bool:
-        """The roles in a promotable clone are called Master and Slave instead of Promoted and Unpromoted."""
+        """Whether promotable clone roles are named Master and Slave instead of Promoted and Unpromoted."""
         return self is Dialect.V1_1
 
     @property
     def has_early_agents(self) -> bool:
-        """The resource agents are those of CentOS 7, which try less often."""
+        """Whether the resource agents are the CentOS 7 versions, which retry less often."""
         return self is Dialect.V1_1
 
     @property
     def records_pending(self) -> bool:
-        """Pending operations are recorded in the CIB and listed without being asked for."""
+        """Whether pending operations are recorded in the CIB and listed by default."""
         return self is not Dialect.V1_1
 
     @property
     def records_partial_digests(self) -> bool:
-        """Entries of histories have digests of some of the parameters, and no ``last-run`` any more."""
+        """Whether history entries include digests of parameter subsets and omit ``last-run``."""
         return self is not Dialect.V1_1
 
     @property
     def checks_daemon_liveness(self) -> bool:
-        """A daemon that does not answer is killed and restarted by pacemakerd."""
+        """Whether pacemakerd kills and restarts unresponsive daemons."""
         return self is not Dialect.V1_1
 
     @property
     def publishes_feature_sets(self) -> bool:
-        """Each node publishes its feature set as a node attribute."""
+        """Whether each node publishes its feature set as a node attribute."""
         return self is not Dialect.V1_1
 
     @property
     def rechecks_in_time(self) -> bool:
-        """The scheduler runs as soon as time alone changes its decision, not only at the recheck interval."""
+        """Whether the scheduler reruns as soon as a time-based condition changes, not only at the recheck interval."""
         return self is not Dialect.V1_1
 
     @property
     def explains_missing_agents(self) -> bool:
-        """The executor gives an exit reason if it cannot run an agent."""
+        """Whether the executor sets an exit reason when it cannot run an agent."""
         return self is not Dialect.V1_1
 
     @property
     def counts_reported_failures_twice(self) -> bool:
-        """A failure that was reported by hand counts twice."""
+        """Whether a manually reported failure is counted twice."""
         return self is Dialect.V2_1
 
     @property
     def accepts_fence_policy(self) -> bool:
-        """``no-quorum-policy=fence`` is the new name of ``suicide``."""
+        """Whether ``no-quorum-policy=fence`` is accepted as the new name for ``suicide``."""
         return self is Dialect.V3_0
 
     @property
     def has_revised_log_messages(self) -> bool:
-        """The log messages about unresponsive daemons and requested fencing have the wording of Pacemaker 3."""
+        """Whether log messages about unresponsive daemons and fencing requests use the Pacemaker 3 wording."""
         return self is Dialect.V3_0
 
     @property
     def keeps_last_migration(self) -> bool:
-        """The operations of a live migration have entries of their own in the history."""
+        """Whether live migration operations have separate history entries."""
         return self is Dialect.V3_0
 
     @property
     def dates_membership(self) -> bool:
-        """The state of a node says since when it is a member, in epoch seconds, instead of whether it is one."""
+        """Whether a node's state records its membership as a timestamp in epoch seconds instead of a Boolean."""
         return self is Dialect.V3_0
 
     # Pacemaker's tools
 
     @property
     def has_early_options(self) -> bool:
-        """Tools take the options of before 2.0: abbreviated, in older spellings, and with other defaults."""
+        """Whether tools accept pre-2.0 options, including abbreviations, older spellings, and older defaults."""
         return self is Dialect.V1_1
 
     @property
     def has_later_options(self) -> bool:
-        """Tools also take the options that were added after 2.1.5, such as ``--list-options``."""
+        """Whether tools accept the options added after 2.1.5, such as ``--list-options``."""
         return self is Dialect.V3_0
 
     @property
     def has_early_messages(self) -> bool:
-        """Messages and exit statuses of the tools are those of before 2.0; later messages begin with the tool."""
+        """Whether tools use pre-2.0 messages and exit statuses. Later messages start with the tool's name."""
         return self is Dialect.V1_1
 
     @property
     def has_plain_lists(self) -> bool:
-        """Lists are indented text without bullets, and say less about nodes and resources."""
+        """Whether status output is indented text without bullets and with less detail about nodes and resources."""
         return self is Dialect.V1_1
 
     @property
     def has_fuller_lists(self) -> bool:
-        """Lists also tell of maintenance, of pacemakerd and of the node that answers."""
+        """Whether status output also reports maintenance mode, the pacemakerd state, and the responding node."""
         return self is Dialect.V3_0
 
     @property
     def dates_launcher(self) -> bool:
-        """crm_mon begins with the state of pacemakerd and the time at which that was reported."""
+        """Whether crm_mon output starts with the pacemakerd state and its timestamp."""
         return self is Dialect.V2_1
 
     @property
     def omits_empty_fencing_history(self) -> bool:
-        """crm_mon's XML has no element for a history without fencing."""
+        """Whether crm_mon's XML omits the fencing history element when it is empty."""
         return self is Dialect.V2_1
 
     @property
     def misreads_large_node_ids(self) -> bool:
-        """crm_node takes ids of more than 31 bits for invalid ones."""
+        """Whether crm_node rejects node IDs wider than 31 bits as invalid."""
         return self is Dialect.V2_1
 
     @property
     def shows_refused_requests(self) -> bool:
-        """cibadmin names the request that a cluster refuses, and prints the CIB that it would have led to."""
+        """Whether cibadmin names a rejected request and prints the CIB that it would have produced."""
         return self is Dialect.V2_1
 
     @property
     def writes_own_xml(self) -> bool:
-        """Pacemaker has a writer of its own for XML; later it uses that of libxml2."""
+        """Whether Pacemaker uses its built-in XML writer. Later releases use libxml2."""
         return self is not Dialect.V3_0
 
     @property
     def reads_early_histories(self) -> bool:
-        """Entries and fail counts are read that only clusters of before 3.0 have written."""
+        """Whether history entries and fail counts in pre-3.0 formats are supported."""
         return self is not Dialect.V3_0
 
     @property
     def reads_plain_failcounts(self) -> bool:
-        """Fail counts of CIBs from before feature set 3.0.13 are looked for without an operation in their names."""
+        """Whether fail counts without an operation in their name are read from CIBs before feature set 3.0.13."""
         return self is Dialect.V2_1
 
     # crmsh
 
     @property
     def has_crmsh_2(self) -> bool:
-        """crmsh is release 2, which has fewer commands, checks less and prints other texts."""
+        """Whether crmsh is version 2, which has fewer commands, fewer checks, and different output."""
         return self is Dialect.V1_1
 
 

@@ -16,15 +16,15 @@ _MILLISECONDS = {
 _ISO_PART = re.compile(r"(T)|([0-9]+)(?:[.,][0-9]*)?([A-Z])")
 _DAY = 86_400
 _MOST = 2**32 - 1
-"""Pacemaker's intervals have 32 bits: about 49.7 days."""
+"""The maximum interval. Pacemaker stores intervals in 32 bits, which is about 49.7 days."""
 _ISO_SECONDS = {"Y": 365 * _DAY, "M": 30 * _DAY, "W": 7 * _DAY, "D": _DAY, "H": 3600, "S": 1}
 
 
 def parse_duration(text: str | None) -> int:
-    """The duration that `text` names, in milliseconds; 0 where it names none or a negative one.
+    """Parse a duration into milliseconds, returning 0 if it is invalid or negative.
 
-    A plain number is in seconds; decimals are ignored. Durations of ISO 8601 are read leniently. Anything longer
-    than about 49.7 days counts as this limit.
+    A plain number is in seconds; decimals are ignored. ISO 8601 durations are parsed leniently. Anything longer
+    than about 49.7 days is clamped to that limit.
 
     >>> [parse_duration(text) for text in ("10", "1.5s", "2min", "P1DT1M", "x")]
     [10000, 1000, 120000, 86460000, 0]
@@ -35,7 +35,7 @@ def parse_duration(text: str | None) -> int:
 
 @lru_cache(maxsize=1024)
 def read_duration(text: str | None) -> int | None:
-    """Like `parse_duration`, but return None for invalid text."""
+    """Parse a duration as `parse_duration` does, but return None for invalid text."""
     if not text:
         return None
     if text[0] == "P":
@@ -65,7 +65,7 @@ def _iso(text: str) -> int | None:
 
 
 def to_seconds(milliseconds: int) -> int:
-    """Whole seconds, rounded half up, but at least 1 for anything above 0.
+    """Convert milliseconds to whole seconds, rounding half up, with a minimum of 1 for positive values.
 
     >>> to_seconds(0), to_seconds(1), to_seconds(1499), to_seconds(1500)
     (0, 1, 1, 2)

@@ -11,9 +11,9 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class Element:
-    """One element: its tag, attributes in document order, child elements and text.
+    """An XML element with its tag, attributes in document order, children, and text.
 
-    A comment is an element with the tag ``#comment``, so code that takes all children alike has to pass over it.
+    A comment is an element with the tag ``#comment``, so code that iterates over all children must skip it.
     The attributes must not be changed in place; the ``with_...`` methods return changed copies that share
     everything else.
 

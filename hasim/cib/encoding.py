@@ -87,7 +87,7 @@ def _try_decode(data: bytes, encoding: str, cut: bool) -> str | None:
 
 
 def _is_japanese(text: str, data: bytes) -> bool:
-    """Tell Japanese from Latin-1, EUC-JP and damaged UTF-8, which are often valid cp932 too."""
+    """Distinguish Japanese text from Latin-1, EUC-JP, and damaged UTF-8, which are often valid cp932 too."""
     valid_utf8 = data.decode(errors="ignore").encode()
     if 2 * len(valid_utf8.translate(None, _ASCII_BYTES)) > len(data.translate(None, _ASCII_BYTES)):
         return False

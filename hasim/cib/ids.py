@@ -22,7 +22,7 @@ FREE: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role"
 
 
 def is_id(text: str) -> bool:
-    """Whether the schema accepts `text` as an id.
+    """Return whether the schema accepts `text` as an id.
 
     >>> is_id("web-1"), is_id("1-web"), is_id("web$(reboot)")
     (True, False, False)
@@ -36,7 +36,7 @@ def find_invalid_ids(root: Element) -> Iterator[Element]:
 
 
 def sanitize_id(text: str) -> str:
-    """`text` with a dot for every character that an id cannot contain, as by Pacemaker's `pcmk__xml_sanitize_id`.
+    """Replace each character that is invalid in an ID with a dot, as Pacemaker's `pcmk__xml_sanitize_id` does.
 
     >>> sanitize_id("nodes-1-#health-azure")
     'nodes-1-.health-azure'

@@ -15,7 +15,7 @@ from hasim.cib.ids import ElementIdIndex
 from hasim.cib.value_parsing import parse_integer
 
 _MAX_DEPTH = 200
-"""Deeper nesting can only result from a reference loop."""
+"""The maximum rule nesting depth. Deeper nesting can only result from a reference loop."""
 _NUMBER = re.compile(r"\s*[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)*")
 _GROUP = re.compile(r"%([0-9])")
@@ -29,14 +29,14 @@ class RuleContext:
     """
 
     now: int
-    """Epoch seconds."""
+    """The evaluation time in epoch seconds."""
     references: ElementIdIndex
     attributes: Mapping[str, str] = field(default_factory=dict)
     """Node attributes."""
     agent: tuple[str, str, str] | None = None
     """Class, provider and type of the resource."""
     operation: tuple[str, int] | None = None
-    """Name and interval in milliseconds."""
+    """The operation's name and interval in milliseconds."""
     parameters: Mapping[str, str] = field(default_factory=dict)
     """Instance attributes, for ``value-source=param``."""
     meta: Mapping[str, str] = field(default_factory=dict)
@@ -48,7 +48,7 @@ class RuleContext:
     boundaries: list[int] = field(default_factory=list)
     """Times (epoch seconds) at which an evaluated date condition changes; derived contexts share the list."""
     needs_node: bool = False
-    """Without node attributes, no condition on them holds, not even ``not_defined`` (as in Pacemaker 2.1.5)."""
+    """Whether all attribute conditions, even ``not_defined``, are false without a node (as in Pacemaker 2.1.5)."""
 
     def for_node(self, attributes: Mapping[str, str]) -> RuleContext:
         """Return a copy with these node attributes."""
@@ -99,7 +99,7 @@ def _evaluate_condition(condition: Element, context: RuleContext, depth: int) ->
 
 
 def expand_groups(text: str, groups: tuple[str, ...]) -> str:
-    """`text` with ``%0`` ... ``%9`` replaced by what a pattern matched, missing groups by nothing.
+    """Replace ``%0`` through ``%9`` with the groups of a pattern match. Missing groups expand to nothing.
 
     >>> expand_groups("ping-%1", ("web-7", "7")), expand_groups("%2x", ("a",)), expand_groups("50%1", ())
     ('ping-7', 'x', '50%1')
@@ -109,7 +109,7 @@ def expand_groups(text: str, groups: tuple[str, ...]) -> str:
     return _GROUP.sub(lambda match: groups[int(match[1])] if int(match[1]) < len(groups) else "", text)
 
 
-# conditions on attributes
+# Attribute conditions
 
 
 def _expression(condition: Element, context: RuleContext) -> bool:
@@ -156,7 +156,7 @@ def _type_of(given: str | None, operation: str, actual: str | None, wanted: str 
 
 
 def _compare(actual: str | None, wanted: str | None, type_: str) -> int | None:
-    """Three-way comparison of two values; None if exactly one is missing."""
+    """Return the three-way comparison of two values, or None if exactly one is missing."""
     if actual is None or wanted is None:
         return 0 if actual is wanted else None
     parse = _PARSERS.get(type_)
@@ -191,7 +191,7 @@ def _version(text: str) -> list[int]:
     return [int(part[:30]) for part in match[0].split(".")] if match else []
 
 
-# conditions on dates, resources and operations
+# Date, resource, and operation conditions
 
 
 def _date_expression(condition: Element, context: RuleContext) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib.value_parsing import parse_integer
 
 INFINITY = 1_000_000
-"""A score of this much or more is infinite."""
+"""The score at or above which a value is treated as infinite."""
 
 _TEXTS = {"INFINITY": INFINITY, "+INFINITY": INFINITY, "-INFINITY": -INFINITY}
 
@@ -16,7 +16,7 @@ def clip(score: int) -> int:
 
 
 def add(left: int, right: int) -> int:
-    """The sum of two scores. -INFINITY wins against everything, INFINITY against everything else.
+    """Add two scores. -INFINITY takes precedence over INFINITY, and both over any finite score.
 
     >>> add(INFINITY, -INFINITY), add(INFINITY, -5), add(999_999, 7), add(2, 3)
     (-1000000, 1000000, 1000000, 5)
@@ -30,7 +30,7 @@ def add(left: int, right: int) -> int:
 
 
 def parse_score(text: str | None, default: int = 0) -> int:
-    """The score that `text` names; `default` where it names none. Health colours are not read here.
+    """Parse a score, returning `default` if it is invalid. Node health colors are not handled here.
 
     >>> parse_score("INFINITY"), parse_score("-2000000"), parse_score("soon", 7)
     (1000000, -1000000, 7)
@@ -44,7 +44,7 @@ def parse_score(text: str | None, default: int = 0) -> int:
 
 
 def format_score(score: int) -> str:
-    """The way tools print a score.
+    """Format a score as the cluster tools do.
 
     >>> format_score(INFINITY), format_score(-INFINITY), format_score(-3)
     ('INFINITY', '-INFINITY', '-3')

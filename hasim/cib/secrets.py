@@ -41,7 +41,7 @@ _MASKED: Final = re.compile(r"(\*{8}|REDACTED)\d*")
 _NAME: Final = re.compile(r"(?<![\w.-])([\w.-]++)\"?\s*+[=:]\s*+|(?<!\S)--?([\w-]++)[ \t]++(?!-)")
 _QUOTED: Final = r"""\\?"(?P<double>[^"]*?)\\?"|'(?P<single>[^']*+)'"""
 _ASSIGNED_VALUE: Final = re.compile(rf"""{_QUOTED}|(?P<bare>(?:(?![;&]{{1,2}}(?:[\w.-]+=|\s|$))[^\s,"'])+)""")
-"""A value up to its end: a blank, a comma, or a semicolon before the next name."""
+"""A value, which ends at whitespace, a comma, or a semicolon before the next name."""
 _ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
 _SECRET_FORMS: Final = tuple(
     re.compile(pattern)
@@ -79,7 +79,7 @@ _NAMED_FORMS: Final = tuple(
         rf"(?<!\S)set ++(?P<name>[\w.-]++) ++{_ARGUMENT}",
     )
 )
-"""The ways in which XML and the cluster tools give a name and its value separately."""
+"""The patterns in which XML and the cluster tools specify a name and its value separately."""
 _PASSWORD_OPTIONS: Final = tuple(
     (re.compile(programs), options)
     for programs, options in (
@@ -118,7 +118,7 @@ _RULE_ATTRIBUTES: Final = ("attribute", "score-attribute", "node-attribute")
 
 
 def is_secret(name: str) -> bool:
-    """Whether a parameter of that name holds a password or the like.
+    """Return whether a parameter with the given name holds a password or another secret.
 
     >>> [is_secret(name) for name in ("passwd", "api_token", "secretKey", "passwd_script", "login_timeout")]
     [True, True, True, False, False]

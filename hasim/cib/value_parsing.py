@@ -13,7 +13,7 @@ _DIGIT = ord("0")
 
 
 def parse_boolean(text: str | None) -> bool | None:
-    """The boolean that `text` names in any letter case, or None.
+    """Parse a Boolean case-insensitively, or return None if it is invalid.
 
     >>> parse_boolean("On"), parse_boolean("n"), parse_boolean("maybe")
     (True, False, None)
@@ -33,7 +33,7 @@ def is_true(text: str | None) -> bool:
 
 @lru_cache(maxsize=1024)
 def parse_integer(text: str | None) -> int | None:
-    """The integer that `text` begins with (blanks and a sign may precede it), or None. What follows is ignored.
+    """Parse the leading integer of `text`, allowing whitespace and a sign, or return None if there is none.
 
     >>> parse_integer(" 12abc"), parse_integer("abc")
     (12, None)
@@ -44,10 +44,10 @@ def parse_integer(text: str | None) -> int | None:
 
 @lru_cache(maxsize=1024)
 def natural_key(name: str) -> tuple[tuple[int, int, int], ...]:
-    """A sort key for the order in which nodes are listed.
+    """Return a sort key for the order in which nodes are listed.
 
-    Digit runs compare as numbers (of equal ones the shorter first), everything else by lower-cased characters, and
-    a name goes before one that it is the beginning of.
+    Digit runs compare numerically, with the shorter run first on a tie. Other characters compare case-insensitively,
+    and a prefix sorts before the longer name.
 
     >>> sorted(["node10", "Node9", "node09", "node"], key=natural_key)
     ['node', 'Node9', 'node09', 'node10']

@@ -20,7 +20,7 @@ CDATA = "#cdata"
 
 
 class _TreeBuilder:
-    """Build elements from parser events."""
+    """A builder that creates elements from parser events."""
 
     def __init__(self) -> None:
         self.open: list[tuple[str, dict[str, str], list[Element], list[str]]] = []

@@ -1,6 +1,6 @@
 """A kernel websocket with ``TCP_NODELAY``.
 
-Without it, Nagle's algorithm and delayed acknowledgements add up to 40 ms to the response to every click.
+Without it, Nagle's algorithm and delayed acknowledgments add up to 40 ms to the response to every click.
 """
 
 from __future__ import annotations

@@ -84,7 +84,7 @@ def _summarize_submission(
     """Build a learner's row. Only the newest file is read here; the others were graded in subprocesses."""
     files: dict[Path, SavedSessionFile] = {}
     for path in submission.files:
-        with suppress(OSError):  # Its grade has the reason.
+        with suppress(OSError):  # The file's grade already reports the error.
             age = max(0, time.time() - path.stat().st_mtime)
             files[path] = SavedSessionFile(path.name, age, grades.get(path, SessionGrade("")))
     text = ""

@@ -23,7 +23,8 @@ def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     from hasim.tools import PROGRAMS
     from hasim.tools.common.cib_file import CibFile, NoClusterConnection
 
-    program = registry.lookup(name) if name in PROGRAMS else None  # Never rm or sed on real files.
+    # Allow only cluster tools, so that programs such as rm or sed never run on real files.
+    program = registry.lookup(name) if name in PROGRAMS else None
     if program is None:
         matches = get_close_matches(name, list(commands), n=1)
         hint = f"did you mean {matches[0]}?" if matches else "run hasim --help for a list"

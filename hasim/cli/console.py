@@ -41,7 +41,7 @@ class ExitStatus(IntEnum):
 
 
 class CommandError(Exception):
-    """Ends a subcommand with a one-line message and an exit status."""
+    """Raised to end a subcommand with a one-line message and an exit status."""
 
     def __init__(self, message: str, status: ExitStatus) -> None:
         super().__init__(message)

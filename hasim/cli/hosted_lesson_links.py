@@ -53,7 +53,7 @@ def build_pages_url(owner: str, name: str) -> str:
 
 
 def _build_nbgitpuller_url(owner: str, name: str, branch: str, lesson: str, hub: str) -> str:
-    """The link for a hub; nbgitpuller clones into a folder with the project's name, which the path must include."""
+    """Build the link for a hub. nbgitpuller clones into a folder with the project's name, so the path includes it."""
     cloned_path = lesson.replace("lab/tree/", f"lab/tree/{name}/", 1)
     query = {"repo": f"{GITHUB}/{owner}/{name}", "branch": branch, "urlpath": cloned_path}
     return f"{_validate_url(hub)}/hub/user-redirect/git-pull?{urlencode(query)}"

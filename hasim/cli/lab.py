@@ -26,7 +26,7 @@ SETTINGS = Path(__file__).with_name("settings")
 """JupyterLab settings that disable the news and update notifications."""
 LABEXTENSIONS = Path(__file__).parents[1] / "lab" / "labextensions"
 LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
-"""Serves the extension from the package, because the installed copy is stale after a clone has been updated."""
+"""The option that serves the extension from the package, because an installed copy can be stale in a checkout."""
 LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (

@@ -13,7 +13,7 @@ from hasim.session import SessionError
 
 
 def add_exercises_option(parser: CommandParser) -> None:
-    """Define the option."""
+    """Add the ``--exercises`` option."""
     parser.add_argument(
         "--exercises",
         metavar="FILE",

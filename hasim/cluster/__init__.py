@@ -1,4 +1,4 @@
-"""The simulated cluster stack: Corosync, Pacemaker and their behaviour over time.
+"""The simulated cluster stack: Corosync, Pacemaker and their behavior over time.
 
 ============== ==================================================================================
 world          `World`, the frozen state, and `Simulation`, to which one input is applied

@@ -50,7 +50,7 @@ __all__ = [
 
 
 def __dir__() -> list[str]:
-    """Include the lazily imported names, for tab completion and the API reference."""
+    """Return the module's names, including the lazily imported ones, for tab completion and the API reference."""
     return sorted({*globals(), *__all__})
 
 

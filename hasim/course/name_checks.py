@@ -48,7 +48,7 @@ class ValidNames:
 
 @dataclass(frozen=True, slots=True)
 class _Checker:
-    """Wraps the values that one goal reads. `namespace` holds the globals of the goal's function."""
+    """A wrapper for the values that one goal reads. `namespace` holds the globals of the goal's function."""
 
     names: ValidNames
     namespace: object

@@ -147,7 +147,7 @@ def was_multiple_active(session: Session, resource: str) -> bool:
 
 
 def has_event(session: Session, kind: type[EventRecord], *, since: int = 0, **details: object) -> bool:
-    """Return whether a matching event occurred from history index `since` onwards."""
+    """Return whether a matching event occurred from history index `since` onward."""
     records = [record for step in session.history[since:] for record in step.records]
     return any(
         isinstance(record, kind) and all(getattr(record, name) == value for name, value in details.items())

@@ -9,17 +9,17 @@ from hasim.explain.transition_prediction import PredictedResourceRoles, Transiti
 from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
 
 StatePredicate = Callable[[PredictedResourceRoles], bool]
-"""Whether the problem is solved in a state."""
+"""A predicate that tests whether the problem is solved in a state."""
 
 SufficiencyTest = Callable[[Sequence[Cause]], bool]
-"""Tests whether removing these causes solves the problem."""
+"""A predicate that tests whether removing the given causes solves the problem."""
 
 _WORK_LIMIT = 30_000
 _MIN_RUNS, _MAX_RUNS = 2, 24
 
 
 class CounterfactualRunner:
-    """Predicts a resource's state without given causes.
+    """A runner that predicts a resource's state with given causes removed.
 
     The number of runs is limited by the cluster size rather than by time, which keeps the results deterministic.
     """

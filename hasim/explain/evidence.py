@@ -117,7 +117,7 @@ def _has_option(element: Element, name: str) -> bool:
 
 
 class EvidenceFinder:
-    """Looks up evidence in one cluster, rendering the configuration only on demand."""
+    """An evidence lookup for one cluster, which renders the configuration only on demand."""
 
     def __init__(self, cluster: WorkingSet, zone: tzinfo) -> None:
         self._cluster, self._zone = cluster, zone

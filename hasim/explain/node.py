@@ -27,7 +27,7 @@ def explain_node(
 
 
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
-    """Like `explain_node`, given a decision that was computed with ``explain=True``."""
+    """Explain a node as `explain_node` does, given a decision that was computed with ``explain=True``."""
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")

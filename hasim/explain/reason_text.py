@@ -7,7 +7,7 @@ from hasim.i18n import has_message, translate
 
 NOT_INSTALLED = 5
 TIMED_OUT = 2
-"""The exit status for a missing agent, and the execution status of an operation that timed out."""
+"""The execution status of an operation that timed out."""
 
 EXIT_STATUS_TEXTS = {
     0: "ok",
@@ -22,7 +22,7 @@ EXIT_STATUS_TEXTS = {
     9: "promoted (failed)",
     124: "timed out",
 }
-"""The texts that crm_mon has for the exit statuses of agents."""
+"""crm_mon's descriptions of agent exit statuses."""
 
 
 def describe_result(rc: int, status: int, reason: str = "") -> str:

@@ -170,7 +170,7 @@ def _list_problems(prediction: TransitionPrediction) -> list[str]:
 
 
 class ResourceExplainer:
-    """Finds the causes of one resource's state and the remedies for them."""
+    """An explainer that finds the causes of one resource's state and their remedies."""
 
     def __init__(
         self,
@@ -289,7 +289,7 @@ class ResourceExplainer:
         """
         suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         first = suspects
-        if self._status.situation == "stuck":  # the failed stop and the lost node belong together
+        if self._status.situation == "stuck":  # The failed stop and the lost node form a single cause.
             state = self._runner.predict_without(suspects)
             return suspects, state is not None and self._status.is_resolved(state)
         for _ in range(MAX_SEARCH_ROUNDS):

@@ -113,7 +113,7 @@ class TransitionPrediction:
         actions = self._graph.actions
         fencings = {
             action.id for action in actions.values() if action.operation == "stonith" and action.downed
-        }  # not unfencing
+        }  # Exclude unfencing.
         if not starts or not fencings:
             return ()
         inputs = {action.id: synapse.inputs for synapse in self._graph.synapses for action in synapse.actions}

@@ -49,7 +49,7 @@ class WhatIfScheduler:
         return schedule(cib, self.now, explain=explain, policy=self.policy, zone=self.zone, sanitized=self.sanitized)
 
     def try_schedule(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
-        """Like `schedule`, but return None if the edits are invalid."""
+        """Schedule as `schedule` does, but return None if the edits are invalid."""
         try:
             return self.schedule(*edits, explain=explain)
         except EDIT_ERRORS:

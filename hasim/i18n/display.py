@@ -9,5 +9,5 @@ def display_text(value: object, printer: Any, cycle: bool) -> None:
 
 
 def truncate(text: str, limit: int = 120) -> str:
-    """Cut a text to at most `limit` characters, marking the cut with an ellipsis."""
+    """Truncate text to at most `limit` characters, ending it with an ellipsis if it was shortened."""
     return text if len(text) <= limit else text[: limit - 1] + "…"

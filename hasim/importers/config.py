@@ -58,7 +58,7 @@ MAX_LIVE_SIZE: Final = 2_400
 MAX_PRIMITIVES: Final = 4_000
 
 MAX_QUOTED_LENGTH: Final = 160
-"""Characters of a skipped line that are quoted in a note."""
+"""The maximum number of characters of a skipped line that are quoted in a note."""
 
 _STACK_COMMENT: Final = re.compile(r"<!-- hasim stack options: (\{.*\}) -->")
 """The comment in which `ImportedConfig.dump_sanitized` stores the settings that a CIB cannot hold."""

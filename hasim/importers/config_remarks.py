@@ -22,9 +22,9 @@ from hasim.replay.scenarios.host_requirements import get_agent_name
 from hasim.tools.crm.language.agent_data import AGENTS
 
 MAX_NAMES: Final = 6
-"""Names listed per remark; the rest are only counted."""
+"""The maximum number of names listed per remark. The rest are only counted."""
 MIN_SIMILARITY: Final = 0.8
-"""The `difflib` ratio from which an unknown name counts as a misspelling of a known one."""
+"""The minimum `difflib` ratio at which an unknown name counts as a misspelling of a known one."""
 STANDARD_PROVIDERS: Final = ("heartbeat", "pacemaker")
 RETIRED_AGENTS: Final = ("ocf:pacemaker:pingd", "ocf:pacemaker:SystemHealth")
 

@@ -44,10 +44,10 @@ OBSERVATION_SECONDS: Final = 60
 MAX_RECORDS: Final = 10_000
 """The number of event records after which a cluster is taken to be in an endless loop."""
 MAX_LISTED: Final = 6
-"""Differences listed per reason; the rest are only counted."""
+"""The maximum number of differences listed per reason. The rest are only counted."""
 
 _Key = tuple[str, str]
-"""("node", name) or ("resource", id)."""
+"""A key of the form ("node", name) or ("resource", id)."""
 _State = Mapping[_Key, tuple[str, ...]]
 
 
@@ -174,7 +174,7 @@ class _Snapshot:
 
 
 class ForecastComparison:
-    """Runs a copy of a newly imported cluster until it settles, and compares it with the forecast for `cib`.
+    """A comparison of a settled copy of a newly imported cluster with the forecast for `cib`.
 
     `world` is the settled cluster, and `settled` is False if it was still busy at the time limit.
     """

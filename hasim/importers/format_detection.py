@@ -16,7 +16,7 @@ from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.replay.share_link import is_link
 
 MAX_BYTES: Final = 8 * 1024 * 1024
-"""More than ten times the size of a CIB with hundreds of resources on dozens of nodes."""
+"""The input size limit, which is over ten times a CIB with hundreds of resources on dozens of nodes."""
 
 
 class ConfigFormat(StrEnum):

@@ -31,7 +31,7 @@ from hasim.replay.scenarios.host_requirements import (
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 
 MAX_LISTED_IDS: Final = 6
-"""Ids listed per note; the rest are only counted."""
+"""The maximum number of IDs listed per note. The rest are only counted."""
 
 INCOMPLETE_KEYS: Final = (
     "failed",

@@ -39,7 +39,7 @@ class IndentedLine:
         return " ".join([self.text, *(child.full_text for child in self.children)])
 
     def collect_pairs(self) -> dict[str, str]:
-        """Return the name-value pairs in this line and in its unlabelled children."""
+        """Return the name-value pairs in this line and in its unlabeled children."""
         pairs = parse_pairs(self.value)
         for child in self.children:
             if re.match(r"[^\s:]+=", child.text):

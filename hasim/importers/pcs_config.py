@@ -67,7 +67,7 @@ def _split_preamble(text: str) -> tuple[str, str]:
 
 
 class _PcsConfigParser:
-    """Accumulate CIB sections from lines of pcs output."""
+    """A parser that accumulates CIB sections from lines of pcs output."""
 
     def __init__(self) -> None:
         self.unparsed: list[str] = []

@@ -28,11 +28,11 @@ from hasim.replay.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
 
 OVERFLOW = "overflow"
-"""Stands for the toolbar's menu button where a selection in the diagram is expected."""
+"""The pseudo-selection that identifies the toolbar's overflow menu button."""
 
 
 class BoardView:
-    """Creates and arranges the widgets that observe one controller."""
+    """A view that creates and arranges the widgets that observe one controller."""
 
     def __init__(self, controller: BoardController, title: str) -> None:
         self.controller, self.title = controller, title

@@ -1,4 +1,4 @@
-"""Reports the Boards of this kernel to the JupyterLab extension, which docks them beside the notebook.
+"""Communication with the JupyterLab extension, which docks this kernel's Boards beside the notebook.
 
 The extension in `hasim/lab/labextensions` reconnects to the comm after a page reload. Front ends without it
 reject the comm and show each Board in the output of its cell.
@@ -75,7 +75,7 @@ class BoardDock:
                 "cell": view.cell_id,
             }
             for key, view in self._views.items()
-            if view.widget.comm is not None  # It has not been closed.
+            if view.widget.comm is not None  # Skip closed Boards.
         ]
         front = self._views.get(self._front)
         return {"boards": boards, "front": self._front, "large": front is not None and front.controller.large}

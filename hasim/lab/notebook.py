@@ -36,7 +36,7 @@ def get_parent_message() -> Mapping[str, Any]:
 
 
 def wait_for_delivery() -> None:
-    """While handling a click, leave the processor to the server and the browser so that they show the update."""
+    """Yield the CPU during a click so that the server and the browser can display the update."""
     if get_parent_message().get("msg_type") == "comm_msg":
         time.sleep(DELIVERY_TIME)
 

@@ -29,7 +29,7 @@ def with_entry(machine: Machine, path: str, name: str, fields: list[str] | None,
 def with_password(machine: Machine, user: str, password: str | None, now: float = 0.0) -> Machine:
     """Return a copy in which a user has a password.
 
-    ``None`` stands for a password that nobody could type, as in a notebook cell. Every password then matches.
+    ``None`` means that no password could be entered, as in a notebook cell. Every password then matches.
     """
     digest = _ANY_PASSWORD if password is None else _hash_password(password)
     return with_entry(machine, SHADOW, user, [user, digest, "", "0", "99999", "7", "", "", ""], now)

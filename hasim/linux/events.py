@@ -1,4 +1,4 @@
-"""The types of the events that machines, processes and services exchange through the agenda.
+"""The types of the events that machines, processes and services exchange through the event queue.
 
 They are named tuples because dataclasses take five times as long to define, which would slow down the import.
 """
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class ProcessTimer(NamedTuple):
-    """Base class of events that concern one process, and are void if it has ended."""
+    """Base class of events that concern one process and are ignored if it has exited."""
 
     pid: int
 
@@ -107,7 +107,7 @@ class UnitRestartDue(UnitEvent):
 
 
 class SleepEndDue(ProcessTimer):
-    """A sleep in the background ends."""
+    """A background sleep finishes."""
 
 
 class HttpdStopDue(ProcessTimer):

@@ -169,7 +169,7 @@ class FileSystem:
         return entry
 
     def find(self, path: str, *, follow: bool = True) -> FileEntry | None:
-        """Return the entry at ``path``, or None where there is none."""
+        """Return the entry at ``path``, or None if there is none."""
         try:
             return self.get_entry(path, follow=follow)
         except OSError:
@@ -259,7 +259,7 @@ class FileSystem:
     def mkdir(self, path: str, *, now: float = 0.0, mode: int = 0o755, parents: bool = False) -> FileSystem:
         """Return a copy with a new directory.
 
-        With ``parents`` missing directories above it are created too, and an existing one is no error.
+        With ``parents``, missing parent directories are created too, and an existing directory is not an error.
         """
         if parents:
             return self._make_parents(path, now, mode)
@@ -320,5 +320,5 @@ class FileSystem:
         return FileSystem({**kept.entries, **moved})
 
     def chmod(self, path: str, mode: int) -> FileSystem:
-        """Return a copy with other permission bits on an entry."""
+        """Return a copy with the permission bits of an entry changed."""
         return self.put(path, replace(self.get_entry(path), mode=mode))

@@ -12,7 +12,7 @@ KNOWN: Final = frozenset(
     {"softdog", "iTCO_wdt", "i6300esb", "dlm", "gfs2", "drbd", "bonding", "8021q", "dummy", "loop", "nfs"}
 )
 WATCHDOGS: Final = {"softdog": "Software Watchdog", "iTCO_wdt": "iTCO_wdt", "i6300esb": "i6300ESB timer"}
-"""The modules that drive a watchdog, and what each says it is."""
+"""The identity string of each watchdog driver module."""
 WATCHDOG: Final = "/dev/watchdog"
 AT_BOOT: Final = "/etc/modules-load.d"
 

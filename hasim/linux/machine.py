@@ -16,7 +16,7 @@ from hasim.linux.services.unitfile import UnitFile
 from hasim.util.fast_replace import replace
 
 COROSYNC_PORT = 5405
-"""Where Corosync listens (UDP), unless its file says otherwise."""
+"""Corosync's default UDP port."""
 
 
 ZoneSettings = frozenset[tuple[str, str, str]]
@@ -32,7 +32,7 @@ class PowerState(StrEnum):
 
 
 class SELinuxMode(StrEnum):
-    """The mode of SELinux; Disabled can be left only by a reboot."""
+    """The SELinux mode. Changing from Disabled requires a reboot."""
 
     DISABLED = "Disabled"
     PERMISSIVE = "Permissive"
@@ -112,7 +112,7 @@ class UnitState:
     ``since`` the simulated time (ms) of the last change, ``result`` that of the last run (success, exit-code, signal,
     timeout, start-limit). ``main_pid`` is kept after the process has ended, for the status display; ``status`` and
     ``signal`` say how it ended. ``outcome`` is the result of the unit's last job (done, failed, dependency, canceled,
-    timeout), ``timer`` the number of the agenda's event for the current time limit or restart, ``starts`` the times
+    timeout), ``timer`` the ID of the queued event for the current timeout or restart, ``starts`` the times
     (ms) of recent starts.
     """
 
@@ -181,13 +181,13 @@ class Machine:
     agent_reports: Mapping[str, AgentReport] = field(default_factory=dict)
     """The latest report since the boot for each resource whose agent is a script."""
     broken: bool = False
-    """It is off, and nothing switches it on before somebody has repaired it."""
+    """Whether the machine has failed and cannot be powered on until it is repaired."""
     storage_fenced: bool = False
-    """A fence device has revoked its access to shared storage."""
+    """Whether a fence device has revoked the machine's access to shared storage."""
 
     @property
     def on(self) -> bool:
-        """Whether the machine is on; a booting one is not yet."""
+        """Whether the machine is powered on and has finished booting."""
         return self.power is PowerState.ON
 
     def is_blocking(self, port: str, source: str = "") -> bool:
@@ -196,7 +196,7 @@ class Machine:
         return bool(self.chains) and not self.accepts(Packet(protocol, int(number), source))
 
     def accepts(self, packet: Packet, *, outgoing: bool = False) -> bool:
-        """Return whether the firewall lets a packet in, or out."""
+        """Return whether the firewall accepts an incoming or outgoing packet."""
         if not self.chains:
             return True
         local = packet.source if outgoing else packet.destination
@@ -206,7 +206,7 @@ class Machine:
             verdicts = [find_verdict(self.chains, ("firewalld OUTPUT", "OUTPUT", "OUTPUT policy"), packet)]
         elif self.dialect.has_centos_7_programs:
             verdicts = [find_verdict(self.chains, ("INPUT", "firewalld", "ufw", "INPUT policy"), packet)]
-        else:  # firewalld has an nftables table of its own, which an ACCEPT of iptables does not bypass.
+        else:  # firewalld uses a separate nftables table, which an iptables ACCEPT does not bypass.
             tables = ("INPUT", "ufw", "INPUT policy"), ("firewalld",)
             verdicts = [find_verdict(self.chains, names, packet) for names in tables]
         return all(verdict in ("", "ACCEPT") for verdict in verdicts)
@@ -263,7 +263,7 @@ class Machine:
         )
 
     def with_address(self, interface: str, address: InterfaceAddress) -> Machine:
-        """Return a copy with one more address on an interface; raise KeyError if there is no such interface."""
+        """Return a copy with an address added to an interface, or raise KeyError if the interface does not exist."""
         old = self.find_interface(interface)
         if old is None:
             raise KeyError(interface)

@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from hasim.linux.storage.disks import DiskStorage
 
 _EVENT = 100
-"""The steps of an input's budget that playing one event costs."""
+"""The budget cost in steps of dispatching one event."""
 _LAST = 100 * 365 * 86_400_000
-"""The greatest simulated time in ms. An input that waits for longer is interrupted."""
+"""The maximum simulated time in ms. An input that waits beyond it is interrupted."""
 
 Data = TypeVar("Data")
 Handler = Callable[[Any, ScheduledEvent[Data]], None]
@@ -49,7 +49,7 @@ class MutableWorld:
     """
 
     logs = True
-    """Whether logs are written. Nothing that happens depends on them, and of thousands of worlds nobody reads them."""
+    """Whether logs are written. They do not affect the simulation, so bulk runs can disable them."""
 
     def __init__(self, world: World) -> None:
         self.world = world

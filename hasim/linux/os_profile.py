@@ -10,7 +10,7 @@ from hasim.cib import Dialect
 
 @dataclass(frozen=True, slots=True)
 class ApacheLayout:
-    """Where a family of distributions installs the Apache HTTP Server."""
+    """The installation paths of the Apache HTTP Server in a distribution family."""
 
     program: str
     unit: str

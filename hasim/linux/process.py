@@ -64,7 +64,7 @@ class ExitStatus:
 
     @property
     def clean(self) -> bool:
-        """What systemd calls a clean exit: status 0, or one of the signals HUP, INT, TERM, PIPE."""
+        """Whether systemd considers the exit clean (status 0, or the signal HUP, INT, TERM, or PIPE)."""
         return self.signal in (HUP, INT, TERM, SIGNALS["PIPE"]) if self.signal else self.status == 0
 
 
@@ -76,7 +76,7 @@ class ProcessTable:
     next_pid: int = 1200
 
     def add(self, process: Process) -> ProcessTable:
-        """Return a copy with one more process; later processes get higher ids."""
+        """Return a copy with a process added. Later processes get higher IDs."""
         return ProcessTable({**self.by_pid, process.pid: process}, max(self.next_pid, process.pid + 1))
 
     def remove(self, pid: int) -> ProcessTable:
@@ -94,7 +94,7 @@ class ProcessTable:
 
 
 GRACEFUL = frozenset({"corosync", "pacemakerd", "httpd", "apache2", "pacemaker-remoted", "pacemaker_remoted"})
-"""Programs that handle signals by themselves: `ProcessSignalled` is emitted, and they end when they are ready."""
+"""Programs that handle signals through `ProcessSignalled` events and decide for themselves when to exit."""
 
 
 def spawn(

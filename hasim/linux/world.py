@@ -46,7 +46,7 @@ class EventRecord:
     time : int
         Simulated time in ms since the start.
     node : str
-        Where it happened; "" for the whole cluster.
+        The node on which the event occurred, or "" for the whole cluster.
     text : str
         A description in English.
     """
@@ -65,7 +65,7 @@ class EventRecord:
 
 @dataclass(frozen=True, slots=True)
 class World:
-    """Machines, disks, the network, and the agenda; :class:`hasim.cluster.world.World` adds the cluster software.
+    """Machines, disks, network, and event queue. :class:`hasim.cluster.world.World` adds the cluster software.
 
     ``start`` is the wall-clock time at simulated time 0 in epoch seconds, ``time`` the simulated time in ms since then.
     ``records`` are those of the input that led to this world.

@@ -18,13 +18,13 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 STEPS = 1_000_000
-"""Steps of one input."""
+"""The maximum number of steps per input."""
 CHARACTERS = 10_000_000
-"""The most characters that one input may produce, whether they are shown, stored or discarded."""
+"""The maximum number of characters that one input may produce, whether shown, stored, or discarded."""
 DEPTH = 200
-"""The greatest depth to which commands may be nested or call each other."""
+"""The maximum nesting depth of commands and function calls."""
 _FRAMES = 20_000
-"""The recursion limit of Python that this depth needs. The default limit would count the caller's frames too."""
+"""The Python recursion limit needed for the maximum depth. The default limit also counts the caller's frames."""
 
 T = TypeVar("T")
 

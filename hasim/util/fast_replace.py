@@ -12,7 +12,7 @@ Value = TypeVar("Value")
 
 
 def replace(value: Value, /, **changes: Any) -> Value:
-    """Like :func:`dataclasses.replace`, but five times faster for classes with slots.
+    """Replace fields as :func:`dataclasses.replace` does, but five times faster for classes with slots.
 
     Raise TypeError for an unknown field, or if ``__init__`` does more than assign the fields.
     """

@@ -41,18 +41,18 @@ Count = Callable[[int], None]
 _CHARACTERS = 16
 """The number of characters that count as one step of work."""
 _STATES = 2_000
-"""The most states that are cached; when there are more, the cache is cleared."""
+"""The number of cached DFA states above which the cache is cleared."""
 
 
 def _uncounted(work: int) -> None:
-    """Return the default `count`, which ignores the work: without back references it is proportional to the text."""
+    """Ignore the amount of work, which is proportional to the text length without back references."""
 
 
 @dataclass(frozen=True, slots=True)
 class RegexMatch:
     """A match in a text.
 
-    `spans` holds the start and end of the whole match and then of each group; -1 for a group that took no part.
+    `spans` holds the start and end of the whole match and then of each group; -1 for an unmatched group.
     """
 
     text: str
@@ -69,7 +69,7 @@ class RegexMatch:
         return self.spans[1]
 
     def group(self, number: int = 0) -> str:
-        """Return the text that a group matched, "" if it took no part; group 0 is the whole match."""
+        """Return the text that a group matched, or "" if it did not participate. Group 0 is the whole match."""
         start, end = self.spans[2 * number : 2 * number + 2]
         return self.text[start:end] if start >= 0 else ""
 
@@ -256,9 +256,9 @@ _FIRST = frozenset((0,))
 
 
 class _State:
-    """A state of the automaton: the active instructions and the kind of the character before the current place.
+    """A DFA state, consisting of the active instructions and the class of the preceding character.
 
-    `onward` maps the next character ("" for the end of the text) to whether a match ends before it, and the next state.
+    `onward` maps the next character ("" at the end of the text) to whether a match ends before it, and the next state.
     """
 
     __slots__ = ("before", "kernel", "onward")
@@ -279,7 +279,7 @@ class _Automaton:
         self._states: dict[tuple[frozenset[int], str], _State] = {}
 
     def ends(self, text: str, start: int) -> Iterator[int]:
-        """Return the positions at which a match ends that starts at `start` (with `anywhere`, at `start` or later)."""
+        """Return the end positions of the matches that start at `start` (or later, with `anywhere`)."""
         state = self._state(_FIRST, _classify_character(text, start))
         place = start
         while place <= len(text):
@@ -344,12 +344,12 @@ def _is_word(sign: str) -> bool:
 
 
 def _classify_character(text: str, place: int) -> str:
-    """Return the kind of the character before a place: "" for none, "w" for a letter, digit or underscore, else "-"."""
+    """Return the class of the character before a position, which is "" for none, "w" for a word character, or "-"."""
     return "" if place <= 0 or not text else "w" if _is_word(text[place - 1]) else "-"
 
 
 def _is_anchor_match(edge: str, before: str, behind: str) -> bool:
-    r"""Return whether an anchor of this sort matches between two kinds of characters.
+    r"""Return whether an anchor matches between two character classes.
 
     `edge` is ``^`` or ``$``, or the letter of ``\b``, ``\B``, ``\<`` or ``\>``.
     """
@@ -360,7 +360,7 @@ def _is_anchor_match(edge: str, before: str, behind: str) -> bool:
 
 
 def compile_regex(text: str, grammar: RegexSyntax, *, ignore_case: bool = False) -> PosixRegex:
-    """A compiled regular expression, whose work counts towards the budget of the input; raises PatternError."""
+    """Compile a regular expression whose work is charged to the input's budget. Raises PatternError."""
     return get_cached(
         (text, grammar, ignore_case),
         lambda: compile_pattern(text, grammar, ignore_case=ignore_case, count=spend),

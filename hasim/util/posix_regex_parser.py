@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 _LIMIT = 20_000
-"""The most instructions that a pattern may have; nested repetitions multiply them."""
+"""The maximum number of instructions in a pattern. Nested repetitions multiply the count."""
 _REPEATS = 32_767
 _DEPTH = 100
 _CLASSES: dict[str, Callable[[str], bool]] = {
@@ -42,9 +42,10 @@ class PatternError(ValueError):
 class RegexSyntax:
     """A dialect of regular expressions.
 
-    `basic`: operators need a backslash. `leading`: what a repetition operator with nothing before it is, an "error",
-    "itself" (the character) or "nothing" (ignored). `controls`: a backslash with n, t or the like is a control
-    character, in brackets too. `escapes`: in brackets a backslash makes the next character literal.
+    `basic` means that operators need a backslash. `leading` selects how a repetition operator without an operand is
+    treated: as an "error", as "itself" (a literal), or as "nothing" (ignored). `controls` enables escapes for control
+    characters such as newline and tab, also in brackets. `escapes` means that a backslash in brackets makes the next
+    character literal.
     """
 
     basic: bool = False
@@ -52,7 +53,7 @@ class RegexSyntax:
     controls: bool = False
     escapes: bool = False
     lone: bool = True
-    """A closing parenthesis without an opening one is an ordinary character; otherwise it is an error."""
+    """Whether an unmatched closing parenthesis is a literal character rather than an error."""
 
 
 EXTENDED = RegexSyntax()
@@ -65,9 +66,9 @@ AWK = RegexSyntax(leading="itself", controls=True, escapes=True)
 class RegexInstruction:
     """One instruction of a compiled pattern, which does one of five things.
 
-    It takes a character for which `takes` is true, stores the position as a group's start or end (`mark`), requires an
+    It consumes a character that `takes` accepts, stores the position as a group's start or end (`mark`), requires an
     anchor (`edge`), continues at one of several instructions (`targets`, relative to this one, the preferred first), or
-    takes the text that group `back` matched.
+    consumes the text that group `back` matched.
     """
 
     takes: Callable[[str], bool] | None = None
@@ -159,7 +160,7 @@ class _Parser:
         return result
 
     def _bounds(self, operator: str) -> tuple[int, int | None] | None:
-        """Parse the minimum and maximum (None if unbounded) repetitions; return None for a literal brace."""
+        """Parse the minimum and maximum (None if unbounded) repetition counts, or return None for a literal brace."""
         if operator != "{":
             self._skip(operator)
             return {"*": (0, None), "+": (1, None), "?": (0, 1)}[operator]
@@ -195,7 +196,7 @@ class _Parser:
         return [RegexInstruction(takes=self._bracket() if sign == "[" else self._same(sign))]
 
     def _leading(self, operator: str) -> list[RegexInstruction]:
-        """Parse a repetition operator that has nothing before it."""
+        """Parse a repetition operator that has no operand."""
         if self.grammar.leading == "error":
             raise PatternError("Invalid preceding regular expression")
         if self.grammar.leading == "nothing" and self._bounds(operator) is not None:

@@ -13,13 +13,13 @@ from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import format_list, translate
 
 MAX_ROWS: Final = 10
-"""Rows in the short report."""
+"""The maximum number of rows in the short report."""
 MAX_LINES: Final = 15
-"""Lines of the short table, whose rows wrap if the names are long."""
+"""The maximum number of lines in the short table, whose rows wrap if the names are long."""
 MAX_COLUMNS: Final = 3
-"""Services side by side. The verbose report continues with further tables."""
+"""The maximum number of service columns per table. The verbose report continues in additional tables."""
 MAX_NAMES_LENGTH: Final = 24
-"""Characters of a list of daemons or resources, above which the short report prints their number."""
+"""The length of a list of daemons or resources above which the short report prints only their count."""
 NO_EFFECT: Final = "-"
 
 

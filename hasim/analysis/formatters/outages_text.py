@@ -16,11 +16,11 @@ from hasim.analysis.verdict import CheckResult
 from hasim.i18n import format_list, translate
 
 MAX_NAMES: Final = 5
-"""Service names per list."""
+"""The maximum number of service names per list."""
 MAX_OUTCOMES: Final = 3
-"""Distinct outcomes per fault."""
+"""The maximum number of distinct outcomes per fault."""
 MAX_FINDINGS: Final = 3
-"""Root causes, and also keys that a baseline rejects, in the short report."""
+"""The maximum number of root causes, and of keys that a baseline rejects, in the short report."""
 
 
 def format_text(report: OutageReport, lang: str, *, verbose: bool = False, has_baseline: bool = False) -> str:
@@ -51,7 +51,7 @@ def format_preamble(headline: str, result: CheckResult, assumptions: Sequence[st
 
 
 def _format_placement(report: OutageReport, lang: str, limit: int | None) -> list[str]:
-    """Format the initial nodes of the services that run on one node, and say how to read the table."""
+    """Format the initial nodes of the single-node services, and a legend for the table."""
     places = [f"{name} ({nodes[0]})" for name, nodes in report.placement.items() if len(nodes) == 1]
     names = ", ".join(places[:limit]) + (", ..." if places[:limit] != places else "")
     return wrap_text(translate("check.table.start", lang, names=names)) if places else []
@@ -98,7 +98,7 @@ def _format_finding(
 
 
 def format_diagnosis(cause: str, prevention: str, lang: str) -> list[str]:
-    """Return a labelled paragraph each for the cause and the prevention, if known."""
+    """Return labeled paragraphs for the cause and the prevention, if known."""
     parts = (("check.why", cause), ("check.prevent", prevention))
     return [translate(key, lang, words=text) for key, text in parts if text]
 

@@ -19,8 +19,9 @@ class PatchError(Exception):
 
 
 def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Element | None:
-    """Return the patch from `old` to `new`, or None if they are equal. Versions are ignored unless `versions` is
-    true.
+    """Return the patch from `old` to `new`, or None if they are equal.
+
+    Version attributes are ignored unless `versions` is true.
     """
     if not versions:
         old, new = (root.with_attributes(dict.fromkeys(_VERSION)) for root in (old, new))

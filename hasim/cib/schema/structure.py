@@ -237,7 +237,7 @@ _SIDES = {
     "rsc_order": (("first", "then"),),
     "rsc_ticket": (("rsc",),),
 }
-"""What a constraint without resource sets must have: all attributes of one of these groups."""
+"""The alternative groups of attributes that a constraint without resource sets requires."""
 
 
 def _check_choices(element: Element) -> Iterator[str]:

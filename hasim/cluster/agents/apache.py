@@ -24,13 +24,13 @@ _ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"
 
 
 _cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
-"""Cache by machine and configuration file: the file system that was read, its irrelevant paths, and the result."""
+"""The file system that was read, its irrelevant paths, and the result, by machine and configuration file."""
 
 
 def find_pid_file(machine: Machine, config: str) -> str:
-    """Return the absolute path of the pid file, the last directive with that name deciding.
+    """Return the absolute path from the last PidFile directive.
 
-    It is asked for with every check, so nothing is read again while only logs and pid files have changed.
+    Every monitor calls this function, so the result is cached while only logs and pid files change.
     """
     key = machine.name, config
     files, aside, path = _cache.get(key, (None, (), ""))
@@ -56,7 +56,7 @@ def _make_absolute(path: str, root: str) -> str:
 
 
 def _read(machine: Machine, path: str, directives: dict[str, str], read: list[str], depth: int) -> None:
-    """Read a file and those that it includes; `read` gets the paths of all files and folders that were looked at."""
+    """Read a file and its includes, appending the path of every file and directory examined to `read`."""
     read.append(path)
     file = machine.find_file(path)
     if file is None or depth == 0:
@@ -83,11 +83,11 @@ HTML_END = "</ *html *>"
 _PAGE_PARAMETERS = ("statusurl", "testregex", "testregex10", "testurl", "testconffile")
 
 MONITOR, FIRST_CHECK, NEXT_CHECK = 80, 150, 1000
-"""Durations in ms: a status request; from the start of httpd to the first check; between checks."""
+"""Durations in ms of a status request, of the wait before the first check, and of the interval between checks."""
 GRACEFUL, FORCED, NOTHING_LEFT, LAST_LOOK = 2100, 1000, 80, 1150
-"""Ms until a graceful stop is checked, then between checks; ms of a stop with nothing to do, or after orphans."""
+"""Durations in ms of a graceful stop, a forced-stop check interval, a no-op stop, and the final orphan check."""
 PATIENCE = 10_000
-"""Ms that the server has to end after TERM; the graceful stop before that has half of the operation's timeout."""
+"""Time in ms that the server gets to exit after SIGTERM. The preceding graceful stop gets half the timeout."""
 SILENT = -1
 INVALID = "environment is invalid, resource considered stopped"
 """The exit reason if the program or the configuration file is missing."""
@@ -116,7 +116,7 @@ class Apache(ResourceAgent):
         return int(text) if text.isdecimal() and machine.find_process(int(text)) is not None else 0
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the pid file's process is alive; if the configuration is gone, whether an httpd that used it is."""
+        """Return whether the pid file's process is alive or, if the configuration is missing, an httpd that used it."""
         path = self._config(machine, parameters)
         if machine.find_file(path) is None:
             return any(path in process.command for process in machine.processes.find_by_name(machine.os.apache.process))
@@ -143,7 +143,7 @@ class Apache(ResourceAgent):
         return "" if call.machine.find_file(path) is not None else f"Configuration file {path} not found!"
 
     def _check_status(self, call: AgentCall) -> int:
-        """Check the server: OK, NOT_RUNNING, ERROR for a wrong status page, SILENT if the page does not answer."""
+        """Return the server's status, which is ERROR for an invalid status page and SILENT if there is no response."""
         process = call.machine.find_process(self.pid(call.machine, call.parameters))
         if process is None:
             return NOT_RUNNING
@@ -169,18 +169,19 @@ class Apache(ResourceAgent):
         return ActionResult(state, reason, MONITOR)
 
     def _should_retry(self, call: AgentCall) -> bool:
-        """Whether a recurring monitor without a pid file should try again: five times, but not in dialect 1.1."""
+        """Return whether a recurring monitor should retry without a pid file (five times, except in dialect 1.1)."""
         if call.probe or call.machine.dialect.has_early_agents or len(call.phase) >= len("retry") + 5:
             return False
         return call.machine.find_file(find_pid_file(call.machine, self._config(call.machine, call.parameters))) is None
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start httpd and wait until its status page answers; only the operation's timeout ends the wait."""
+        """Start httpd and wait until its status page responds or the operation times out."""
         missing = self._validate(call)
         if missing:
             return ActionResult(NOT_INSTALLED, INVALID)
         if not call.phase and self.pid(call.machine, call.parameters):
-            return ActionResult(OK, after=MONITOR)  # the agent does not check the status page if httpd runs already
+            # The agent does not check the status page if httpd is already running.
+            return ActionResult(OK, after=MONITOR)
         state = self._check_status(call)
         if state == OK:
             return ActionResult(OK, after=MONITOR)
@@ -198,7 +199,7 @@ class Apache(ResourceAgent):
         return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {find_pid_file(call.machine, path)}"]
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop gracefully, then with TERM; then end the children that a killed parent has left behind."""
+        """Stop the server gracefully, then with SIGTERM, and finally terminate any orphaned workers."""
         if self._validate(call):
             return ActionResult(OK)
         pid = self.pid(call.machine, call.parameters)
@@ -222,7 +223,7 @@ class Apache(ResourceAgent):
             return ActionResult(OK, after=LAST_LOOK if call.phase in _SIGNALS else NOTHING_LEFT)
         phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
         for orphan in orphans:
-            if orphan in call.machine.processes.by_pid:  # killing a parent may have ended it already
+            if orphan in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
                 kill(call.sim, call.node, orphan, signal)
         return ActionPending(phase, FORCED)
 
@@ -238,4 +239,4 @@ _SIGNALS: Mapping[str, tuple[str, int]] = {
     "hung up": ("killed", KILL),
     "killed": ("killed", KILL),
 }
-"""For each phase of ending orphans, the next phase and the signal that it sends."""
+"""The next phase and the signal to send for each phase of terminating orphans."""

@@ -16,7 +16,7 @@ from hasim.util.fast_replace import replace
 
 QUICK, START, PROMOTE = 60, 1100, 120
 SCORES = "5 10 1000 10000"
-"""Scores for: only consistent data; good data only on the peer; good data, peer unknown; certainly good data."""
+"""Promotion scores for data that is only consistent, current on the peer only, current without a peer, or current."""
 
 
 @register_agent("ocf:linbit:drbd")
@@ -39,7 +39,7 @@ class Drbd(ResourceAgent):
     )
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the local copy is up, in any role."""
+        """Return whether the local replica is up, in any role."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role != DOWN
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -67,7 +67,7 @@ class Drbd(ResourceAgent):
         return None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return PROMOTED, OK or NOT_RUNNING by the role; each monitor also updates the promotion score."""
+        """Return PROMOTED, OK, or NOT_RUNNING according to the role, and update the promotion score."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -86,7 +86,7 @@ class Drbd(ResourceAgent):
             drbd_state.diverge(call.sim, call.node, name)
 
     def _update_score(self, call: AgentCall) -> None:
-        """Set the promotion score by the state of the local data and the connection to the peer."""
+        """Set the promotion score according to the local disk state and the connection to the peer."""
         copy = self._get_replica(call)
         consistent, remote, unknown, known = (call.parameters.get("adjust_master_score") or SCORES).split()
         linked = drbd_state.list_connected_peers(call.sim, call.node, self._name(call))
@@ -101,11 +101,11 @@ class Drbd(ResourceAgent):
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Bring the local copy up as Secondary and connect to the peer."""
+        """Bring the local replica up as Secondary and connect to the peer."""
         lacking = self._validate(call)
         if lacking:
             return lacking
-        # Without an OS profile, a replica that was never created counts as ready-made.
+        # Without an OS profile, a replica that was never created is treated as initialized.
         if call.machine.os.name and not call.machine.files.is_file(drbd_state.get_state_path(self._name(call))):
             return ActionResult(ERROR, "No valid meta-data signature found", START)
         drbd_state.bring_up(call.sim, call.node, self._name(call))
@@ -141,7 +141,7 @@ class Drbd(ResourceAgent):
         return is_drbd_in_use(call.sim, call.node, self._name(call))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Take the local copy down; it is marked as outdated if a connected peer stays Primary."""
+        """Take the local replica down, marking it as outdated if a connected peer remains Primary."""
         self._set(call, None)
         copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:

@@ -1,4 +1,4 @@
-"""Dummy: a resource that is only a state file. Deleting the file is its crash."""
+"""The Dummy agent, a resource backed only by a state file. Deleting the file simulates a crash."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Dummy(ResourceAgent):
     reloadable = frozenset({"passwd", "fake", "op_sleep", "fail_start_on", "envfile"})
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """Return the path of the state file: the parameter `state`, else a name made from the resource's id."""
+        """Return the `state` parameter, or a default state file path derived from the resource ID."""
         directory = machine.dialect.state_directory if self.directory == "/run" else self.directory
         return parameters.get("state") or f"{directory}/{type(self).__name__}-{parameters.get('#id', '')}.state"
 
@@ -36,7 +36,7 @@ class Dummy(ResourceAgent):
     def _path(self, call: AgentCall) -> str:
         name = call.request.resource
         if self.drops_instance_number and call.request.meta.get("CRM_meta_globally_unique") != "true":
-            name = name.partition(":")[0]  # also for a removed instance of a unique clone, whose file is left behind
+            name = name.partition(":")[0]  # This also covers the leftover file of a removed unique clone instance.
         return self.state_file(call.machine, {**call.parameters, "#id": name})
 
     def _is_up(self, call: AgentCall) -> bool:
@@ -46,7 +46,7 @@ class Dummy(ResourceAgent):
         """Run an action; with `op_sleep`, most actions first sleep for that many seconds.
 
         A file next to the state file marks the sleep. If the action is killed meanwhile, the file is left behind, and
-        the next monitor takes it for another action in progress and fails, until a stop removes the file.
+        monitors interpret it as a concurrent action and fail until a stop removes the file.
         """
         text = call.parameters.get("op_sleep", "0")
         if call.request.operation not in SLEEPERS or not text.isdecimal() or int(text) == 0:
@@ -61,7 +61,7 @@ class Dummy(ResourceAgent):
         return ActionPending("slept", int(text) * 1000)
 
     def _collide(self, call: AgentCall) -> ActionOutcome:
-        """Another action seems to be in progress: a monitor fails; a start takes this for "not running" and starts."""
+        """Handle an apparently concurrent action. A monitor fails, whereas a start proceeds as if stopped."""
         if call.request.operation == "monitor":
             return ActionResult(ERROR, COLLISION, DURATION)
         return super().execute(call)
@@ -84,23 +84,23 @@ class Dummy(ResourceAgent):
         return ActionResult(OK, after=DURATION + (30_000 if level == "10" else 0))
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Create the state file; on the node of `fail_start_on` the start fails, but creates the file too."""
+        """Create the state file. On the `fail_start_on` node, create the file but report a failure."""
         if not self._is_up(call):
             call.set_machine(call.machine.with_file(self._path(call), "", now=call.sim.now))
         return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Remove the state file, and the file that an action killed during its sleep has left."""
+        """Remove the state file and any marker file left by an action that was killed while sleeping."""
         path = self._path(call)
         call.set_machine(call.machine.without_file(path).without_file(f"{path}.serialized"))
         return ActionResult(OK, after=DURATION)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Stop the resource here; a state file has no data to move."""
+        """Stop the resource on the source node. There is no data to migrate."""
         return self.stop(call)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
-        """Start the resource here; a state file has no data to move."""
+        """Start the resource on the target node. There is no data to migrate."""
         return self.start(call)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
@@ -108,7 +108,7 @@ class Dummy(ResourceAgent):
         return ActionResult(OK, after=DURATION)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:
-        """The same under its newer name; this agent starts the resource if it is stopped."""
+        """Accept new parameter values, starting the resource if it is stopped."""
         return self.start(call)
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
@@ -127,7 +127,7 @@ class HeartbeatDummy(Dummy):
     reloadable = frozenset({"fake"})
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """Return the path of the state file: the parameter `state`, else a name made from the resource's id."""
+        """Return the `state` parameter, or a default state file path derived from the resource ID."""
         return parameters.get("state") or f"{self.directory}/Dummy-{parameters.get('#id', '')}.state"
 
     def monitor(self, call: AgentCall) -> ActionOutcome:

@@ -25,9 +25,9 @@ from hasim.util.fast_replace import replace
 
 START, MONITOR, STOP = 180, 60, 120
 GIVE_UP = 6000
-"""Time in ms for which the agent tries to unmount something busy."""
+"""Time in ms for which the agent retries unmounting a busy file system."""
 NEEDED = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
-"""The programs that the agent asks for before any action, in packages that a small installation may lack."""
+"""Programs that the agent requires for every action and that a minimal installation may lack."""
 CLUSTER_AWARE = frozenset({"gfs2", "ocfs2", "nfs", "nfs4", "cifs", "smbfs", "glusterfs", "ceph", "tmpfs", "none"})
 """File system types that several machines may mount at the same time."""
 SINGLE = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jfs"})
@@ -84,12 +84,12 @@ class Filesystem(ResourceAgent):
         return ActionResult(OK, after=MONITOR)
 
     def _is_readable(self, call: AgentCall, device: str) -> bool:
-        """Return whether the device can be read: its disk may be out of reach though it is mounted."""
+        """Return whether the device is readable. A mounted disk may have become inaccessible."""
         place = get_volume_key(call.sim, call.node, device)
         return is_block_device(call.machine, device) and can_reach(call.sim, call.node, place)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Mount the device; fails if it is missing, has no such file system, is read-only or out of reach."""
+        """Mount the device. Fails if it is missing, read-only, inaccessible, or lacks the configured file system."""
         lacking = self._validate(call) or self._is_unsafe_clone(call)
         if lacking:
             return lacking
@@ -118,7 +118,7 @@ class Filesystem(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def _is_unsafe_clone(self, call: AgentCall) -> ActionResult | None:
-        """Return whether the resource is a clone of a file system that only one machine may mount."""
+        """Return an error if the resource is a clone of a file system that only one machine may mount."""
         fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
         cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
         if not cloned or fstype not in SINGLE or "ro" in options or is_true(call.parameters.get("force_clones")):
@@ -143,9 +143,9 @@ class Filesystem(ResourceAgent):
                 )
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Unmount the directory and everything below it; kills the processes in it, unless force_unmount says no.
+        """Unmount the directory and its submounts, killing the processes that use them unless force_unmount is false.
 
-        A file system that the NFS server exports is busy, which no signal changes: the agent gives up after 6 seconds.
+        A file system exported over NFS stays busy regardless of signals, so the agent gives up after 6 seconds.
         """
         lacking = self._validate(call)
         directory = call.parameters.get("directory", "").rstrip("/") or "/"

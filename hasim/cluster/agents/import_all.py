@@ -1,4 +1,4 @@
-"""Importing this module imports every module of this package and of those in it, and so registers all agents."""
+"""Registration of all agents, by importing every module in this package and its subpackages."""
 
 from __future__ import annotations
 

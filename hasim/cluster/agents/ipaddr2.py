@@ -73,7 +73,7 @@ class IPaddr2(ResourceAgent):
         return None
 
     def _find_interface(self, machine: Machine, parameters: Mapping[str, str]) -> NetworkInterface | None:
-        """The interface to use: the one of the parameter `nic`, else the one whose network contains the address."""
+        """Return the interface named by `nic`, or else the one whose network contains the address."""
         nic = parameters.get("nic", "")
         if nic:
             return machine.find_interface(nic)
@@ -123,7 +123,7 @@ class IPaddr2(ResourceAgent):
         return InterfaceAddress(parameters["ip"], network.prefixlen, broadcast, label)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Remove the address; OK also if it is not there."""
+        """Remove the address. Succeeds if it is already absent."""
         if self._find_holder(call.machine, call.parameters) is not None:
             call.set_machine(call.machine.without_address(call.parameters["ip"]))
         return ActionResult(OK, after=STOP)

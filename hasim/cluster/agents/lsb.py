@@ -1,4 +1,4 @@
-"""The lsb resource class. A packaged init script controls a systemd unit; any other runs a daemon of its name."""
+"""The lsb resource class. A packaged init script controls a systemd unit, and any other runs a same-named daemon."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class InitScript(ResourceAgent):
         return file is not None and bool(file.mode & 0o111) and str(file.content) == render_init_script(script)
 
     def execute(self, call: AgentCall) -> ActionOutcome:
-        """Run an action; a packaged script leaves it to systemd."""
+        """Run an action. A packaged script delegates it to systemd."""
         is_packaged = self._is_packaged(call.machine, call.request.type)
         return SystemdUnit().execute(call) if is_packaged else super().execute(call)
 
@@ -43,7 +43,7 @@ class InitScript(ResourceAgent):
         return file is None or not file.mode & 0o111
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Run the script's `status`, which finds out whether the daemon is alive."""
+        """Run the script's `status` action, which checks whether the daemon is alive."""
         if self._missing(call):
             return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS)
         return ActionResult(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS)
@@ -58,7 +58,7 @@ class InitScript(ResourceAgent):
         return ActionResult(OK, after=ACTION)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the daemon; OK also if it is not running."""
+        """Stop the daemon. Succeeds if it is already stopped."""
         for pid in self._daemon(call.machine, call.request.type):
             kill(call.sim, call.node, pid, TERM)
         return ActionResult(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION)

@@ -1,4 +1,4 @@
-"""The node attributes that monitoring agents publish, and the rules that depend on attributes from elsewhere.
+"""The node attributes that monitoring agents publish, and the rules that depend on externally set attributes.
 
 Names and defaults are those of the agents in Pacemaker 2.1, resource-agents 4.12 and Lustre. Agents are identified by
 type alone, because vendors ship copies under their own providers.

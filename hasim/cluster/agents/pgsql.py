@@ -1,7 +1,7 @@
-"""pgsql: a database server, alone or as primary and standbys, whose promotion scores follow the replication.
+"""The pgsql agent, which runs PostgreSQL standalone or as a primary with standbys.
 
-Simulated are the server's process, the data's position (how many primaries its timeline has seen), streaming over the
-network, and the lock file with which the agent keeps a crashed primary from coming back with data of its own.
+The model covers the server process, the data position (the number of primaries in its timeline), streaming over the
+network, and the lock file that prevents a crashed primary from restarting with diverged data.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from hasim.linux.process import TERM, kill, spawn
 QUICK, START, STOP, PROMOTE = 120, 1300, 1200, 1500
 DATA, TMP = "/var/lib/pgsql/data", "/var/lib/pgsql/tmp"
 POSITION = "hasim_position"
-"""The name of the file in the data directory that has the position."""
+"""The name of the file in the data directory that stores the data position."""
 BEST, STREAMING, NEVER = "1000", "100", "-INFINITY"
 
 
@@ -62,7 +62,7 @@ class Pgsql(ResourceAgent):
         return f"{call.parameters.get('tmpdir') or TMP}/PGSQL.lock"
 
     def _role(self, call: AgentCall, node: str = "") -> str:
-        """Return the role of the server on a node, ``primary`` or ``standby``; "" if it does not run."""
+        """Return the server's role on a node (``primary`` or ``standby``), or "" if it is not running."""
         machine = call.sim.machines[node or call.node]
         pid = self._server(machine, call.parameters) if machine.on else None
         process = machine.find_process(pid) if pid else None
@@ -97,7 +97,7 @@ class Pgsql(ResourceAgent):
         return ActionResult(PROMOTED if role == "primary" else OK, after=QUICK)
 
     def _update_status(self, call: AgentCall, role: str) -> None:
-        """Set the attributes for status and data status, and the promotion score, by the state of the replication."""
+        """Update the status attributes and the promotion score according to the replication state."""
         if role == "primary":
             self._publish(call, "PRI", "LATEST", BEST)
         elif primary := self._find_primary(call):
@@ -111,7 +111,7 @@ class Pgsql(ResourceAgent):
             self._publish(call, "HS:alone", "DISCONNECT", NEVER)
 
     def _is_best(self, call: AgentCall) -> bool:
-        """Whether this standby has the newest data of all reachable ones; the first by name wins among equals."""
+        """Return whether this standby has the newest data among all reachable standbys, with ties broken by name."""
         reachable = [
             n for n in call.sim.nodes if n != call.node and can_reach_peer(call.sim, call.node, n, "tcp", 5432)
         ]
@@ -126,7 +126,7 @@ class Pgsql(ResourceAgent):
         attributes.update(call.sim, call.node, call.node, f"master-{resource}", score)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the server, with replication as a standby; fails if a crashed primary has left its lock file."""
+        """Start the server, as a standby if replication is enabled. Fails if a crashed primary left its lock file."""
         if call.parameters.get("rep_mode", "none") not in ("none", "async", "sync", "slave"):
             return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", QUICK)
         if self._role(call):
@@ -166,7 +166,7 @@ class Pgsql(ResourceAgent):
         return ActionResult(OK, after=PROMOTE)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server: a primary cannot become a standby while it runs."""
+        """Stop the server, because a running primary cannot become a standby."""
         if not self._replicates(call):
             return ActionResult(UNIMPLEMENTED, after=QUICK)
         return self.stop(call)

@@ -14,11 +14,10 @@ from hasim.linux.services import postgres
 from hasim.linux.services.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, RECOVERY_CONF, SHUT_DOWN, SIGNAL
 
 ARGUMENTS, FAILED_PROMOTED = 2, 9
-"""Further exit statuses: the machine's files do not fit; a promoted instance has failed."""
+"""The exit statuses for an invalid local configuration and for a failed promoted instance."""
 QUICK, START, STOP, PROMOTE, RECOVERY = 200, 1300, 1200, 1200, 2500
 FIRST, BEST, STEP, CUT_OFF = "1", 1000, 10, "-1000"
-"""Promotion scores: of the server that was a primary before the first start; of the best standby, and how much less the
-next one has; of a node whose server does not follow."""
+"""Promotion scores of the initial primary and the best standby, the decrement per rank, and a disconnected standby."""
 
 
 @register_agent("ocf:heartbeat:pgsqlms")
@@ -50,7 +49,7 @@ class Pgsqlms(ResourceAgent):
         return postgres.get_role(machine, self._data(parameters)) == PRIMARY
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return the error for missing programs, or a data directory that is no standby's of this node."""
+        """Return an error if programs are missing or the data directory is not configured as this node's standby."""
         data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
         if call.machine.find_file(f"{bindir}/pg_ctl") is None:
             return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
@@ -93,7 +92,7 @@ class Pgsqlms(ResourceAgent):
         return ActionResult(state, reason if state == FAILED_PROMOTED else "", QUICK)
 
     def _score_standbys(self, call: AgentCall) -> None:
-        """Score the standbys by name, since all have the same data here; who is not connected may not be promoted."""
+        """Rank the standbys by name, since all have the same data. Disconnected standbys cannot be promoted."""
         members = call.sim.stacks[call.node].corosync
         others = [node for node in (members.members if members else ()) if node != call.node]
         linked = [
@@ -117,7 +116,7 @@ class Pgsqlms(ResourceAgent):
         return known is not None and any(known.values.values())
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the server as a standby. The very first time, the one that was a primary may be promoted."""
+        """Start the server as a standby. On the first start, a former primary becomes eligible for promotion."""
         lacking = self._validate(call)
         state = self._state(call)
         if lacking or state == OK:
@@ -145,7 +144,7 @@ class Pgsqlms(ResourceAgent):
         spawn(call.sim, call.node, "postgres", f"{bindir}/postgres -D {self._data(call.parameters)}", user=user)
 
     def _terminate(self, call: AgentCall) -> None:
-        """Stop the server in order; one that has crashed is started before, so that it recovers."""
+        """Shut down the server cleanly, first starting a crashed server so that it recovers."""
         if self._state(call) in (FAILED_PROMOTED, ERROR):
             self._launch(call)
         process = postgres.find_server(call.machine, self._data(call.parameters))
@@ -153,7 +152,7 @@ class Pgsqlms(ResourceAgent):
             kill(call.sim, call.node, process.pid, TERM)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server; fails if it does not end."""
+        """Stop the server. Fails if it does not exit."""
         lacking = self._validate(call)
         if lacking or self._state(call) == NOT_RUNNING:
             return lacking or ActionResult(OK, after=QUICK)
@@ -175,14 +174,14 @@ class Pgsqlms(ResourceAgent):
         )
 
     def promote(self, call: AgentCall) -> ActionOutcome:
-        """Make the standby a primary."""
+        """Promote the standby to primary."""
         state = self._state(call)
         if state == OK:
             postgres.promote(call.sim, call.node, self._data(call.parameters))
         return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
-        """Let a standby that has lost its primary look for the next one."""
+        """Reconnect a standby that has lost its primary to the new primary."""
         if self._state(call) == OK:
             postgres.follow(call.sim, call.node, self._data(call.parameters))
         return ActionResult(OK, after=QUICK)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
 PROBE, STOP, PACE = 25, 40, 1000
-"""Durations in ms: a probe of a stopped resource; a stop; between two packets to one host."""
+"""Durations in ms of a probe of a stopped resource, of a stop, and of the interval between packets to one host."""
 OVERHEAD = 100
 _UNITS = {"ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000, "hr": 3_600_000}
 
@@ -43,7 +43,7 @@ def is_pingable(sim: Simulation, node: str, address: str) -> bool:
 
 
 def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
-    """Seconds to wait for a host that does not answer; by default its share of the operation's timeout."""
+    """Return the ping timeout in seconds, by default the host's share of the operation timeout."""
     timeout = re.fullmatch(r"([0-9]{1,9})(.*)", call.parameters.get("timeout", ""))
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
     seconds = int(timeout[1]) * _UNITS.get(timeout[2], 1000) // 1000 if timeout else share
@@ -69,7 +69,7 @@ class Ping(ResourceAgent):
         return machine.find_file(self._pid_file(machine, parameters)) is not None
 
     def _ping_hosts(self, call: AgentCall) -> tuple[int, int]:
-        """Ping every host: (how many of them answer, the duration in ms)."""
+        """Ping every host and return the number of responding hosts and the duration in ms."""
         hosts = call.parameters.get("host_list", "").split()
         attempts = _parse_number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_early_agents else 3)
         timeout = _read_timeout(call, len(hosts), attempts)

@@ -15,9 +15,9 @@ def set_promotion_score(call: AgentCall, score: str | None) -> None:
 
 
 def has_imported_score(call: AgentCall) -> bool:
-    """Return whether a recurring monitor finds the score, or lack of one, that the imported status records.
+    """Return whether this is a recurring monitor and the promotion score still matches the imported status.
 
-    The real agent's monitor left this score in place, so the simulated one must not replace it.
+    The real agent's monitor left this score unchanged, so the simulated monitor must not replace it.
     """
     recorded = call.sim.imported_status.promotion.get(call.request.resource, {}).get(call.node)
     if recorded is None or not call.request.interval:
@@ -27,7 +27,7 @@ def has_imported_score(call: AgentCall) -> bool:
 
 
 def _find_target(call: AgentCall) -> str:
-    """Return the node that holds the attribute: with ``container-attribute-target=host``, the host of a guest."""
+    """Return the node that stores the attribute, which is a guest's host if ``container-attribute-target=host``."""
     host = call.sim.network.carriers.get(call.node)
     router = find_router_node(call.sim, call.node) if host else ""
     cib = call.sim.stacks[router].cib if router else None

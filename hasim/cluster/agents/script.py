@@ -39,12 +39,12 @@ _FOREVER_MS = 10**13
 _MAX_REASON_LENGTH = 128
 _MAX_LOGGED_LINES = 20
 _CHARGED_SHARE = 10
-"""An input pays for one in so many steps of its scripts, so that it can wait for many runs of a monitor."""
+"""One in this many script steps counts against an input's budget, so that an input can span many monitor runs."""
 _DEGRADED = {190: OK, 191: PROMOTED}
 _STATUS_AFTER = {
     "start": OK, "demote": OK, "migrate_from": OK, "promote": PROMOTED, "stop": NOT_RUNNING, "migrate_to": NOT_RUNNING
 }  # fmt: skip
-"""What a monitor should return after each successful action."""
+"""The expected monitor status after each successful action."""
 
 
 class ScriptCommand(NamedTuple):
@@ -57,11 +57,11 @@ class ScriptCommand(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ScriptRun:
-    """The result of running a script up to its end or its next wait.
+    """The result of running a script until it exits or blocks.
 
-    A waiting script has a ``continuation``, with which it resumes after ``delay`` ms. ``refusal`` says why it could
-    not be simulated; ``is_endless`` is true if it exceeded its budget. ``is_local`` is true if it read nothing but
-    the state of its machine. ``steps`` is the work of this run.
+    A blocked script resumes from ``continuation`` after ``delay`` ms. ``refusal`` is the reason it could not be
+    simulated, and ``is_endless`` is true if it exceeded its budget. ``is_local`` is true if it read only the state of
+    its machine. ``steps`` is the number of steps executed in this run.
     """
 
     status: int = ERROR
@@ -97,7 +97,7 @@ class ScratchCluster(Simulation):
 
 
 class _Progress(NamedTuple):
-    """An action in progress: its command, the machine when it began, and where the script continues."""
+    """The command, initial machine state, and continuation of an action in progress."""
 
     command: ScriptCommand
     before: Machine
@@ -106,7 +106,7 @@ class _Progress(NamedTuple):
 
 @register_agent(SCRIPT)
 class ScriptAgent(ResourceAgent):
-    """Runs the file of an OCF agent in the simulated shell."""
+    """An OCF agent whose script runs in the simulated shell."""
 
     has_metadata = False
     phases = (_RUNNING, _ENDLESS)
@@ -120,7 +120,7 @@ class ScriptAgent(ResourceAgent):
         return _query_status(machine, parameters) == PROMOTED
 
     def execute(self, call: AgentCall) -> ActionOutcome:
-        """Run the script until it ends or waits."""
+        """Run the script until it exits or blocks."""
         if not call.phase:
             # The script must run in an event of its own, not within the daemon that requested the action.
             return ActionPending(_RUNNING, _STARTUP_MS)
@@ -186,7 +186,7 @@ def build_environment(machine: Machine, request: OperationRequest) -> dict[str, 
 
 
 def _store_report(call: AgentCall, rc: int) -> None:
-    """Remember the resource's status according to this action, for :func:`_query_status`."""
+    """Store the resource status that this action implies, for use by :func:`_query_status`."""
     request, reports = call.request, call.machine.agent_reports
     if request.operation == "monitor":
         status = _DEGRADED.get(rc, rc)
@@ -204,7 +204,7 @@ _recent_runs: deque[tuple[ScriptCommand, Machine, ScriptRun]] = deque(maxlen=64)
 
 
 def _run_on_copy(machine: Machine, command: ScriptCommand) -> ScriptRun:
-    """Run an action on a copy of a machine. Views ask after every event, so recent results are reused."""
+    """Run an action on a copy of a machine. Results are cached because views query the status after every event."""
     for cached_command, cached_machine, run in tuple(_recent_runs):
         if cached_command == command and _is_equivalent(machine, cached_machine):
             return run
@@ -214,7 +214,7 @@ def _run_on_copy(machine: Machine, command: ScriptCommand) -> ScriptRun:
 
 
 def _is_equivalent(first: Machine, second: Machine) -> bool:
-    """Return whether two machines differ in nothing but Pacemaker's files, the logs and the login shell."""
+    """Return whether two machines are equal apart from Pacemaker's files, the logs, and the login shell."""
     return first is second or (
         first.processes is second.processes
         and first.units is second.units
@@ -224,9 +224,9 @@ def _is_equivalent(first: Machine, second: Machine) -> bool:
 
 
 def _query_status(machine: Machine, parameters: Mapping[str, str]) -> int:
-    """Return the exit status that a monitor would have now.
+    """Return the exit status that a monitor would currently return.
 
-    A monitor that needs more than its machine cannot run on a copy. The status of the latest action is used for it.
+    A monitor that accesses anything outside its machine cannot run on a copy, so the latest action's status is used.
     """
     resource, provider, type_ = (parameters.get(name, "") for name in ("#id", "#provider", "#type"))
     report = machine.agent_reports.get(resource, AgentReport(NOT_RUNNING, {}))

@@ -20,7 +20,7 @@ from hasim.linux.services.servers.lifecycle import find_mysqld, find_server, sta
 MONITOR, START, STOP, DATABASE_START = 60, 200, 1100, 2100
 """Durations in ms. The real agents sleep for a second after a stop, and for two after the start of a database."""
 KILL_MARGIN = 5000
-"""A server that ignores TERM is killed this many ms before the operation times out."""
+"""Time in ms before the operation timeout at which a server that ignores SIGTERM is killed."""
 
 
 def _stop_process(call: AgentCall, process: Process | None) -> ActionOutcome:
@@ -82,7 +82,7 @@ class PidFileAgent(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server; OK also if it is not running."""
+        """Stop the server. Succeeds if it is already stopped."""
         return _stop_process(call, self._find_process(call.machine, call.parameters))
 
 
@@ -129,7 +129,7 @@ class NginxAgent(PidFileAgent):
         return ActionResult(OK if has_match(response, pattern) else ERROR, after=MONITOR)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
-        """Make the server read its configuration again, or start it."""
+        """Reload the server's configuration, or start the server if it is not running."""
         process = self._find_process(call.machine, call.parameters)
         if process is None:
             return self.start(call)
@@ -150,7 +150,7 @@ class HaproxyAgent(PidFileAgent):
         return [self.program, "-f", parameters.get("conffile") or haproxy.CONFIG, "-p", "/run/haproxy.pid"]
 
     def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """Return the pid file on the command line."""
+        """Return the pid file specified on the command line."""
         return self.build_command(parameters)[-1]
 
 
@@ -221,6 +221,6 @@ class MysqlAgent(StubAgent):
         return ActionResult(OK, after=DATABASE_START)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server; OK also if it is not running."""
+        """Stop the server. Succeeds if it is already stopped."""
         self._update_score(call, None)
         return _stop_process(call, self._process(call))

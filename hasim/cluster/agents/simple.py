@@ -1,4 +1,4 @@
-"""Small agents: anything (runs any program as a daemon), MailTo (reports starts and stops), Delay (only takes time)."""
+"""The anything (runs any program as a daemon), MailTo (reports starts and stops), and Delay (sleeps) agents."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ class AnythingAgent(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Send TERM to the process; fails if it does not end, for example because it is suspended."""
+        """Send SIGTERM to the process. Fails if it does not exit, for example because it is suspended."""
         pid = self._pid(call)
         if pid is not None:
             kill(call.sim, call.node, pid, TERM)
@@ -102,7 +102,7 @@ class MailTo(StateFileAgent):
         return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Send a mail about the takeover."""
+        """Send an email about the takeover."""
         if not call.parameters.get("email"):
             return ActionResult(NOT_CONFIGURED, after=QUICK)
         self._mail(call, "Takeover in progress")
@@ -110,7 +110,7 @@ class MailTo(StateFileAgent):
         return ActionResult(OK, after=QUICK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Send a mail that the resource is leaving this node."""
+        """Send an email reporting that the resource is leaving this node."""
         if self._is_up(call) and call.parameters.get("email"):
             self._mail(call, "Migrating resource away")
         self._set(call, False)

@@ -1,4 +1,4 @@
-"""Stateful: a promotable resource that is only a state file."""
+"""The Stateful agent, a promotable resource backed only by a state file."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ class Stateful(ResourceAgent):
         return self._become(call, False) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Delete the promotion score and stop; a promoted instance is not stopped."""
+        """Delete the promotion score and stop the resource, unless it is promoted."""
         self._score(call, None)
         if self._state(call).lower() in PROMOTED_WORDS:
             return ActionResult(PROMOTED, after=DURATION)
@@ -83,7 +83,7 @@ class Stateful(ResourceAgent):
         return ActionResult(OK, after=DURATION)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:
-        """Accept new parameters; nothing has to be done."""
+        """Accept new parameters without taking any action."""
         return ActionResult(OK, after=20)
 
     def notify(self, call: AgentCall) -> ActionOutcome:

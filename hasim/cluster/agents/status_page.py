@@ -1,4 +1,4 @@
-"""The request with which the agents of web servers check a status page."""
+"""HTTP requests that web server agents use to check a status page."""
 
 from __future__ import annotations
 

@@ -54,7 +54,7 @@ class StonithResource(ResourceAgent):
             )
 
     def _check(self, call: AgentCall) -> FenceResult:
-        """Run the fence agent's monitor; `pcmk_monitor_retries` is how often a device that does not answer is tried."""
+        """Run the fence agent's monitor action, trying an unresponsive device up to `pcmk_monitor_retries` times."""
         kind = find_fence_agent(call.request.type, call.sim.stub_agents)
         assert kind is not None, f"no fence agent {call.request.type}"
         effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
@@ -67,7 +67,7 @@ class StonithResource(ResourceAgent):
         return executor is not None and call.request.resource in executor.devices
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Check once that the device answers, then record it as started."""
+        """Check once that the device responds, then record it as started."""
         if call.sim.stacks[call.node].fencer is None:
             return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
         effect = self._check(call)
@@ -82,7 +82,7 @@ class StonithResource(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """NOT_RUNNING if the device was not started here; a monitor that is no probe also asks the device."""
+        """Return NOT_RUNNING if the device is not started on this node. Except in probes, also query the device."""
         if call.request.interval and call.sim.stacks[call.node].fencer is None:
             return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
         if not self._started(call):

@@ -41,9 +41,9 @@ DEFAULT_PATHS: Final = {
 }
 """Default data directories of databases."""
 EMPTY: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
-"""How a start ends where the directory of the data is there, but empty."""
+"""The exit status of a start when the data directory exists but is empty, by parameter name."""
 STRICT: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
-"""Types of agents that take a missing file for a wrong configuration, after which they are started nowhere."""
+"""Agent types that treat a missing path as a configuration error, which prevents a start on any node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +69,7 @@ def check_prerequisites(call: AgentCall) -> ActionResult | None:
 
 
 def find_dependent_processes(call: AgentCall) -> list[Process]:
-    """Return the processes on the machine that need the resource, as far as no other resource gives them the same."""
+    """Return the machine's processes that depend on the resource and have no alternative provider."""
     name, known = call.request.resource.partition(":")[0], _read_local_prerequisites(call)
     dependents = []
     for process in call.machine.processes.by_pid.values():
@@ -154,16 +154,14 @@ def _find_device_providers(primitive: Element, known: list[Element]) -> Iterator
 
 
 def _find_drbd_providers(device: str, known: list[Element]) -> tuple[Element, ...]:
-    """Find the DRBD resource of a device. Minor numbers are not in the CIB, so a match by number must be
-    unambiguous.
-    """
+    """Find the DRBD resource of a device. The CIB has no minor numbers, so a match by number must be unambiguous."""
     if named := re.match(r"/dev/drbd/by-res/([^/]+)", device):
         return tuple(candidate for candidate in known if read_parameters(candidate).get("drbd_resource") == named[1])
     return tuple(known) if len(known) == 1 and device.startswith("/dev/drbd") else ()
 
 
 def _has_volume(primitive: Element, device: str) -> bool:
-    """Return whether a resource activates the volume group, or the one volume of it, that a device is."""
+    """Return whether a resource activates the logical volume of a device, either alone or with its volume group."""
     parameters = read_parameters(primitive)
     group, volume = parameters.get("vgname") or parameters.get("volgrpname") or "", parameters.get("lvname") or ""
     if not group or primitive.get("type") not in ("LVM", "LVM-activate"):

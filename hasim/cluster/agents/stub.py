@@ -46,7 +46,7 @@ def get_pid_file(resource: str) -> str:
 
 @register_agent("stand-in")
 class StubAgent(ResourceAgent):
-    """Acts under any agent's name; of a promotable clone, the promoted instance has the higher promotion score."""
+    """A stand-in for any agent. In a promotable clone, the promoted instance has the highest promotion score."""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether a process of the resource, or of one of its instances, is alive."""
@@ -65,7 +65,7 @@ class StubAgent(ResourceAgent):
         return next((process for process in processes if process.data.get("resource") == call.request.resource), None)
 
     def _update_score(self, call: AgentCall, promoted: bool | None) -> None:
-        """Set this node's promotion score; with None for `promoted`, delete it because the resource is stopped."""
+        """Set this node's promotion score, or delete it if `promoted` is None (the resource is stopped)."""
         resource = call.request.resource
         if resource.partition(":")[0] in find_promotable(call):
             score = (
@@ -90,7 +90,7 @@ class StubAgent(ResourceAgent):
         attributes.update(call.sim, call.node, call.node, attribute.name, value)
 
     def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
-        """Return the machine that the process runs: a virtual machine that is a guest node, or a bundle's container."""
+        """Return the guest that the process runs, which is a guest node's virtual machine or a bundle's container."""
         guest = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
         return {INSIDE: guest, MOVED: call.request.operation == "migrate_from"} if guest is not None else {}
 
@@ -106,7 +106,7 @@ class StubAgent(ResourceAgent):
         return ActionResult(PROMOTED if promoted else OK, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the process, unpromoted, unless it is running; fails without the storage that it needs."""
+        """Start the process unpromoted unless it is running. Fails if required storage is unavailable."""
         if self._process(call) is None:
             if missing := check_prerequisites(call):
                 return missing
@@ -120,7 +120,7 @@ class StubAgent(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the process; OK also if it is not running."""
+        """Stop the process. Succeeds if it is already stopped."""
         process = self._process(call)
         if process is not None and (waits := self._check_in_use(call)):
             return waits
@@ -158,13 +158,13 @@ class StubAgent(ResourceAgent):
         return ActionResult(OK, after=TURN)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
-        """Promote the running process; NOT_RUNNING if there is none. DRBD waits for another Primary to step down."""
+        """Promote the process, or return NOT_RUNNING if it is stopped. DRBD waits until another Primary is demoted."""
         return (
             ActionPending("held", AGAIN) if self._is_promotion_blocked(call) else self._change_role(call, promoted=True)
         )
 
     def _is_promotion_blocked(self, call: AgentCall) -> bool:
-        """Return whether DRBD refuses a second Primary: it is connected to one, and the clone is to have no more."""
+        """Return whether DRBD refuses promotion because a connected peer is Primary and the clone allows only one."""
         name = call.request.resource.partition(":")[0]
         if call.request.type != "drbd" or find_promotable(call).get(name, 1) > 1:
             return False
@@ -172,7 +172,7 @@ class StubAgent(ResourceAgent):
         return any(self.is_promoted(call.sim.machines[peer], {"#id": name}) for peer in others)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
-        """Demote the running process; NOT_RUNNING if there is none."""
+        """Demote the process, or return NOT_RUNNING if it is stopped."""
         return self._check_in_use(call) or self._change_role(call, promoted=False)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
@@ -180,7 +180,7 @@ class StubAgent(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Stop the resource on the source node; a machine in it keeps running until the target has taken it over."""
+        """Stop the resource on the source node. Its guest keeps running until the target node has taken over."""
         return ActionResult(OK, after=STOP) if self._get_guest(call) else self.stop(call)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
@@ -205,11 +205,11 @@ class ContainerAgent(StubAgent):
 
 
 def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promoted: bool) -> str | None:
-    """Return the promotion score of an instance, None if it has none.
+    """Return the promotion score of an instance, or None if it has none.
 
-    If the recorded status has promotion scores, the promoted instance gets the highest of them, and any other instance
-    the one recorded for its node: an instance that could not be promoted still cannot. Only if that is the highest
-    score, as on the node that was promoted, it gets the lowest score that is not negative instead.
+    If the imported status has promotion scores, the promoted instance gets the highest one. Every other instance gets
+    the score recorded for its node, so an instance that could not be promoted still cannot be. If that score is the
+    highest, as on the formerly promoted node, the instance gets the lowest non-negative score instead.
     """
     if not recorded:
         return PROMOTED_SCORE if promoted else UNPROMOTED_SCORE
@@ -221,12 +221,12 @@ def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promote
 
 
 def _parse_score(score: str) -> int:
-    """Return a score as a number; an instance without a score counts as -1, as it cannot be promoted."""
+    """Convert a score to an integer. A missing score counts as -1 because the instance cannot be promoted."""
     return parse_score(score, -1)
 
 
 def find_promotable(call: AgentCall) -> Mapping[str, int]:
-    """All primitives in promotable clones, from the node's copy of the CIB, with how many may be promoted at once."""
+    """Map each promotable primitive in the node's CIB to the number of instances that may be promoted."""
     cib = call.sim.stacks[find_router_node(call.sim, call.node) or call.node].cib
     return read_promoted_max(cib.resources) if cib is not None else {}
 

@@ -1,4 +1,4 @@
-"""The class systemd: a unit as a resource. Starting and stopping are jobs of systemd; its state is the truth."""
+"""The systemd resource class. Starts and stops run as systemd jobs, and the unit state determines the status."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import VENDOR
 
 ASK, NEXT_LOOK = 30, 500
-"""Durations in ms: a query of a unit's state; between two checks whether a job has ended."""
+"""Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
 
 
 def resolve_unit(machine: Machine, name: str) -> str:
@@ -45,11 +45,11 @@ class SystemdUnit(ResourceAgent):
         return ActionResult(OK if state == "active" else NOT_RUNNING, after=ASK)
 
     def _is_restarting(self, call: AgentCall) -> bool:
-        """Return whether the unit only waits for its RestartSec, before systemd starts it again."""
+        """Return whether the unit is waiting for RestartSec to elapse before an automatic restart."""
         return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).sub == "auto-restart"
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Have systemd start the unit, and wait until the job ends."""
+        """Start the unit and wait for the job to finish."""
         if self._unknown(call):
             return ActionResult(NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", ASK)
         if self._state(call) == "active":
@@ -60,7 +60,7 @@ class SystemdUnit(ResourceAgent):
         return ActionPending("look", ASK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Have systemd stop the unit, and wait until the job ends; OK if the unit does not exist."""
+        """Stop the unit and wait for the job to finish. Succeeds if the unit does not exist."""
         if self._unknown(call) or self._state(call) in ("inactive", "failed"):
             return ActionResult(OK, after=ASK)
         if call.phase:

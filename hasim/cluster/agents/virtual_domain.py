@@ -1,4 +1,4 @@
-"""VirtualDomain: a virtual machine of libvirt, which can move to another node while it runs."""
+"""The VirtualDomain agent, which manages a libvirt virtual machine and supports live migration."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from hasim.linux.services.libvirt import DomainError, find_process, parse_disks,
 
 QUICK, START, MIGRATION = 150, 2500, 3500
 RESERVE = 5000
-"""Time in ms before the timeout of a stop at which the agent no longer waits for the guest, but switches it off."""
+"""Time in ms before the stop timeout at which the agent forcibly powers off the guest."""
 
 
 @register_agent("ocf:heartbeat:VirtualDomain")
@@ -31,11 +31,11 @@ class VirtualDomain(ResourceAgent):
         return machine.files.read(path) if machine.files.is_file(path) else ""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the domain of the configuration file runs."""
+        """Return whether the domain defined in the configuration file is running."""
         return find_process(machine, parse_name(self._xml(machine, parameters))) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return the error for a missing parameter, program or configuration file; a stop without a file is right."""
+        """Return an error for a missing parameter, program, or configuration file. A stop succeeds without the file."""
         if "config" not in call.parameters:
             return ActionResult(NOT_CONFIGURED, "config: required parameter not set", QUICK)
         if call.machine.find_file("/usr/bin/virsh") is None:
@@ -58,7 +58,7 @@ class VirtualDomain(ResourceAgent):
         return parse_name(self._xml(call.machine, call.parameters))
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Ask for the domain's state; a paused one counts as running."""
+        """Query the domain's state. A paused domain counts as running."""
         up = find_process(call.machine, self._name(call)) is not None
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
@@ -77,7 +77,7 @@ class VirtualDomain(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def _record_duplicate(self, call: AgentCall) -> None:
-        """Record it if the same virtual machine now runs on two hosts: both write to its disk."""
+        """Record an event if the virtual machine is running on two hosts, both of which write to its disk."""
         name = self._name(call)
         others = [
             node for node, machine in call.sim.machines.items() if node != call.node and find_process(machine, name)
@@ -88,7 +88,7 @@ class VirtualDomain(ResourceAgent):
             call.sim.record(DoubleMountRecord(call.sim.time, call.node, text, device=disk, nodes=[other, call.node]))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Ask the guest to shut down; switch it off if that lasts nearly as long as the timeout, or with force_stop."""
+        """Shut down the guest, powering it off shortly before the timeout or if force_stop is set."""
         lacking, name = self._validate(call), self._name(call)
         process = find_process(call.machine, name)
         if lacking or process is None:
@@ -101,7 +101,7 @@ class VirtualDomain(ResourceAgent):
         return ActionPending("shutdown", 1000)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Migrate the running domain; if the target rejects it, it keeps running here."""
+        """Migrate the running domain. If the target rejects it, it keeps running on the source node."""
         lacking, name = self._validate(call), self._name(call)
         target = call.request.meta.get("CRM_meta_migrate_target", "")
         if lacking:
@@ -117,6 +117,6 @@ class VirtualDomain(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
-        """Wait until the domain is here."""
+        """Wait until the domain is running on this node."""
         up = find_process(call.machine, self._name(call)) is not None
         return self._validate(call) or (ActionResult(OK, after=QUICK) if up else ActionPending("wait", 1000))

@@ -1,6 +1,6 @@
-"""Reads and checks corosync.conf as corosync does when it starts.
+"""Parsing and validation of corosync.conf, as Corosync performs them at startup.
 
-Only keys that change the behaviour of the simulated cluster are interpreted; all others are kept for
+Only keys that change the behavior of the simulated cluster are interpreted; all others are kept for
 ``corosync-cmapctl``. See corosync.conf(5) and votequorum(5).
 """
 
@@ -15,16 +15,16 @@ from hasim.cib import Dialect
 PATH = "/etc/corosync/corosync.conf"
 AUTHKEY = "/etc/corosync/authkey"
 LOOPBACK = "127.0.0.1"
-"""The address that Corosync 2 uses if no interface is in its `bindnetaddr`; it is then alone."""
+"""The address that Corosync 2 falls back to if no interface matches `bindnetaddr`, which isolates the node."""
 
 
 def is_loopback(address: str) -> bool:
-    """Return whether it is a loopback address, which other machines cannot reach."""
+    """Return whether an address is a loopback address."""
     return address.startswith("127.")
 
 
 class ConfError(Exception):
-    """An error in the file: corosync's message, and the exit status with which corosync ends."""
+    """A configuration error, with Corosync's message and exit status."""
 
     def __init__(self, text: str, status: int = 8) -> None:
         super().__init__(text)
@@ -33,22 +33,22 @@ class ConfError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class ConfSection:
-    """A ``name { ... }`` block: its keys and its inner blocks, in order."""
+    """A ``name { ... }`` section with its keys and subsections, in file order."""
 
     name: str
     keys: Mapping[str, str] = field(default_factory=dict)
     sections: tuple[ConfSection, ...] = ()
 
     def first(self, name: str) -> ConfSection:
-        """Return the first inner block with that name, or an empty one."""
+        """Return the first subsection with the given name, or an empty section."""
         return next((section for section in self.sections if section.name == name), ConfSection(name))
 
     def all(self, name: str) -> list[ConfSection]:
-        """Return all inner blocks with that name."""
+        """Return all subsections with the given name."""
         return [section for section in self.sections if section.name == name]
 
     def number(self, key: str, default: int = 0) -> int:
-        """A key's value as a whole number, or the default if the key is absent. Raises ConfError for anything else."""
+        """Return a key's integer value, or the default if it is absent. Raise ConfError for a non-integer value."""
         text = self.keys.get(key)
         if text is None:
             return default
@@ -73,7 +73,7 @@ class NodeEntry:
 
 @dataclass(frozen=True, slots=True)
 class DeviceConf:
-    """The quorum device of model net: its number of votes, the address of its qnetd, and times in ms."""
+    """The settings of a ``net`` quorum device, including its votes, its qnetd address, and timeouts in ms."""
 
     votes: int
     host: str
@@ -111,9 +111,9 @@ class CorosyncConf:
     logfile: str = ""
     keyfile: str = AUTHKEY
     links: int = 1
-    """The number of rings, or links of knet."""
+    """The number of rings or knet links."""
     warning: int = 75
-    """The part of the token timeout (in %) after which a missing token is logged; 0 for never."""
+    """The percentage of the token timeout after which a late token is logged, or 0 to disable the warning."""
     tree: ConfSection = ConfSection("")
 
     @property
@@ -129,7 +129,7 @@ class CorosyncConf:
 
     @property
     def votes(self) -> int:
-        """The expected votes: the key `expected_votes`, else the sum of the nodelist and the quorum device."""
+        """The expected votes, taken from `expected_votes` or else summed over the nodelist and the quorum device."""
         return self.expected or sum(node.votes for node in self.nodes) + (self.device.votes if self.device else 0)
 
 
@@ -180,7 +180,7 @@ _PATHS = {"device": "quorum.device"}
 
 
 def _check_value(section: str, key: str, value: str, line: int) -> None:
-    """Raise ConfError if a numeric key has no number or one that is too large."""
+    """Raise ConfError if the value of a numeric key is not a number or is too large."""
     most = 255 if key in _BYTES else 4294967295
     if key in _NUMBERS.get(section, ()) and not (value.isdecimal() and int(value) <= most):
         text = f'Value of key "{_PATHS.get(section, section)}.{key}" is expected to be integer in range (0..{most})'
@@ -272,7 +272,7 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
 
 
 def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
-    """Return the number of rings or links. Raises ConfError if the nodes or the transport do not have that many."""
+    """Return the number of rings or links. Raise ConfError if the nodes or the transport do not support that many."""
     having = [node for node in nodes if node.second]
     count = 2 if having else 1 if nodes else max(len(totem.all("interface")), 1)
     if dialect.has_corosync_2:
@@ -296,7 +296,7 @@ def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dial
 
 
 def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
-    """Return the quorum device; by default it has one vote less than all nodes together."""
+    """Return the quorum device settings. Its votes default to the total node votes minus one."""
     section = quorum.first("device")
     if not section.keys.get("model"):
         return None
@@ -346,12 +346,12 @@ def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[N
 
 
 def get_default_token(dialect: Dialect) -> int:
-    """Return the default token timeout in ms: that of Corosync 2.4 or 3.1."""
+    """Return the default token timeout of Corosync 2.4 or 3.1 in ms."""
     return 1000 if dialect.has_corosync_2 else 3000
 
 
 def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
-    """Return the effective token timeout in ms: longer by the coefficient for each node beyond the second."""
+    """Return the effective token timeout in ms, adding the coefficient for each node beyond the second."""
     token = totem.number("token") or get_default_token(dialect)
     if token < 30:
         raise ConfError(

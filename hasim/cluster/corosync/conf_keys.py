@@ -1,6 +1,6 @@
 """All known keys of corosync.conf, and what each does in a simulated cluster.
 
-A key is *honoured* if hasim implements it, and *harmless* if it has no visible effect on membership, quorum or logs. A
+A key is *honored* if hasim implements it, and *harmless* if it has no visible effect on membership, quorum or logs. A
 key is *refused* if some of its values change behavior that hasim does not simulate; Corosync does not start with these.
 Keys and sections that are not listed are ignored, as Corosync itself does. See corosync.conf(5) and votequorum(5).
 """
@@ -25,7 +25,7 @@ class KeySupport(Enum):
 
 @dataclass(frozen=True, slots=True)
 class ConfKey:
-    """How hasim treats a key; if it is refused: which values are still allowed, and in which dialects this applies."""
+    """The support level of a key and, for a refused key, the values still allowed and the affected dialects."""
 
     part: KeySupport
     idle: frozenset[str] = frozenset()
@@ -49,7 +49,7 @@ _LOGGER = "debug syslog_facility syslog_priority logfile_priority"
 KEYS: dict[str, ConfKey] = {
     **_all(KeySupport.HONOURED, "totem", "version transport token token_coefficient consensus cluster_name"),
     **_all(KeySupport.HONOURED, "totem", "crypto_cipher crypto_hash secauth keyfile token_warning config_version"),
-    # How often, how much and through which library packets are sent has no visible effect.
+    # The packet rate, packet size, and transport library have no visible effect.
     **_all(
         KeySupport.HARMLESS, "totem", "token_retransmit token_retransmits_before_loss_const hold join send_join merge"
     ),
@@ -112,7 +112,7 @@ KEYS: dict[str, ConfKey] = {
 
 
 def find_unsupported_settings(tree: ConfSection, dialect: Dialect) -> Iterator[str]:
-    """The settings in a file that hasim does not simulate, such as ``totem.rrp_mode: active``, in the file's order."""
+    """Yield the settings that hasim does not simulate, such as ``totem.rrp_mode: active``, in file order."""
     for path, value in iter_settings(tree):
         key = KEYS.get(path)
         if key is not None and key.is_unsupported(value, dialect):

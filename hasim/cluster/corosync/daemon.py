@@ -1,4 +1,4 @@
-"""Corosync as a daemon: how it starts, stops and dies."""
+"""The life cycle of the Corosync daemon."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ STARTUP = 400
 STOPPING = 100
 """Time in ms from SIGTERM to the end of an orderly shutdown."""
 SOFTDOG = 6000
-"""The watchdog's timeout in ms: it resets the machine this long after the death of a Corosync that had opened it."""
+"""The watchdog timeout in ms, after which the machine is reset if Corosync died with the watchdog open."""
 
 CONFIG_ERROR, SERVICE_ERROR = 8, 20
 """Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
@@ -98,7 +98,7 @@ def _rejects_itself(sim: Simulation, corosync: CorosyncState) -> bool:
 
 @on(ProcessSignalled)
 def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
-    """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are told immediately."""
+    """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are notified immediately."""
     corosync = sim.stacks[event.node].corosync
     if event.data.name != "corosync" or event.data.signal not in (1, 2, 3, 15) or corosync is None:
         return
@@ -110,7 +110,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
 @on(events.CorosyncExitDue)
 @requires("corosync")
 def leave(sim: Simulation, event: ScheduledEvent[events.CorosyncExitDue]) -> None:
-    """End the process after an orderly shutdown."""
+    """Exit the process after an orderly shutdown."""
     corosync = sim.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data.pid:
         return
@@ -120,7 +120,7 @@ def leave(sim: Simulation, event: ScheduledEvent[events.CorosyncExitDue]) -> Non
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Drop the state of a corosync process that has ended; a watchdog that was not closed will reset the machine."""
+    """Discard the state of an exited corosync process. A watchdog left open will reset the machine."""
     corosync = sim.stacks[event.node].corosync
     if event.data.name != "corosync" or corosync is None or corosync.pid != event.data.pid:
         return
@@ -136,7 +136,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 @on(MachineOff)
 def on_power_loss(sim: Simulation, event: ScheduledEvent[MachineOff]) -> None:
-    """Drop everything that a machine's daemons had in memory when it loses power; files are kept."""
+    """Discard the in-memory state of all daemons when a machine loses power."""
     stack = sim.stacks[event.node]
     sim.stacks[event.node] = NodeDaemonStates(disk=stack.disk, inputs=stack.inputs, ring_sequence=stack.ring_sequence)
     update_membership(sim)

@@ -2,8 +2,8 @@
 
 The arbiter is either corosync-qnetd on one of the machines, or an external host that is always set up. Nodes that
 lack the corosync-qdevice package can use an external host without the daemon. The arbiter answers immediately when the
-membership changes. Nodes notice that it is gone by missing heartbeats, and that it is back at the next attempt to
-connect.
+membership changes. Nodes detect its loss through missed heartbeats, and its recovery at the next connection
+attempt.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ QNETD_DATABASE = "/etc/corosync/qnetd/nssdb/cert9.db"
 
 
 def get_loss_delay(device: DeviceConf) -> int:
-    """Return the time in ms from the loss of the arbiter until its votes are gone: two heartbeat intervals."""
+    """Return the time in ms from the loss of the arbiter until its votes expire (two heartbeat intervals)."""
     return 2 * device.timeout * 8 // 10
 
 
 def get_reconnect_delay(device: DeviceConf) -> int:
-    """Return the time in ms from the return of the arbiter until a node has its votes again."""
+    """Return the time in ms from the recovery of the arbiter until a node regains its votes."""
     return device.timeout // 2
 
 
@@ -62,7 +62,7 @@ def _resolve_host(sim: Simulation, node: str, device: DeviceConf) -> str:
 
 
 def find_qnetd_port(machine: Machine) -> int | None:
-    """Return the port that a machine's qnetd listens on, or None if it does not run."""
+    """Return the port that a machine's qnetd listens on, or None if qnetd is not running."""
     for process in machine.processes.find_by_name(QNETD):
         option = re.search(r" -p ?(\d+)", process.command)
         return int(option[1]) if option else DeviceConf(0, "").port
@@ -87,7 +87,7 @@ def can_reach_qnetd(sim: Simulation, node: str) -> bool:
 
 
 def gives_vote(sim: Simulation, node: str, group: Partition, groups: Sequence[Partition]) -> bool:
-    """Whether the arbiter gives its votes to this node, a member of ``group``, if ``groups`` are all partitions."""
+    """Return whether the arbiter votes for a node in ``group``, given the list of all partitions in ``groups``."""
     corosync = sim.stacks[node].corosync
     if corosync is None or corosync.conf.device is None or not can_reach_qnetd(sim, node):
         return False
@@ -104,7 +104,7 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
     """Return the partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
 
     With ffsplit it is the largest partition, which must have at least half of the nodes; with lms the largest that is
-    connected to the arbiter. Among equally large ones it is the one with more connected nodes, then the tie breaker's.
+    connected to the arbiter. Ties are resolved by the number of connected nodes, then by the tie breaker.
 
     >>> device = DeviceConf(1, "192.168.0.1")
     >>> choose_partition(device, [PartitionInfo((1,), 1), PartitionInfo((2,), 1)], 2)

@@ -1,4 +1,4 @@
-"""The daemons corosync-qdevice and corosync-qnetd, and the loss and return of the connection between them."""
+"""The corosync-qdevice and corosync-qnetd daemons and the connection between them."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def start_daemon(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None
 
 @on(ProcessEnded)
 def close_connections(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Drop the votes at once when a daemon exits and closes its socket. corosync-qdevice exits with Corosync."""
+    """Drop the votes immediately when a daemon exits and closes its socket. corosync-qdevice exits with Corosync."""
     if event.data.name in (QDEVICE, QNETD):
         check_reachability(sim, is_immediate=True)
     elif event.data.name == "corosync":
@@ -59,7 +59,7 @@ def close_connections(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> N
 
 
 def check_heartbeats(sim: Simulation, event: ScheduledEvent[Any]) -> None:
-    """Check the connections after a change that the nodes notice only by their heartbeats."""
+    """Check the connections after a change that the nodes can detect only through heartbeats."""
     check_reachability(sim)
 
 
@@ -68,7 +68,7 @@ on(MachineOff)(check_heartbeats)
 
 
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
-    """Schedule the moment at which each node notices that its arbiter can, or cannot, be reached."""
+    """Schedule each node's detection of a change in the arbiter's reachability."""
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
@@ -79,7 +79,7 @@ def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
             delay = get_reconnect_delay(corosync.conf.device) if there else get_loss_delay(corosync.conf.device)
             sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, there=there), node)
         elif there and not corosync.cast and gives_vote(sim, node, corosync.members, find_partitions(sim)):
-            # The partition that had the votes has gone.
+            # The partition that held the votes no longer exists.
             delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
             sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, there=True), node)
 
@@ -98,7 +98,7 @@ def connect(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) ->
 
 @on(events.QnetdStatusDue)
 def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) -> None:
-    """Add or remove the arbiter's votes, unless the situation has changed again meanwhile."""
+    """Add or remove the arbiter's votes, unless its reachability has changed again in the meantime."""
     corosync = sim.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.there:
         return

@@ -64,7 +64,7 @@ def _get_corosync(sim: Simulation, node: str) -> CorosyncState:
 
 
 def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
-    """Return a node's Corosync with a new configuration, without the former members that it no longer lists."""
+    """Return a node's Corosync state with a new configuration, dropping former members that are no longer listed."""
     corosync = _get_corosync(sim, node)
     seen = {
         name: peer
@@ -83,7 +83,7 @@ def _read_changes(sim: Simulation, node: str) -> CorosyncConf:
         new = replace(new, cluster_name=old.cluster_name, group=old.group)
     changed = {field.name for field in fields(old) if getattr(old, field.name) != getattr(new, field.name)}
     if len({conf.tree.first("quorum").keys.get("wait_for_all") for conf in (old, new)}) == 1:
-        changed.discard("wait_for_all")  # It only followed two_node.
+        changed.discard("wait_for_all")  # The change was implied by two_node.
     if fixed := sorted(changed - _RELOADABLE):
         raise Unsupported(f"changing {', '.join(fixed)} in corosync.conf on {node} without a restart of Corosync")
     return new

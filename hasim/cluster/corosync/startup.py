@@ -1,4 +1,4 @@
-"""The files and interfaces that Corosync reads at start-up, and the resulting errors."""
+"""The files and interfaces that Corosync reads at startup, and the resulting errors."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ _NO_LOCAL_NAME = "parse error in config: No valid name found for local host"
 
 
 class StartupError(Exception):
-    """The reason why corosync does not start, in corosync's words."""
+    """A startup failure, with Corosync's error message."""
 
 
 def read_files(sim: Simulation, node: str, pid: int) -> CorosyncState:
-    """Read a machine's files and return its Corosync. Raises ConfError and StartupError."""
+    """Return the initial Corosync state from a machine's files, or raise ConfError or StartupError."""
     conf = _load_conf(sim, node)
     for what in _find_unsupported(sim, node, conf):
         raise StartupError(str(what))
@@ -54,7 +54,7 @@ def read_files(sim: Simulation, node: str, pid: int) -> CorosyncState:
 
 @before_start("corosync.service")
 def reject_unsupported(sim: Simulation, node: str) -> None:
-    """Raise Unsupported if corosync.conf uses something that hasim does not simulate; a broken file is ignored here."""
+    """Raise Unsupported if corosync.conf uses a feature that is not simulated. An invalid file is ignored."""
     try:
         conf = _load_conf(sim, node)
     except (ConfError, StartupError):
@@ -166,7 +166,7 @@ def _choose_node_id(sim: Simulation, node: str, conf: CorosyncConf, bound: str) 
 
 
 def _is_bound_by_interface(sim: Simulation, conf: CorosyncConf) -> bool:
-    """Return whether the local address comes from an interface: only Corosync 2 without a nodelist does that."""
+    """Return whether the local address is taken from an interface, as in Corosync 2 without a nodelist."""
     return sim.dialect.has_corosync_2 and not conf.nodes
 
 
@@ -196,6 +196,6 @@ def _is_in_network(address: InterfaceAddress, network: str) -> bool:
 
 
 def _has_watchdog(sim: Simulation, node: str, conf: CorosyncConf) -> bool:
-    """Whether Corosync opens a watchdog: Corosync 2 opens any, Corosync 3 only one that its configuration names."""
+    """Return whether Corosync opens a watchdog. Unlike Corosync 2, Corosync 3 opens only a configured device."""
     wanted = sim.dialect.has_corosync_2 or bool(conf.watchdog_device)
     return wanted and conf.watchdog_device != "off" and "softdog" in sim.machines[node].modules

@@ -27,15 +27,15 @@ from hasim.util.fast_replace import replace
 LEAVE = 60
 """Time in ms from an announced leave to the new ring."""
 ROTATION = 60
-"""The last token arrived this long (ms) before the loss, so the loss is noticed that much sooner."""
+"""Time in ms between the last token and a failure, which shortens the detection time by the same amount."""
 MERGE = 300
 """Time in ms from the first message of a new node to the common ring."""
 RELINK = 1400
-"""The same, in ms, if the link between the nodes had been lost."""
+"""Time in ms until the common ring forms if the link between the nodes was down."""
 
 
 def can_communicate(sim: Simulation, node: str, other: str) -> bool:
-    """Return whether two running Corosyncs can reach each other and accept each other's messages."""
+    """Return whether two Corosync daemons can reach each other and accept each other's messages."""
     if node == other:
         return True
     a, b = sim.stacks[node].corosync, sim.stacks[other].corosync
@@ -54,7 +54,7 @@ def can_communicate(sim: Simulation, node: str, other: str) -> bool:
 
 
 def _has_working_link(sim: Simulation, node: str, other: str) -> bool:
-    """Return whether one of the links that both have works: it does not matter how many are left."""
+    """Return whether at least one link shared by the two nodes is up."""
     links = range(min(count_links(sim, node), count_links(sim, other)))
     return any(is_link_up(sim, node, other, link) for link in links)
 
@@ -78,14 +78,14 @@ def is_link_up(sim: Simulation, node: str, other: str, link: int) -> bool:
 
 
 def _is_compatible(a: CorosyncState, b: CorosyncState) -> bool:
-    """Return whether both have the same transport, multicast group and, if messages are signed, the same key."""
+    """Return whether two daemons use the same transport, multicast group, and (if messages are signed) key."""
     if (a.conf.transport, a.conf.cipher, a.conf.hash, a.key) != (b.conf.transport, b.conf.cipher, b.conf.hash, b.key):
         return False
     return a.conf.transport != "udp" or a.conf.group == b.conf.group
 
 
 def _is_listed(sim: Simulation, node: str, other: str) -> bool:
-    """Return whether `one` accepts the other node: always with multicast, else only if its nodelist has it."""
+    """Return whether `node` accepts `other`, which requires multicast or an entry in the nodelist."""
     corosync = sim.stacks[node].corosync
     if corosync is None or corosync.conf.transport == "udp":
         return True
@@ -146,7 +146,7 @@ def update_membership(sim: Simulation, orderly: str = "") -> None:
 
 
 def get_delivery_delay(sim: Simulation, node: str) -> int:
-    """Ms until messages from a node are delivered again: a ring that has lost its token delivers nothing."""
+    """Return the time in ms until a node's messages are delivered again after its ring has lost the token."""
     members = set(_get_members(sim, node))
     rings = [event for event in sim.list_pending(events.RingFormationDue) if node in event.data.group]
     ends = [event.time for event in rings if members - set(event.data.group)]
@@ -223,7 +223,7 @@ def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue])
 def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> None:
     """Give all nodes of a partition the same new ring, then notify the daemons on each of them.
 
-    ``announced`` is a node that said it would leave.
+    ``announced`` is a node that announced its departure.
     """
     sequence = max(sim.stacks[name].ring_sequence for name in group) + 4
     ids = [_get_node_id(sim, name) for name in group]
@@ -307,7 +307,7 @@ def _log_ring(
 
 
 def set_expected_votes(sim: Simulation, members: Sequence[str], votes: int) -> None:
-    """Set the expected votes on all Corosyncs of a partition, and publish how that changes the quorum."""
+    """Set the expected votes on all members of a partition and publish the resulting quorum state."""
     for name in members:
         old = sim.stacks[name].corosync
         if old is not None:

@@ -14,7 +14,7 @@ from hasim.util.fast_replace import replace
 
 
 def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:
-    """Return the votes of these members according to this node's nodelist; a node that is not in it has one vote."""
+    """Return the total votes of the members according to the local nodelist. An unlisted node has one vote."""
     votes: dict[str | int, int] = {}
     for entry in corosync.conf.nodes:
         votes[entry.name or entry.address] = entry.votes
@@ -25,7 +25,7 @@ def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[i
 def recalculate_quorum(
     corosync: CorosyncState, members: tuple[str, ...], ids: Sequence[int], *, orderly: bool = False
 ) -> CorosyncState:
-    """Return the Corosync with new members, and with its votes and quorum calculated again.
+    """Return the Corosync state with new members and recalculated votes and quorum.
 
     ``orderly`` means that the missing members announced their leave; with allow_downscale, this lowers the expected
     votes.
@@ -56,7 +56,7 @@ def recalculate_quorum(
 
 
 def adopt_expected_votes(corosync: CorosyncState, quorate: CorosyncState) -> CorosyncState:
-    """Give a new node the expected votes of a member of a quorate partition; it need not wait for all nodes either."""
+    """Copy the expected votes from a member of a quorate partition to a joining node, and clear wait_for_all."""
     if corosync.quorate or not corosync.conf.votes:
         return corosync
     return replace(corosync, expected=quorate.expected, waiting=False)
@@ -117,7 +117,7 @@ def can_set_expected_votes(corosync: CorosyncState, votes: int) -> bool:
 
 
 def list_flags(corosync: CorosyncState) -> list[str]:
-    """Return the words of corosync-quorumtool's Flags line, in its order."""
+    """Return the flags that corosync-quorumtool prints, in display order."""
     conf = corosync.conf
     choice = {
         "2Node": corosync.two_node,

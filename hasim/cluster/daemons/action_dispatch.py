@@ -1,4 +1,4 @@
-"""Executes a transition graph's actions: operations by the executors, the rest by the controllers."""
+"""Dispatch of transition graph actions to the executors and controllers."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
-"""Operations before which a resource's recurring operations are cancelled."""
+"""Operations before which a resource's recurring operations are canceled."""
 
 TOLD = MOVING | {"start", "migrate_from"}
 """Operations whose start is recorded as an event."""
@@ -41,7 +41,7 @@ RESEND = 500
 
 
 def _list_involved_nodes(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
-    """Return the DC and, unless the DC executes the action itself, the member that does."""
+    """Return the DC and, if different, the member that executes the action."""
     dc, action = event.node, event.data.action
     host = action.router_node or action.node
     is_sent = action.operation != "stonith" and action.mode != "cib" and host in list_peers(sim, dc)
@@ -140,8 +140,8 @@ def build_request(sim: Simulation, dc: str, run: ActiveTransition, action: Graph
 def _record_pending(sim: Simulation, node: str, request: OperationRequest) -> None:
     """Write an entry for a pending operation to the CIB (not in dialect 1.1).
 
-    The controller's own history gets only the result. An exception is a recurring operation: its entry stays if its
-    first run fails, because the failure gets an entry of its own.
+    The controller's in-memory history normally stores only the result. The pending entry of a recurring operation
+    remains if its first run fails, because the failure is stored in a separate entry.
     """
     host = find_router_node(sim, node)
     if not sim.dialect.records_pending or not host or sim.stacks[host].cib is None or is_frozen(sim, host, "based"):
@@ -192,9 +192,10 @@ def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: Gr
 def clear_fail_counts(
     sim: Simulation, node: str, host: str, resource: str | None, operation: str = "", *, cause: str = "cleanup"
 ) -> None:
-    """Delete a resource's fail counts and last failures on a host; with None, those of all resources.
+    """Delete the fail counts and last failures of a resource on a host, or of all resources if it is None.
 
-    The attribute daemon on ``node`` does it. ``operation``, such as ``monitor_10000``, restricts it to one operation.
+    The attribute daemon on ``node`` performs the deletion. ``operation``, such as ``monitor_10000``, restricts it to
+    one operation.
     """
     daemon = sim.stacks[node].attributes
     for name in list(daemon.attributes) if daemon else []:
@@ -205,10 +206,9 @@ def clear_fail_counts(
 
 
 def _shut_down(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
-    """Let the controller of a node exit, as everything on the node is stopped.
+    """Tell a node's controller to exit after all of its resources have stopped.
 
-    The action is confirmed when the controller has gone. The DC's own controller exits after the rest of the
-    transition.
+    The action is confirmed when the controller has exited. The DC's controller exits at the end of the transition.
     """
     node_id = operation_history.get_node_id(sim, action.node)
     update_status(sim, dc, lambda section: put_state(section, node_id, {"expected": "down"}))
@@ -230,7 +230,7 @@ _BY_CONTROLLER = {
 @on(events.OperationCompleted)
 @requires("controld")
 def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted]) -> None:
-    """Log the result of an operation and send it to the CIB; it waits while the ring has lost its token."""
+    """Log an operation result and send it to the CIB. Delivery is delayed while the ring has no token."""
     node, outcome = event.node, event.data.result
     host = find_router_node(sim, node)
     controller = sim.stacks[host].controller if host else None
@@ -255,7 +255,7 @@ def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted])
 @on(events.ResultDelivered)
 @requires("corosync", "based")
 def on_result_delivered(sim: Simulation, event: ScheduledEvent[events.ResultDelivered]) -> None:
-    """Deliver a result that waited for the ring, if the controller that sent it is still running."""
+    """Deliver a result that was delayed by token loss, if the sending controller is still running."""
     controller = sim.stacks[event.data.host].controller
     if controller is not None and controller.pid == event.data.controller:
         _store(sim, event.node, event.data.result)

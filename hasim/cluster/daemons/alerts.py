@@ -1,8 +1,8 @@
 """Alerts: the agents in the CIB's ``alerts`` section, which receive events in ``CRM_alert_...`` variables.
 
 The controller of each node sends alerts about nodes and fencing and about the operations of its own executor; the
-attribute daemon that writes to the CIB sends those about attributes. Without a ``select``, an alert gets all but the
-latter. See "Alerts" in Pacemaker Explained, and lib/lrmd/lrmd_alerts.c.
+attribute daemon that writes to the CIB sends attribute alerts. Without ``select``, an alert receives all but attribute
+events. See "Alerts" in Pacemaker Explained, and lib/lrmd/lrmd_alerts.c.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 SENT = 10
-"""Time in ms from an event until the program is run."""
+"""Time in ms from an event until its alert agent runs."""
 FORMAT = "%H:%M:%S.%06N"
 """Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
 USUAL = frozenset({"nodes", "fencing", "resources"})
@@ -37,7 +37,7 @@ STATUSES = {CANCELLED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not instal
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A program to be run for each event of the kinds in ``kinds``: for one recipient, or without any."""
+    """An alert agent to run for the event types in ``kinds``, with at most one recipient."""
 
     id: str
     path: str

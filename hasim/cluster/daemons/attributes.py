@@ -1,10 +1,10 @@
-"""The attribute daemons: transient node attributes, their dampening, and how they are written to the CIB.
+"""The attribute daemons, which dampen transient node attributes and write them to the CIB.
 
-All daemons of a partition hold the same values. A changed value of an attribute with a delay (re)starts its timer; when
-the timer expires, the values of all nodes are written together. Without a delay they are written immediately.
+All daemons in a partition hold the same values. Changing an attribute with a dampening delay restarts its timer, and
+the values of all nodes are written together when the timer expires. Without a delay, they are written immediately.
 
-One daemon is the writer. When it is lost, the others elect a new one, which first writes all values that they hold. So
-values reappear that had been removed from the CIB, such as those of a node whose controller had died.
+One daemon is the writer. When it is lost, the others elect a new writer, which first writes all values in memory. This
+restores values that had been removed from the CIB, such as those of a node whose controller died.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ def update(
     """Set an attribute of ``host`` through the daemon on ``node``; the value None deletes it.
 
     ``delay`` (ms) is used if the attribute is new, or with ``set_delay``; if only the delay changes, the values are
-    written immediately. ``cause`` is the reason for deleting a fail count, for the record.
+    written immediately. ``cause`` is the reason for deleting a fail count, for the event history.
 
     The daemon sends the change to all members, itself included. While the ring has lost its token, the change waits;
     then it reaches the members that are left.
@@ -107,7 +107,7 @@ def update(
 @on(events.AttributeUpdateDelivered)
 @requires("attrd", "corosync")
 def on_update_delivered(sim: Simulation, event: ScheduledEvent[events.AttributeUpdateDelivered]) -> None:
-    """Deliver a change that waited for the ring, if the daemon that sent it is still running."""
+    """Deliver an update that was delayed by token loss, if the sending daemon is still running."""
     daemon, data = sim.stacks[event.node].attributes, event.data
     if daemon is not None and daemon.pid == data.pid:
         update(
@@ -157,13 +157,13 @@ def _log(sim: Simulation, node: str, host: str, name: str, old: str | None, new:
 @on(events.DampeningExpired)
 @requires("corosync")
 def on_dampening_expired(sim: Simulation, event: ScheduledEvent[events.DampeningExpired]) -> None:
-    """Write an attribute when its delay is over, through another node if the daemon that started the timer is gone."""
+    """Write an attribute when its dampening expires, through another node if the originating daemon has exited."""
     if sim.stacks[event.node].attributes is not None:
         write(sim, event.node, event.data.name)
 
 
 def write(sim: Simulation, node: str, name: str, cause: str = "lost") -> None:
-    """Write all values of an attribute to the CIB; emits `AttributeWritten` if that changed anything.
+    """Write all values of an attribute to the CIB, and emit `AttributeWritten` if any value changed.
 
     The CIB's value for a node without a daemon is left as it is, unless the daemons hold a value for that node.
     """
@@ -192,7 +192,7 @@ def write(sim: Simulation, node: str, name: str, cause: str = "lost") -> None:
 
 
 def _is_writer_frozen(sim: Simulation, node: str) -> bool:
-    """Return whether the elected writer is frozen; it writes everything when it continues, and so does a successor."""
+    """Return whether the elected writer is frozen. All values are written when it resumes or is replaced."""
     frozen = (sim.stacks[name].attributes for name in list_peers(sim, node) if is_frozen(sim, name, "attrd"))
     return any(daemon is not None and daemon.writer for daemon in frozen)
 
@@ -286,10 +286,10 @@ def _elect_writer(sim: Simulation, node: str) -> None:
 
 @on(events.AttrdStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[events.AttrdStarted]) -> None:
-    """Initialise a new attribute daemon.
+    """Initialize a new attribute daemon.
 
-    It takes over the values that the other daemons hold, and removes all other attributes of its node from the CIB, as
-    the node may have been away. Agents on the node will set theirs again.
+    It copies the values that its peers hold and removes all other attributes of its node from the CIB, because they may
+    be stale. Agents on the node will set their attributes again.
     """
     merge(sim, event.node)
     _clear(sim, event.node)
@@ -307,7 +307,7 @@ def _clear(sim: Simulation, node: str) -> None:
 
 
 def merge(sim: Simulation, node: str) -> None:
-    """Let all daemons of a partition have the same values; each one's own values count for its node."""
+    """Synchronize the daemons of a partition. Each daemon is authoritative for the values of its node."""
     names = list_attrd_nodes(sim, node)
     merged: dict[str, TransientAttribute] = {}
     for peer in names:
@@ -324,10 +324,10 @@ def merge(sim: Simulation, node: str) -> None:
 
 @on(events.AttrdExited)
 def on_exit(sim: Simulation, event: ScheduledEvent[events.AttrdExited]) -> None:
-    """Remove a dead daemon's node from the memory of the other daemons.
+    """Remove the node of an exited daemon from the memory of its peers.
 
-    In the CIB its attributes stay until a new daemon clears them, so a node that is shutting down is not asked to do so
-    again.
+    The node's attributes remain in the CIB until a new daemon clears them, so a node that is shutting down is not asked
+    to shut down again.
     """
     for peer in list_attrd_nodes(sim, event.node):
         forget_host(sim, peer, event.node)

@@ -1,8 +1,8 @@
-"""Events that wait for a frozen daemon.
+"""Deferral of events while a daemon is frozen.
 
-A process that has received SIGSTOP keeps its state but handles nothing. An event handler declares with :func:`requires`
-which daemons it needs. While one of them is frozen, its events are kept in the backlog of their node. They are tried
-again, in order, when a daemon continues or ends, so a handler must check that its event still applies.
+A process that has received SIGSTOP keeps its state but handles no events. An event handler declares the daemons that it
+needs with :func:`requires`. While any of them is frozen, the handler's events are queued in the node's backlog. They
+are retried in order when a daemon resumes or exits, so a handler must check that its event still applies.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from hasim.linux.world import ScheduledEvent
 
 
 def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:
-    """Return whether one of these daemons of a node is frozen; a controller that waits for one counts as frozen."""
+    """Return whether any of the given daemons is frozen. A controller blocked on a frozen daemon counts as frozen."""
     stack = sim.stacks.get(node)
     if stack is None or not stack.frozen:
         return False
@@ -31,7 +31,7 @@ def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:
 def requires(
     *roles: str, nodes: Callable[[Simulation, ScheduledEvent[Any]], Iterable[str]] | None = None
 ) -> Callable[[Handler[Data]], Handler[Data]]:
-    """Make an event handler wait while one of these daemons is frozen.
+    """Defer an event handler while any of the given daemons is frozen.
 
     Parameters
     ----------
@@ -62,13 +62,13 @@ def defer(sim: Simulation, handler: Handler[Data], event: ScheduledEvent[Data]) 
 
 
 def has_deferred(sim: Simulation, node: str, *types: type) -> bool:
-    """Return whether an event of one of these types is in the backlog of a node."""
+    """Return whether a node's backlog contains an event of any of the given types."""
     return any(type(event.data) in types for _, event in sim.stacks[node].backlog)
 
 
 @on(events.BacklogDue)
 def retry_backlog(sim: Simulation, event: ScheduledEvent[events.BacklogDue]) -> None:
-    """Try the deferred events of all nodes again; those that still need a frozen daemon return to the backlog."""
+    """Retry the deferred events of all nodes. Events that still need a frozen daemon are deferred again."""
     for node in list(sim.stacks):
         if backlog := sim.stacks[node].backlog:
             update_stack(sim, node, backlog=())
@@ -77,6 +77,6 @@ def retry_backlog(sim: Simulation, event: ScheduledEvent[events.BacklogDue]) -> 
 
 
 def reject_hanging_command(sim: Simulation, node: str, *roles: str) -> None:
-    """Raise Unsupported if a command would wait for one of these daemons because it is frozen."""
+    """Raise Unsupported if a command would hang because any of the given daemons is frozen."""
     if is_frozen(sim, node, *roles):
         raise Unsupported(f"a command that waits for a frozen daemon on {node} (resume it with kill -CONT)")

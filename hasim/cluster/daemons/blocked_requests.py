@@ -22,16 +22,16 @@ from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 IPC_TIMEOUT = 5000
-"""The timeout in ms of a request that has none of its own."""
+"""The default request timeout in ms."""
 CANCEL_TIMEOUT = IPC_TIMEOUT + 1000
-"""Time in ms until the cancellation of a recurring operation has failed, as measured."""
+"""The measured time in ms until the cancellation of a recurring operation fails."""
 TIMED_OUT = "Connection timed out"
 
 
 def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, cancelled: bool) -> None:
-    """Send an operation to a frozen executor; ``cancelled`` means that recurring operations were cancelled first."""
+    """Send an operation to a frozen executor. ``cancelled`` is true if recurring operations were canceled first."""
     frozen = executor.get_executor(sim, node)
-    request = replace(request, call=frozen.next_call if frozen else 0)  # the call id of a failure
+    request = replace(request, call=frozen.next_call if frozen else 0)  # The call ID to record on failure.
     _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT if cancelled else 0), request)
     sim.emit(events.OperationSubmitted(get_controller(sim, node).pid, request, known), node)
 
@@ -47,7 +47,7 @@ def _begin_wait(sim: Simulation, node: str, role: str, timeout: int, request: Op
 
 
 def end_wait(sim: Simulation, node: str) -> None:
-    """Let a blocked controller continue."""
+    """Unblock a controller."""
     sim.cancel(get_controller(sim, node).request_timer)
     set_controller(sim, node, waiting_for="", request_timer=0)
 
@@ -72,7 +72,7 @@ def _build_failure(sim: Simulation, request: OperationRequest) -> OperationResul
 
 @on(events.RequestTimeout)
 def on_timeout(sim: Simulation, event: ScheduledEvent[events.RequestTimeout]) -> None:
-    """Give up a request that a frozen daemon has not answered."""
+    """Abandon a request that a frozen daemon has not answered."""
     node, request, controller = event.node, event.data.request, sim.stacks[event.node].controller
     if controller is None or controller.request_timer != event.number:
         return

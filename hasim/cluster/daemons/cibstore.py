@@ -1,7 +1,7 @@
-"""The CIB managers, which keep the copies of the CIB within a partition synchronised.
+"""The CIB managers, which keep the copies of the CIB within a partition synchronized.
 
-Copies in step are the same object, so a change is made once and stored on every node that shares it. A node that was
-separated keeps its own copy until it joins again and gets the one that the DC chooses.
+Synchronized copies are the same object, so a change is made once and stored on every node that shares it. A partitioned
+node keeps a separate copy until it rejoins and receives the copy that the DC selects.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialec
 
 
 def create_empty_cib(dialect: Dialect, stickiness: int = 0) -> Cib:
-    """Return the CIB of a node that has never had one, with the default stickiness of its Pacemaker build."""
+    """Return the initial CIB of a new node, with the default stickiness of its Pacemaker build."""
     cib = Cib.empty(FEATURE_SETS[dialect], SCHEMAS[dialect])
     if not stickiness:
         return cib
@@ -56,7 +56,7 @@ def _load_saved(cib: Cib) -> str:
 
 
 def _save(sim: Simulation, nodes: list[str], cib: Cib) -> None:
-    """Write the CIB to the disk of these nodes, as the CIB manager does after every change of the configuration."""
+    """Write the CIB to disk on the given nodes, as the CIB manager does after every configuration change."""
     text = _load_saved(cib)
     for name in nodes:
         update_stack(sim, name, disk=cib)
@@ -139,12 +139,12 @@ def _format_last_written(sim: Simulation) -> str:
 
 
 def find_newest(sim: Simulation, nodes: list[str], own: str) -> str:
-    """Return the node with the newest copy of the CIB; on a tie ``own`` wins, then the first one."""
+    """Return the node with the newest CIB. Ties favor ``own``, then the first node."""
     return max(nodes, key=lambda name: (get_cib(sim, name).version, name == own))
 
 
 def synchronise(sim: Simulation, nodes: list[str], source: str) -> None:
-    """Give all these nodes the copy of the node `source`."""
+    """Copy the CIB of `source` to the given nodes."""
     cib = get_cib(sim, source)
     for name in nodes:
         update_stack(sim, name, cib=cib)

@@ -22,14 +22,14 @@ REPLY = 40
 
 
 def request_delete(sim: Simulation, asker: str, resource: str, node: str) -> None:
-    """Ask a node's controller to delete a resource's history; it sends one reply."""
+    """Ask a node's controller to delete a resource's history and send one reply."""
     sim.schedule(REPLY // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
 
 
 @on(events.HistoryDeletionRequested)
 @requires("controld", "corosync", "based")
 def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletionRequested]) -> None:
-    """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again.
+    """Delete a resource's history, and set `last-lrm-refresh` to trigger a scheduler run.
 
     The history of an offline node is deleted from the CIB only, which ends a shutdown lock.
     """
@@ -56,7 +56,7 @@ def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletion
 
 @on(events.ControllerReplied)
 def on_reply(sim: Simulation, event: ScheduledEvent[events.ControllerReplied]) -> None:
-    """Count a reply that has arrived at the node of the tool."""
+    """Count a reply that has reached the requesting node."""
     update_stack(sim, event.node, replies=sim.stacks[event.node].replies + 1)
 
 
@@ -68,7 +68,7 @@ def request_failure(sim: Simulation, asker: str, reference: PrimitiveReference, 
 @on(events.ResourceFailureRequested)
 @requires("controld", "corosync", "based")
 def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailureRequested]) -> None:
-    """Make the controller handle a failed operation that never ran."""
+    """Record a simulated failure of an operation that never ran."""
     node, reference = event.node, event.data.reference
     host = find_router_node(sim, node)
     controller = sim.stacks[host].controller if host else None
@@ -85,7 +85,7 @@ def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailure
 def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
     """Ask the controllers of one node, or of the whole partition, to delete all histories.
 
-    The asker gets one reply only: from its own controller, or else from the first.
+    The requester receives a single reply, from its local controller if included and otherwise from the first one.
     """
     served = [name for host in list_controllers(sim, asker) for name in (host, *get_controller(sim, host).connections)]
     chosen = [name for name in served if node in (None, name)]

@@ -122,10 +122,10 @@ def get_cluster_option(sim: Simulation, node: str, name: str, default: str) -> s
 
 
 def announce_action_limit(sim: Simulation, node: str) -> None:
-    """Fix a controller's node-action-limit at the configured value.
+    """Set a controller's announced node-action-limit to the configured value.
 
-    A controller tells the DC its limit after it has started, and again only when its load changes, which never happens
-    here (`throttle_send_command` in daemons/controld/controld_throttle.c).
+    A controller reports its limit to the DC at startup and again only when its load changes, which is not simulated
+    (`throttle_send_command` in daemons/controld/controld_throttle.c).
     """
     set_controller(sim, node, action_limit=parse_integer(get_cluster_option(sim, node, "node-action-limit", "0")) or 0)
 
@@ -149,7 +149,7 @@ def must_self_fence(sim: Simulation, node: str) -> bool:
 
 
 def track_quorum(sim: Simulation, node: str) -> bool:
-    """Remember that a node has quorum, or reset it if it must fence itself and runs sbd; return whether it stays up."""
+    """Record quorum, or reset a node that must self-fence and runs sbd. Return whether the node stays up."""
     if get_corosync(sim, node).quorate:
         set_controller(sim, node, had_quorum=True)
     elif sim.stacks[node].sbd is not None and must_self_fence(sim, node):
@@ -160,7 +160,7 @@ def track_quorum(sim: Simulation, node: str) -> bool:
 
 @on(events.ControllerStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[events.ControllerStarted]) -> None:
-    """Initialise a new controller process, which then needs a moment to connect to the other daemons."""
+    """Initialize a new controller process and schedule its connection to the other daemons."""
     node = event.node
     seed = md5(f"{node} {sim.time} {event.data.pid}".encode(), usedforsecurity=False).hexdigest()
     uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
@@ -171,7 +171,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[events.ControllerStarted]) -
 
 
 def _is_too_early(sim: Simulation, node: str) -> bool:
-    """Return whether the CIB manager has just died together with the controller, and is only starting again."""
+    """Return whether the CIB manager died together with the controller and is still restarting."""
     launcher, based = (
         sim.stacks[node].launcher,
         sim.machines[node].find_process(get_child_pid(sim, node, "based")),
@@ -183,9 +183,9 @@ def _is_too_early(sim: Simulation, node: str) -> bool:
 @on(events.ControllerReady)
 @requires("controld", "corosync", "based", "execd")
 def on_ready(sim: Simulation, event: ScheduledEvent[events.ControllerReady]) -> None:
-    """Finish the controller's start: it appears to the others and waits for a DC.
+    """Complete the controller's startup by announcing it to its peers and waiting for a DC.
 
-    Without membership data from Corosync it waits forever.
+    Without membership data from Corosync, the controller waits indefinitely.
     """
     node = event.node
     controller, corosync = sim.stacks[node].controller, sim.stacks[node].corosync
@@ -245,7 +245,7 @@ def announce_features(sim: Simulation, node: str) -> None:
 
 @on(events.SchedulerdExited)
 def on_scheduler_exit(sim: Simulation, event: ScheduledEvent[events.SchedulerdExited]) -> None:
-    """End the controller if it is the DC and the scheduler on its node is gone.
+    """Terminate the DC's controller when its scheduler exits.
 
     Only the DC is connected to its scheduler (`handle_disconnect` in daemons/controld/controld_schedulerd.c).
     """
@@ -256,10 +256,10 @@ def on_scheduler_exit(sim: Simulation, event: ScheduledEvent[events.SchedulerdEx
 @on(events.ControllerShutdownRequested)
 @requires("controld", "attrd")
 def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownRequested]) -> None:
-    """Shut the controller down, as pacemakerd requests; the DC must first stop all resources on the node.
+    """Shut down the controller at pacemakerd's request, after the DC has stopped all resources on the node.
 
-    While a DC is being elected, or has not gathered the nodes yet, the request waits for it. If there is neither a DC
-    nor an election, the controller exits immediately.
+    The request is deferred during an election or a join round. If there is neither a DC nor an election, the controller
+    exits immediately.
     """
     node = event.node
     controller = sim.stacks[node].controller
@@ -280,7 +280,7 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
 
 @on(events.ShutdownEscalationDue)
 def escalate(sim: Simulation, event: ScheduledEvent[events.ShutdownEscalationDue]) -> None:
-    """End the controller without permission of the DC, because the shutdown has taken too long.
+    """Terminate the controller without the DC's permission because the shutdown has timed out.
 
     This happens, for example, if a resource cannot be stopped.
     """
@@ -298,7 +298,7 @@ def request_shutdown(sim: Simulation, node: str) -> None:
 @on(events.ControllerExitDue)
 @requires("controld")
 def leave(sim: Simulation, event: ScheduledEvent[events.ControllerExitDue]) -> None:
-    """End the controller's process cleanly."""
+    """Exit the controller process cleanly."""
     controller = sim.stacks[event.node].controller
     if controller is None or controller.pid != event.data.pid:
         return
@@ -308,5 +308,5 @@ def leave(sim: Simulation, event: ScheduledEvent[events.ControllerExitDue]) -> N
 
 
 def schedule_exit(sim: Simulation, node: str) -> None:
-    """End a node's controller, because the DC permits it."""
+    """Schedule the exit of a controller that has the DC's permission to shut down."""
     sim.schedule(EXIT, events.ControllerExitDue(get_controller(sim, node).pid), node)

@@ -1,4 +1,4 @@
-"""Writes the log messages of the cluster's daemons, in the format of each dialect."""
+"""Log output of the cluster daemons in the format of each dialect."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def _format_timestamp(sim: Simulation, milliseconds: bool = False) -> str:
 
 
 def log_corosync(sim: Simulation, node: str, subsystem: str, text: str, severity: str = "notice") -> None:
-    """Write a line into corosync's own log file and, unless its configuration forbids it, to syslog."""
+    """Write a line to Corosync's log file and, unless disabled in the configuration, to syslog."""
     corosync = sim.stacks[node].corosync
     if corosync is None or not sim.logs:
         return
@@ -44,7 +44,7 @@ def log_corosync(sim: Simulation, node: str, subsystem: str, text: str, severity
 def log_pacemaker(
     sim: Simulation, node: str, daemon: str, pid: int, function: str, text: str, severity: str = "notice"
 ) -> None:
-    """Write a log line of a Pacemaker daemon: to corosync's log file in dialect 1.1, else to pacemaker.log."""
+    """Write a Pacemaker log line to pacemaker.log, or to Corosync's log file in dialect 1.1."""
     if not sim.logs:
         return
     if sim.dialect.logs_with_corosync:

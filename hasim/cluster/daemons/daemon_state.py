@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class KnownPeer:
-    """A node that Corosync has seen: whether it is a member, how often it has joined, and when (ms) it last did."""
+    """A node known to Corosync, with its membership state, join count, and last join time in ms."""
 
     name: str
     node_id: int
@@ -48,7 +48,7 @@ class CorosyncState:
     node_id: int
     key: str = ""
     bound: str = ""
-    """The local address that it sends from."""
+    """The local address that Corosync sends from."""
     ring: tuple[int, int] = (0, 0)
     members: tuple[str, ...] = ()
     seen: Mapping[str, KnownPeer] = field(default_factory=dict)
@@ -65,7 +65,7 @@ class CorosyncState:
     device: bool = False
     cast: bool = False
     dead: frozenset[tuple[str, int]] = frozenset()
-    """The links, by node and number, that were found to be down; only kept if there is more than one to a node."""
+    """The (node, link number) pairs that are known to be down. Tracked only for nodes with redundant links."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,9 +119,9 @@ class OperationRequest:
 
 @dataclass(frozen=True, slots=True)
 class InFlightOperation:
-    """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event.
+    """An operation in progress since ``begun`` (ms), in ``phase``. ``event`` is the ID of its next event.
 
-    ``progress`` and ``note`` are those of its agent's latest `ActionPending`, ``is_volatile`` that of its result.
+    ``progress`` and ``note`` are copied from the agent's latest `ActionPending`, and ``is_volatile`` from its result.
     """
 
     request: OperationRequest
@@ -136,7 +136,7 @@ class InFlightOperation:
 
 @dataclass(frozen=True, slots=True)
 class RecurringMonitor:
-    """A recurring operation, its last result and when that run began (ms); ``event`` is the number of its next run."""
+    """A recurring operation with the result and start time (ms) of its last run. ``event`` identifies the next run."""
 
     request: OperationRequest
     event: int = 0
@@ -148,8 +148,9 @@ class RecurringMonitor:
 
 @dataclass(frozen=True, slots=True)
 class ExecutorState:
-    """The local executor: ``in_flight`` has the operation in progress of each resource, ``queue`` those that wait.
+    """The state of the local executor.
 
+    ``in_flight`` maps each resource to its operation in progress, and ``queue`` holds the waiting operations.
     ``devices`` are the fence devices that were started on this node.
     """
 
@@ -160,14 +161,14 @@ class ExecutorState:
     recurring: Mapping[str, RecurringMonitor] = field(default_factory=dict)
     devices: frozenset[str] = frozenset()
     alerts: int = 0
-    """How many alerts it has run."""
+    """The number of alerts that the executor has run."""
 
 
 @dataclass(frozen=True, slots=True)
 class RemotedState:
     """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
 
-    ``leaving`` means that it was asked to end, and waits until the cluster has stopped everything on its node.
+    ``leaving`` means that it is shutting down and waiting for the cluster to stop the resources on its node.
     """
 
     pid: int
@@ -180,8 +181,8 @@ class RemotedState:
 class RemoteConnection:
     """A controller's connection to a Pacemaker Remote node.
 
-    ``broken`` means that the other end has closed it. ``awaited`` means that another controller is to take it over,
-    ``taken`` that this has happened.
+    ``broken`` means that the remote end has closed the connection. ``awaited`` means that a takeover by another
+    controller is pending, and ``taken`` means that the takeover is complete.
     """
 
     broken: bool = False
@@ -209,11 +210,11 @@ class AttrdState:
 
 @dataclass(frozen=True, slots=True)
 class ActiveTransition:
-    """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
+    """A transition that the DC is executing. ``aborted`` is the abort reason, or "" if it was not aborted.
 
-    ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
-    synapses to check next, ``pending`` the actions in progress. ``last`` means that the DC itself leaves after the
-    transition, ``look`` is the time (ms) of the next planned check.
+    ``followers`` maps each action to the indexes of the synapses that depend on it. ``open`` holds the indexes of the
+    synapses to check next, and ``pending`` holds the actions in progress. ``last`` means that the DC shuts down after
+    the transition. ``look`` is the time in ms of the next scheduled check.
     """
 
     number: int
@@ -235,7 +236,7 @@ class ActiveTransition:
 
 
 def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
-    """Return a transition before its first action."""
+    """Return the initial execution state of a transition."""
     followers: dict[int, list[int]] = {}
     for place, synapse in enumerate(graph.synapses):
         for number_before in synapse.inputs:
@@ -246,19 +247,18 @@ def create_active_transition(number: int, graph: Transition, source: str) -> Act
 
 @dataclass(frozen=True, slots=True)
 class ControllerState:
-    """A running controller; ``state`` is a state of Pacemaker's state machine, ``dc`` its DC ("" if it has none).
+    """A running controller. ``state`` is its state in Pacemaker's state machine, and ``dc`` is its DC or "".
 
-    ``history`` has the results of operations on this node, as lrm_resource elements by resource. ``expects`` has the
-    nodes that the controller knows to be expected members: each DC that it has had and, as DC, all that have joined.
-    ``lost`` has the nodes that it has seen leave the membership. ``connections`` has those to Pacemaker Remote nodes,
-    by their names. ``had_quorum`` means that it has been in a partition with quorum. ``waiting_for`` is the role
-    of a frozen daemon that blocks it, and ``request_timer`` the number of that request's timeout (0 once it is over).
+    ``history`` maps each resource to the lrm_resource element with its operation results on this node. ``expects``
+    holds the nodes known to be expected members: every past DC and, on the DC, all nodes that have joined. ``lost``
+    holds the nodes seen leaving the membership. ``connections`` maps Pacemaker Remote node names to their connections.
+    ``had_quorum`` means that the node has been in a quorate partition. ``waiting_for`` is the role of a frozen daemon
+    that blocks the controller, and ``request_timer`` is the event ID of that request's timeout (0 once it has expired).
 
-    The fields from ``run`` on are used on the DC only. ``transitions`` counts the transitions, ``due`` is the number of
-    the pending event that runs the scheduler. ``banned`` has each (resource, node) whose failures have reached the
-    migration threshold. ``fencing`` maps fencing operations to the transition and action that wait for them,
-    ``fence_failures`` counts failures by target. ``to_clean``, which all controllers have, are nodes that were fenced
-    while there was no DC to record it.
+    The fields from ``run`` onward are used only on the DC. ``transitions`` counts the transitions, and ``due`` is the
+    ID of the pending scheduler event. ``banned`` holds each (resource, node) that has reached the migration threshold.
+    ``fencing`` maps fencing operations to the transition and action that wait for them, and ``fence_failures`` counts
+    failures by target. ``to_clean``, which every controller maintains, holds the nodes fenced while there was no DC.
     """
 
     pid: int
@@ -275,11 +275,11 @@ class ControllerState:
     lost: frozenset[str] = frozenset()
     connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
     escalated: bool = False
-    """Whether it exits without the DC's permission, which the DC treats as a failure."""
+    """Whether the controller is exiting without the DC's permission, which the DC treats as a failure."""
     action_limit: int = 0
     """The node-action-limit that the controller has announced; below 1 for the default."""
     stop_parameters: Mapping[tuple[str, str], Mapping[str, str]] = field(default_factory=dict)
-    """By node and resource, the parameters of the last successful start, reload or monitor."""
+    """The parameters of the last successful start, reload, or monitor, by node and resource."""
     had_quorum: bool = False
     waiting_for: str = ""
     request_timer: int = 0
@@ -296,11 +296,11 @@ class ControllerState:
 
 @dataclass(frozen=True, slots=True)
 class NodeDaemonStates:
-    """All cluster software of one node.
+    """The state of all cluster daemons on one node.
 
-    ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by series (``pe-input``,
-    ``pe-warn``, ``pe-error``) and number; both survive a reboot. A Pacemaker Remote node has nothing but ``remoted``
-    and its ``executor``.
+    ``disk`` is the saved configuration, and ``inputs`` holds the saved scheduler inputs by series (``pe-input``,
+    ``pe-warn``, ``pe-error``) and number. Both survive a reboot. A Pacemaker Remote node has only ``remoted`` and
+    ``executor``.
     """
 
     corosync: CorosyncState | None = None
@@ -323,26 +323,26 @@ class NodeDaemonStates:
 
 
 def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
-    """Return the resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
+    """Return the resources without a process, namely started fence devices and Pacemaker Remote connections."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
     connections = stack.controller.connections if stack.controller is not None else {}
     return devices | {name for name, connection in connections.items() if not connection.taken}
 
 
 def update_stack(sim: Simulation, node: str, **changes: Any) -> None:
-    """Replace fields of a node's stack."""
+    """Replace fields of a node's daemon state."""
     sim.stacks[node] = replace(sim.stacks[node], **changes)
 
 
 def get_corosync(sim: Simulation, node: str) -> CorosyncState:
-    """Return the running Corosync of a node; there must be one."""
+    """Return a node's Corosync state. Corosync must be running."""
     corosync = sim.stacks[node].corosync
     assert corosync is not None, f"no corosync on {node}"
     return corosync
 
 
 def get_controller(sim: Simulation, node: str) -> ControllerState:
-    """Return the running controller of a node; there must be one."""
+    """Return a node's controller state. The controller must be running."""
     controller = sim.stacks[node].controller
     assert controller is not None, f"no controller on {node}"
     return controller
@@ -356,7 +356,7 @@ def set_controller(sim: Simulation, node: str, **changes: Any) -> None:
 
 
 def set_corosync(sim: Simulation, node: str, **changes: Any) -> None:
-    """Replace fields of a node's Corosync, if it has one."""
+    """Replace fields of a node's Corosync state if Corosync is running."""
     old = sim.stacks[node].corosync
     if old is not None:
         update_stack(sim, node, corosync=replace(old, **changes))

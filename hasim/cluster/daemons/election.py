@@ -1,4 +1,4 @@
-"""The DC: waiting for one, electing one, letting nodes join it, and recording nodes that are lost."""
+"""DC election, the join process, and the handling of lost nodes."""
 
 from __future__ import annotations
 
@@ -34,19 +34,19 @@ from hasim.linux.world import ScheduledEvent
 ELECTION = 30
 """Time in ms from the first vote to the result of the election."""
 JOIN, QUICK_JOIN = 1050, 110
-"""Time in ms from a node's appearance to the end of its join; the short time is for controllers that are not new."""
+"""Duration in ms of the join process for a newly started controller and for an established controller."""
 SETTLED_IN = 2000
 AFTER_JOIN, AFTER_TAKEOVER, AFTER_LOSS = 60, 1000, 1000
 """Time in ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
 BUILDS = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
-"""The usual release of the package, where versions begin with it."""
+"""The default package release for dialects whose version string includes it."""
 
 
 @on(events.ControllerAppeared)
 @requires("controld", nodes=list_event_dc)
 def on_controller_ready(sim: Simulation, event: ScheduledEvent[events.ControllerAppeared]) -> None:
-    """Let a new controller join the DC; if there is none, it waits for one."""
+    """Join a new controller to the DC, or wait for a DC if there is none."""
     node = event.node
     if sim.stacks[node].controller is None:
         return
@@ -75,7 +75,7 @@ def on_deadtime_expired(sim: Simulation, event: ScheduledEvent[events.DcDeadtime
 
 
 def hold_election(sim: Simulation, node: str, why: str = "") -> None:
-    """Start an election among all controllers of the partition; ``why`` is for their logs."""
+    """Start an election among all controllers in the partition, logging ``why`` as the cause."""
     for name in list_controllers(sim, node):
         sim.cancel(get_controller(sim, name).timer)
         if not is_dc(sim, name):
@@ -87,7 +87,7 @@ def hold_election(sim: Simulation, node: str, why: str = "") -> None:
 @on(events.ElectionCountDue)
 @requires("controld", "corosync", nodes=list_event_controllers)
 def count_votes(sim: Simulation, event: ScheduledEvent[events.ElectionCountDue]) -> None:
-    """End an election: the controller that has been running longest wins, then the first name in alphabetical order."""
+    """Conclude an election. The controller with the longest uptime wins, with ties broken by node name."""
     candidates = list_controllers(sim, event.node)
     if candidates:
         winner = min(candidates, key=lambda name: (get_controller(sim, name).started // 1000, name.lower()))
@@ -123,7 +123,7 @@ def _take_over(sim: Simulation, dc: str) -> None:
 
 
 def _drop_dc_work(sim: Simulation, node: str) -> None:
-    """Drop a former DC's transition and timers, which mean nothing to the next DC."""
+    """Discard the transition and timers of a former DC."""
     controller = get_controller(sim, node)
     sim.cancel(controller.due)
     sim.cancel(controller.recheck)
@@ -131,7 +131,7 @@ def _drop_dc_work(sim: Simulation, node: str) -> None:
 
 
 def _integrate(sim: Simulation, dc: str) -> None:
-    """Start a join round for nodes that a present DC has to take in."""
+    """Start a join round to integrate nodes under an existing DC."""
     set_state(sim, dc, "S_INTEGRATION")
     abort(sim, dc, "Node join", delay=None)
     fresh = any(sim.time - get_controller(sim, n).started < SETTLED_IN for n in list_controllers(sim, dc))
@@ -141,7 +141,7 @@ def _integrate(sim: Simulation, dc: str) -> None:
 @on(events.JoinRoundEndDue)
 @requires("controld", "corosync", "based", nodes=list_event_controllers)
 def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
-    """End a join round: all members get the newest CIB, and the DC writes their states."""
+    """Complete a join round by distributing the newest CIB and writing the members' states."""
     dc = event.node
     if not is_dc(sim, dc):
         return
@@ -169,7 +169,7 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
 
 
 def _announce_dc(sim: Simulation, dc: str, takeover: bool) -> None:
-    """Write the DC and whether there is quorum to the CIB's root, and set the DC's cluster properties."""
+    """Write the DC and quorum state to the CIB root, and set the DC's cluster properties."""
     quorum = "1" if get_corosync(sim, dc).quorate else "0"
     if takeover or get_controller(sim, dc).transitions == 0:
         cibstore.update_configuration(sim, dc, _add_dc_properties(sim, dc), "crmd", "hacluster")
@@ -183,7 +183,7 @@ def _add_dc_properties(sim: Simulation, dc: str) -> Cib:
         "dc-version": _format_dc_version(sim, dc),
         "cluster-infrastructure": "corosync",
     }
-    if get_controller(sim, dc).transitions == 0:  # a later transition does not check the name again
+    if get_controller(sim, dc).transitions == 0:  # Later transitions do not check the name again.
         wanted["cluster-name"] = get_corosync(sim, dc).conf.cluster_name
     config = cib.crm_config
     for name, value in wanted.items():
@@ -199,7 +199,7 @@ def _format_dc_version(sim: Simulation, dc: str) -> str:
 
 
 def put_property(config: Element, name: str, value: str) -> Element:
-    """Return a crm_config section with a cluster property set: where it is already, else in the first set."""
+    """Return a crm_config section with a property updated in place, or added to the first set."""
     sets = config.all("cluster_property_set")
     first = sets[0] if sets else Element("cluster_property_set", {"id": "cib-bootstrap-options"})
     holder = next((element for element in sets if any(p.get("name") == name for p in element.all("nvpair"))), first)
@@ -217,7 +217,7 @@ def put_property(config: Element, name: str, value: str) -> Element:
 
 
 def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) -> None:
-    """Write the states of all nodes: members are online, all others down; new members get the history that they report.
+    """Mark members as online and all other nodes as down, and store the histories that new members report.
 
     An entry is created once and keeps its place. If several nodes are new, the DC's entry usually comes last, because
     the attribute daemons of the others publish their feature sets before the DC confirms itself (in 15 of 20 cold
@@ -256,7 +256,7 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
 
 
 def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str | None]:
-    """Return the attributes of a node's state for membership and controller: words, or in dialect 3.0 times."""
+    """Return the node_state attributes for membership and controller, as keywords or (in dialect 3.0) timestamps."""
     if sim.dialect.dates_membership:
         since = str(int(sim.now)) if present else "0"
         return {"in_ccm": since, "crmd": since, "crm-debug-origin": "do_state_transition"}
@@ -265,7 +265,7 @@ def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str 
 
 
 def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, unexpected: bool) -> Element:
-    """Record that a node has no controller; it stays a member as long as its Corosync is one."""
+    """Record that a node has no controller. It remains a member while its Corosync is in the ring."""
     values = _build_presence_attributes(sim, False) | {"join": "down"} | ({"expected": "down"} if unexpected else {})
     if state.get("uname") in get_corosync(sim, dc).members and state.get("in_ccm"):
         del values["in_ccm"]
@@ -276,7 +276,7 @@ def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, unexp
 def _write_attributes(sim: Simulation, dc: str, new: list[str], replaced: bool) -> None:
     """Publish the attributes of new members; the daemons write all others again only if the CIB was replaced.
 
-    So if only the controller of a node was away, its attributes are missing in the CIB until one of them changes.
+    If only a node's controller restarted, the node's attributes are missing from the CIB until one of them changes.
     """
     merge(sim, dc)
     if replaced:
@@ -290,7 +290,7 @@ def _write_attributes(sim: Simulation, dc: str, new: list[str], replaced: bool) 
 @on(events.MembershipChanged)
 @requires("controld")
 def on_membership_change(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Handle a new ring of Corosync in the controller of one node."""
+    """Handle a Corosync membership change in one node's controller."""
     node = event.node
     controller = sim.stacks[node].controller
     if controller is None or controller.state == "S_STARTING" or sim.stacks[node].corosync is None:
@@ -331,9 +331,9 @@ def _handle_as_dc(sim: Simulation, dc: str, event: ScheduledEvent[events.Members
 
 
 def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool = False, orderly: bool = False) -> None:
-    """Record in the CIB that a node, or only its controller, is gone, and schedule again.
+    """Record the loss of a node or its controller in the CIB, and trigger a scheduler run.
 
-    The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
+    The delay also applies to a lost controller, which usually respawns before the DC acts on its node.
     """
     node_id = _find_node_id(sim, dc, name)
     state = status_edits.find_node_state(cibstore.get_cib(sim, dc).status, node_id) if sim.stacks[dc].cib else None
@@ -373,7 +373,7 @@ def _find_node_id(sim: Simulation, dc: str, name: str) -> str:
 
 
 def _record_lost_counts(sim: Simulation, state: Element) -> None:
-    """Record that the fail counts of a lost node are forgotten."""
+    """Record that the fail counts of a lost node were cleared."""
     pairs = state.find("transient_attributes", "instance_attributes")
     host = state.get("uname") or ""
     names = [pair.get("name") or "" for pair in pairs.children] if pairs is not None else []
@@ -386,7 +386,7 @@ def _record_lost_counts(sim: Simulation, state: Element) -> None:
 @on(events.ControllerExited)
 @requires("controld", "corosync", nodes=list_event_dc)
 def on_controller_exit(sim: Simulation, event: ScheduledEvent[events.ControllerExited]) -> None:
-    """Handle the end of a controller process whose node is still a member; the other controllers notice immediately."""
+    """Handle the exit of a controller whose node is still a member. Its peers detect the exit immediately."""
     node, gone = event.node, event.data.controller
     rest = list_controllers(sim, node)
     if not rest:

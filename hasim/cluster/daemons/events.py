@@ -1,4 +1,4 @@
-"""The types of the events that the cluster daemons exchange through the agenda; see :mod:`hasim.linux.events`."""
+"""The types of the events that the cluster daemons exchange through the event queue; see :mod:`hasim.linux.events`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class ResetTimer(NamedTuple):
-    """Base class of machine resets; void unless ``booted`` is still the machine's boot time."""
+    """Base class of machine resets, which are ignored unless ``booted`` is still the machine's boot time."""
 
     booted: int
 
@@ -51,7 +51,7 @@ class CorosyncExitDue(ProcessTimer):
 
 
 class CorosyncExited(NamedTuple):
-    """Corosync has ended."""
+    """Corosync has exited."""
 
     orderly: bool
 
@@ -68,7 +68,7 @@ class TokenLost(ProcessTimer):
 
 
 class RingFormationDue(NamedTuple):
-    """The nodes in ``group`` form a ring; ``announced`` is a node that said it would leave."""
+    """The nodes in ``group`` form a ring. ``announced`` is a node that announced its departure."""
 
     group: tuple[str, ...]
     announced: str
@@ -97,15 +97,15 @@ class WatchdogExpired(ResetTimer):
     """A watchdog that was left open resets the machine."""
 
 
-# frozen daemons
+# Frozen daemons
 
 
 class BacklogDue(NamedTuple):
-    """The events that have been waiting for a frozen daemon are tried again."""
+    """The events that were deferred for a frozen daemon are retried."""
 
 
 class LivenessCheckDue(NamedTuple):
-    """pacemakerd makes check number ``turn`` of its daemons; ``is_overdue`` means that the check has timed out."""
+    """pacemakerd runs liveness check number ``turn``. ``is_overdue`` means that the check has timed out."""
 
     pid: int
     turn: int
@@ -121,7 +121,7 @@ class OperationSubmitted(NamedTuple):
 
 
 class RequestTimeout(NamedTuple):
-    """A controller has had no answer from the executor about ``request``, or for None from the attribute daemon."""
+    """A controller's ``request`` to the executor, or to the attribute daemon if it is None, has timed out."""
 
     request: OperationRequest | None
 
@@ -153,19 +153,19 @@ class AttrdStarted(NamedTuple):
 
 
 class AttrdExited(NamedTuple):
-    """The attribute daemon has ended."""
+    """The attribute daemon has exited."""
 
 
 class BasedExited(NamedTuple):
-    """The CIB manager has ended."""
+    """The CIB manager has exited."""
 
 
 class ExecdExited(NamedTuple):
-    """The executor has ended."""
+    """The executor has exited."""
 
 
 class SchedulerdExited(NamedTuple):
-    """The scheduler has ended."""
+    """The scheduler has exited."""
 
 
 class ControllerStarted(ProcessTimer):
@@ -173,7 +173,7 @@ class ControllerStarted(ProcessTimer):
 
 
 class ControllerExited(NamedTuple):
-    """The controller has ended in this state."""
+    """The controller has exited while in the given state."""
 
     controller: ControllerState
 
@@ -233,7 +233,7 @@ class StatusReplaced(NamedTuple):
 
 
 class AttributeUpdateDelivered(NamedTuple):
-    """An update that waited for the ring reaches the attribute daemons."""
+    """An update that was delayed by token loss reaches the attribute daemons."""
 
     pid: int
     host: str
@@ -289,7 +289,7 @@ class ResourceFailureRequested(NamedTuple):
 
 
 class ControllerReplied(NamedTuple):
-    """A controller's reply reaches the node that asked."""
+    """A controller's reply reaches the requesting node."""
 
 
 # Transitions
@@ -326,7 +326,7 @@ class OperationTimeout(OperationTimer):
 
 
 class AgentExited(NamedTuple):
-    """The agent has ended."""
+    """The agent has exited."""
 
     resource: str
     rc: int
@@ -347,7 +347,7 @@ class OperationCompleted(NamedTuple):
 
 
 class ResultDelivered(NamedTuple):
-    """A result that waited for the ring arrives; ``controller`` is the PID of the sender."""
+    """A result that was delayed by token loss arrives. ``controller`` is the PID of the sender."""
 
     result: OperationResult
     host: str
@@ -372,7 +372,7 @@ class FenceActionDispatched(NamedTuple):
 
 
 class GuestsFenced(NamedTuple):
-    """Guest nodes count as fenced because their launcher or host is gone."""
+    """Guest nodes are considered fenced because their launcher or host is down."""
 
     nodes: tuple[str, ...]
 
@@ -389,7 +389,7 @@ class FenceAgentDue(NamedTuple):
 
 
 class FencePowerCut(NamedTuple):
-    """The device switches the target off; the reboot takes ``rest`` ms more."""
+    """The device powers off the target. The reboot takes another ``rest`` ms."""
 
     id: str
     device: str

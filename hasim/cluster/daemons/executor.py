@@ -1,4 +1,4 @@
-"""The local executor: runs agents, one operation at a time for each resource, and repeats recurring operations.
+"""The local executor, which runs one operation at a time per resource and repeats recurring operations.
 
 It reports every result of a one-off operation, but a recurring one's result only if it differs from the last one. A
 recurring operation whose result is unchanged is run again only after its machine has changed (see
@@ -37,15 +37,15 @@ from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 COMPLETE, CANCELLED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
-"""Execution statuses, as they are in the history (op-status)."""
+"""Execution statuses, as stored in the op-status attribute of the history."""
 INSUFFICIENT_PRIVILEGES = 4
-"""The exit status for an agent's file that is not executable."""
+"""The exit status if the agent file is not executable."""
 REAPED = 3
 """Time in ms from an operation's timeout until its agent has been killed."""
 LONG_START_DELAY = 300_000
 """The longest start delay in ms that a transition waits for (`START_DELAY_THRESHOLD` in the controller)."""
 REGISTRATION = 3
-"""How many call ids are used up before the first operation of a resource."""
+"""The number of call IDs consumed before a resource's first operation."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +114,7 @@ def resume_recurring(sim: Simulation, node: str, request: OperationRequest, rc: 
 
 
 def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[OperationRequest]:
-    """Cancel one recurring operation of a resource, or all without ``name``. Each one uses up a call id."""
+    """Cancel a resource's recurring operation ``name``, or all if omitted. Each cancellation consumes a call ID."""
     executor = get_executor(sim, node)
     if executor is None:
         return []
@@ -131,9 +131,9 @@ def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[Op
 
 @on(events.ControllerExited)
 def cancel_all_recurring(sim: Simulation, event: ScheduledEvent[events.ControllerExited]) -> None:
-    """Cancel all recurring operations, as the controller that asked for them is gone.
+    """Cancel all recurring operations after the controller that requested them has exited.
 
-    Until the DC has had the resources probed, no monitor sets a promotion score (`client_disconnect_cleanup` in
+    No monitor sets a promotion score until the DC has probed the resources again (`client_disconnect_cleanup` in
     daemons/execd/execd_commands.c).
     """
     executor = get_executor(sim, event.node)
@@ -144,7 +144,7 @@ def cancel_all_recurring(sim: Simulation, event: ScheduledEvent[events.Controlle
 
 
 def _abandon_operation(sim: Simulation, node: str, resource: str, names: set[str]) -> None:
-    """Abandon a run in progress of a recurring operation that was cancelled."""
+    """Abandon the current run of a canceled recurring operation."""
     executor = get_executor(sim, node)
     flight = executor.in_flight.get(resource) if executor else None
     if executor and flight and flight.request.name in names:
@@ -155,7 +155,7 @@ def _abandon_operation(sim: Simulation, node: str, resource: str, names: set[str
 
 
 def unregister(sim: Simulation, node: str, resource: str) -> None:
-    """Unregister a resource: its recurring operations are cancelled and its waiting operations dropped."""
+    """Unregister a resource, canceling its recurring operations and dropping its queued operations."""
     cancel(sim, node, resource)
     executor = get_executor(sim, node)
     if executor:
@@ -164,7 +164,7 @@ def unregister(sim: Simulation, node: str, resource: str) -> None:
 
 
 def _begin(sim: Simulation, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
-    """Run an operation; its first run waits for the start delay, which does not count towards the timeout."""
+    """Run an operation. The first run waits for the start delay, which does not count toward the timeout."""
     delay = 0 if repeat else _get_start_delay(request)
     flight = InFlightOperation(request, sim.time + delay, 0, "", repeat)
     if delay:
@@ -175,7 +175,7 @@ def _begin(sim: Simulation, node: str, request: OperationRequest, *, repeat: boo
 
 
 def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
-    """Call the agent once, and schedule the next step that it asks for or, if that is earlier, the timeout."""
+    """Call the agent once, and schedule its next step or the timeout, whichever is earlier."""
     request = flight.request
     outcome = (
         _check_agent_file(sim, node, flight)
@@ -209,7 +209,7 @@ def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> Action
 
 
 def _repeat_imported_failure(sim: Simulation, node: str, request: OperationRequest) -> ActionResult | None:
-    """Repeat a failure that the recorded status has for this operation, as its cause on the real machine is unknown."""
+    """Reproduce a failure of this operation from the imported status, because its real cause is unknown."""
     known = (
         sim.imported_status.failures.get((node, request.resource, request.operation)) if not request.interval else None
     )
@@ -263,7 +263,7 @@ def _get_in_flight(
 
 @on(events.AgentStepDue)
 def on_agent_step(sim: Simulation, event: ScheduledEvent[events.AgentStepDue]) -> None:
-    """Call the agent again, as it has asked for."""
+    """Resume the agent after the delay that it requested."""
     flight = _get_in_flight(sim, event)
     if flight:
         _advance(sim, event.node, flight)
@@ -272,7 +272,7 @@ def on_agent_step(sim: Simulation, event: ScheduledEvent[events.AgentStepDue]) -
 @on(events.AgentExited)
 @requires("execd")
 def on_agent_exit(sim: Simulation, event: ScheduledEvent[events.AgentExited]) -> None:
-    """Handle the end of the agent."""
+    """Handle the agent's exit."""
     flight = _get_in_flight(sim, event)
     if flight:
         _complete_operation(sim, event.node, flight, event.data.rc, event.data.status, event.data.reason)
@@ -325,7 +325,7 @@ def _update_recurring(sim: Simulation, node: str, flight: InFlightOperation, res
 
 
 def _schedule_recurring(sim: Simulation, node: str, request: OperationRequest, exec_ms: int) -> int:
-    """Schedule the next run one interval after the end of this one; it is skipped as long as nothing changes."""
+    """Schedule the next run one interval after the current run ends. Runs are skipped while nothing changes."""
     agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
     wide = agent is not None and agent.wide
     period = request.interval + exec_ms

@@ -20,7 +20,7 @@ _REACTIONS = {
     ("controld", "schedulerd"): ("handle_disconnect", "Connection to the scheduler failed"),
     ("controld", "fenced"): ("tengine_stonith_connection_destroy", "Fencing daemon connection failed"),
 }
-"""The function and text of the critical message for each pair of a client and the server that it has lost."""
+"""The logging function and critical message for each (client, server) pair whose connection is lost."""
 
 
 def format_lost_connection(client: str, server: str, pid: int) -> Iterator[LogMessage]:

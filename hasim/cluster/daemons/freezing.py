@@ -1,6 +1,6 @@
-"""SIGSTOP and SIGCONT for the cluster's processes: which of them can be frozen, and what happens when they continue.
+"""Handling of SIGSTOP and SIGCONT for cluster processes.
 
-The events that a frozen daemon misses are kept by :mod:`hasim.cluster.daemons.backlog`.
+Events for a frozen daemon are queued by :mod:`hasim.pacemaker.backlog`.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def _get_role(sim: Simulation, name: str) -> str:
 
 @on(FreezeRequested)
 def reject_unsupported_freeze(sim: Simulation, event: ScheduledEvent[FreezeRequested]) -> None:
-    """Raise Unsupported, before any signal is sent, unless the effect of freezing these processes is simulated."""
+    """Raise Unsupported before any signal is sent if freezing the given processes is not simulated."""
     roles = {name: _get_role(sim, name) for name in event.data.names if name not in FREEZABLE_SERVICES}
     frozen = sim.stacks[event.node].frozen.union(roles.values())
     for name, role in roles.items():
@@ -59,7 +59,7 @@ def _find_limitation(sim: Simulation, node: str, role: str, frozen: frozenset[st
 
 @on(ProcessStopped)
 def on_freeze(sim: Simulation, event: ScheduledEvent[ProcessStopped]) -> None:
-    """Mark a daemon as frozen; the other members or pacemakerd will notice that it is silent."""
+    """Mark a daemon as frozen. Its peers or pacemakerd will detect that it is unresponsive."""
     node, role = event.node, _get_role(sim, event.data.name)
     if not role:
         return
@@ -72,7 +72,7 @@ def on_freeze(sim: Simulation, event: ScheduledEvent[ProcessStopped]) -> None:
 
 @on(ProcessContinued)
 def on_thaw(sim: Simulation, event: ScheduledEvent[ProcessContinued]) -> None:
-    """Let a frozen daemon catch up."""
+    """Resume a frozen daemon and process its backlog."""
     node, role = event.node, _get_role(sim, event.data.name)
     if not _unfreeze(sim, node, role):
         return
@@ -85,14 +85,14 @@ def on_thaw(sim: Simulation, event: ScheduledEvent[ProcessContinued]) -> None:
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Release what was waiting for a frozen daemon that has been killed."""
+    """Retry the events that were deferred for a frozen daemon that has been killed."""
     if event.data.process.stopped and _unfreeze(sim, event.node, role := _get_role(sim, event.data.name)):
         # The clients of the attribute daemon survive it, and reconnect to its successor.
         sim.schedule(RESPAWN + 1 if role == "attrd" else 0, events.BacklogDue())
 
 
 def on_node_loss(sim: Simulation, event: ScheduledEvent[Any]) -> None:
-    """Release what was waiting for a frozen daemon on a node that may have left."""
+    """Retry the events that were deferred for a frozen daemon whose node may have left."""
     if any(stack.backlog for stack in sim.stacks.values()):
         sim.schedule(0, events.BacklogDue())
 
@@ -102,7 +102,7 @@ on(events.MembershipChanged)(on_node_loss)
 
 
 def _unfreeze(sim: Simulation, node: str, role: str) -> bool:
-    """Mark a daemon as no longer frozen; return whether it was."""
+    """Clear a daemon's frozen flag and return whether it was set."""
     stack = sim.stacks[node]
     if role not in stack.frozen:
         return False
@@ -113,7 +113,7 @@ def _unfreeze(sim: Simulation, node: str, role: str) -> bool:
 
 
 def _resume_corosync(sim: Simulation, node: str, paused: int) -> None:
-    """Rejoin after a pause of ``paused`` ms; a Corosync that the others have dropped first sees them leave."""
+    """Rejoin after a pause of ``paused`` ms. A node that was dropped from the ring first sees its peers leave."""
     corosync = get_corosync(sim, node)
     threshold = corosync.conf.token * 0.8
     if paused > threshold:

@@ -22,7 +22,7 @@ MAX_ATTEMPTS = 5
 
 
 def start_liveness_checks(sim: Simulation, node: str) -> None:
-    """Schedule the next check of the rotation that began when pacemakerd started, unless one is scheduled."""
+    """Schedule the next check in pacemakerd's round-robin sequence, unless one is already scheduled."""
     launcher = sim.stacks[node].launcher
     process = sim.machines[node].find_process(launcher.pid) if launcher else None
     if launcher is None or process is None or sim.stacks[node].frozen.isdisjoint(ROLES):
@@ -40,7 +40,7 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.PacemakerdReady]) -> 
 
 @on(events.LivenessCheckDue)
 def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]) -> None:
-    """Check the daemon whose turn it is, or conclude a check that has timed out."""
+    """Check the next daemon in the sequence, or conclude a check that has timed out."""
     node, check, stack = event.node, event.data, sim.stacks[event.node]
     if stack.launcher is None or stack.launcher.pid != check.pid:
         return

@@ -1,4 +1,4 @@
-"""Operation histories: what a controller stores about the operations on its node, and writes to the CIB."""
+"""The operation histories that a controller maintains for its node and writes to the CIB."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SECRET = ("passwd", "password")
 
 
 def is_failure(result: OperationResult) -> bool:
-    """Return whether a result is a failure in the history: a failed execution, or another exit status than expected."""
+    """Return whether a result is a failure, meaning a failed execution or an unexpected exit status."""
     if result.status in (PENDING, CANCELLED):
         return False
     return result.status != 0 or result.rc != result.request.target
@@ -65,10 +65,10 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
 
 
 def _normalize_request(result: OperationResult) -> OperationRequest:
-    """The request as it is written to the history: a successful reload as a start, any other reload as a monitor.
+    """Return the request as recorded in the history, where a reload becomes a start (on success) or a monitor.
 
-    `pcmk__create_history_xml` does this, and a real node did too. The parameters of the reload can then be compared
-    with the next ones.
+    This matches `pcmk__create_history_xml` and the behavior of a real node. It allows the reload's parameters to be
+    compared with later ones.
     """
     request = result.request
     if request.operation not in ("reload", "reload-agent"):
@@ -77,7 +77,7 @@ def _normalize_request(result: OperationResult) -> OperationRequest:
 
 
 def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
-    """Return the source and target node, which the operations of a live migration have in their entries."""
+    """Return the source and target node attributes for the history entry of a live migration."""
     if request.operation not in ("migrate_to", "migrate_from"):
         return {}
     names = ("migrate_source", "migrate_target")
@@ -87,7 +87,7 @@ def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
 def _compute_partial_digests(sim: Simulation, node: str, request: OperationRequest) -> dict[str, str]:
     """Return the digests that depend on the agent's metadata."""
     machine = sim.machines.get(node)
-    if machine is None:  # a guest node that has never booted
+    if machine is None:  # A guest node that has never booted.
         return {}
     agent = find_installed_agent(machine, request.agent_class, request.provider, request.type, sim.stub_agents)
     if agent is None or not sim.dialect.records_partial_digests:
@@ -124,15 +124,15 @@ def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...
 def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:
     """Return the id of the entry for an operation that did not fail.
 
-    Each recurring operation has an entry of its own; all others share one for the last operation. In dialect 3.0, a
-    live migration's operations have their own entries as well.
+    Each recurring operation has a separate entry, and all other operations share the last-operation entry. In dialect
+    3.0, live migration operations also have separate entries.
     """
     apart = dialect.keeps_last_migration and request.operation in ("migrate_to", "migrate_from")
     return request.name if request.interval or apart else f"{request.resource}_last_0"
 
 
 def list_entry_ids(dialect: Dialect, result: OperationResult) -> list[str]:
-    """The ids of the entries in which a result is stored; failures have an additional one for the last failure."""
+    """Return the IDs of the entries that store a result, including the last-failure entry for a failure."""
     usual = get_entry_id(dialect, result.request)
     if is_failure(result):
         return ([] if result.request.interval else [usual]) + [f"{result.request.resource}{LAST_FAILURE}"]
@@ -142,7 +142,7 @@ def list_entry_ids(dialect: Dialect, result: OperationResult) -> list[str]:
 def store_result(sim: Simulation, node: str, result: OperationResult, host: str = "") -> None:
     """Store a result in the controller's history and in the CIB; notifications are not stored.
 
-    ``host`` has the controller that does it, by default the one that serves the node.
+    ``host`` is the node whose controller stores the result. It defaults to the node that serves ``node``.
     """
     request = result.request
     if request.operation == "notify":
@@ -184,7 +184,7 @@ def _create_history(request: OperationRequest) -> Element:
 def get_history(sim: Simulation, node: str, host: str = "") -> Mapping[str, Element]:
     """Return the results of operations on a node, as lrm_resource elements by resource.
 
-    A cluster node's controller has them in memory, those of a Pacemaker Remote node are only in the CIB.
+    A cluster node's history is in its controller's memory, whereas a Pacemaker Remote node's is only in the CIB.
     """
     controller = sim.stacks[node].controller if node in sim.stacks else None
     if controller is not None:
@@ -202,7 +202,7 @@ def _store_history(
     host: str = "",
     state: Mapping[str, str | None] = MappingProxyType({}),
 ) -> None:
-    """Store a resource's history; ``state`` are attributes that the node's state gets with it."""
+    """Store a resource's history, and set the attributes in ``state`` on the node's node_state element."""
     host = host or find_router_node(sim, node)
     controller = sim.stacks[host].controller if host else None
     if controller is None:
@@ -237,7 +237,7 @@ def drop_recorded_history(sim: Simulation, host: str, node: str, resource: str) 
 
 
 def drop_entries(sim: Simulation, node: str, resource: str, names: frozenset[str]) -> None:
-    """Delete some entries of a resource's history."""
+    """Delete the named entries from a resource's history."""
     history = get_history(sim, node).get(resource)
     if history is not None and any(element.id in names for element in history.children):
         _store_history(sim, node, resource, status_edits.drop_operations(history, names))

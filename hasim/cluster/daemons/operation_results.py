@@ -22,7 +22,7 @@ from hasim.linux.services.httpd import PROCESS_NAMES
 from hasim.linux.world import ScheduledEvent
 
 COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
-"""Operations whose failures add one to the fail count, besides recurring ones."""
+"""Non-recurring operations whose failures increment the fail count."""
 
 
 @on(events.OperationResultRecorded)
@@ -93,7 +93,7 @@ def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
     if request.operation == "start":
         return "INFINITY" if is_true(get_cluster_option(sim, dc, "start-failure-is-fatal", "true")) else "value++"
     if request.operation == "asyncmon" and sim.dialect.counts_reported_failures_twice:
-        return "value+=2"  # 2.1 counts this failure twice
+        return "value+=2"  # Pacemaker 2.1 counts this failure twice.
     return "value++" if request.interval or request.operation in COUNTED else ""
 
 
@@ -128,7 +128,7 @@ def on_status_change(sim: Simulation, event: ScheduledEvent[events.StatusChanged
 
 @on(events.RecheckDue)
 def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> None:
-    """Run the scheduler again because time has passed: a failure may have expired, a rule's date may have come."""
+    """Rerun the scheduler when the recheck timer expires, because failures and date rules depend on time."""
     controller = sim.stacks[event.node].controller
     if controller and controller.recheck == event.number and is_dc(sim, event.node):
         abort(sim, event.node, "Cluster recheck", delay=0)

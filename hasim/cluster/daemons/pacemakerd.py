@@ -26,13 +26,13 @@ ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")
 """The roles of the child daemons in the order in which they are started; they are stopped in reverse order."""
 _OLD_NAMES = MappingProxyType(dict(zip(ROLES, ("cib", "stonithd", "lrmd", "attrd", "pengine", "crmd"), strict=True)))
 NEED_CLUSTER = frozenset({"based", "fenced", "attrd", "controld"})
-"""The daemons that exit when Corosync is gone, and are only started again when it is back."""
+"""The daemons that exit when Corosync stops and are respawned only after it restarts."""
 AS_ROOT = frozenset({"fenced", "execd"})
 
 STARTUP = 150
 RESPAWN = 20
 RECONNECT = 850
-"""Time in ms from the return of Corosync until pacemakerd finds it; pacemakerd tries once a second."""
+"""Time in ms from a Corosync restart until pacemakerd, which retries once a second, reconnects."""
 STOP_EACH = 15
 NOT_CONNECTED = 102
 NO_CLUSTER = 76
@@ -53,12 +53,12 @@ def daemon_name(dialect: Dialect, role: str) -> str:
 
 
 def get_daemon_role(dialect: Dialect, name: str) -> str:
-    """Return the role of the daemon with this process name; "" if it is none."""
+    """Return the role of the daemon with the given process name, or "" if it is not a Pacemaker daemon."""
     return next((role for role in ROLES if daemon_name(dialect, role) == name), "")
 
 
 def get_child_pid(sim: Simulation, node: str, role: str) -> int:
-    """Return the process ID of a child daemon, 0 if it does not run."""
+    """Return the process ID of a child daemon, or 0 if it is not running."""
     launcher = sim.stacks[node].launcher
     return launcher.children.get(role, 0) if launcher else 0
 
@@ -82,7 +82,7 @@ def _log_lost_connection(sim: Simulation, node: str, client: str, server: str) -
 
 
 def fail_controller(sim: Simulation, node: str, server: str, origin: str) -> None:
-    """End the controller because it has lost the daemon ``server``; ``origin`` is the function that reports it."""
+    """Terminate the controller after it lost its connection to ``server``. ``origin`` is the reporting function."""
     controller = sim.stacks[node].controller
     if controller is not None:
         _log_lost_connection(sim, node, "controld", server)
@@ -92,7 +92,7 @@ def fail_controller(sim: Simulation, node: str, server: str, origin: str) -> Non
 
 @on(ProcessStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Initialise a new pacemakerd; it adopts daemons that an earlier one has left running."""
+    """Initialize a new pacemakerd, adopting any daemons that a previous instance left running."""
     if event.data.name != "pacemakerd":
         return
     node, pid = event.node, event.data.pid
@@ -173,7 +173,7 @@ def launch(sim: Simulation, node: str, role: str) -> None:
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Handle the end of pacemakerd or of one of its child daemons."""
+    """Handle the exit of pacemakerd or one of its child daemons."""
     node, pid = event.node, event.data.pid
     launcher = sim.stacks[node].launcher
     if event.data.name == "pacemakerd" and launcher and launcher.pid == pid:
@@ -194,7 +194,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 
 def _is_replaced(sim: Simulation, node: str, role: str, pid: int) -> bool:
-    """Return whether the role's present state belongs to another process than the one that has ended."""
+    """Return whether the role's current state belongs to a process other than the one that exited."""
     stack = sim.stacks[node]
     owner = {"execd": stack.executor, "attrd": stack.attributes, "controld": stack.controller}.get(role)
     return owner is not None and owner.pid != pid
@@ -232,7 +232,7 @@ def discard_daemon_state(sim: Simulation, node: str, role: str) -> None:
 
 @on(events.BasedExited)
 def on_based_exit(sim: Simulation, event: ScheduledEvent[events.BasedExited]) -> None:
-    """End the clients of the CIB manager when it is gone, as they lose their connection."""
+    """Terminate the clients of the CIB manager when it exits."""
     node = event.node
     for role in ("fenced", "attrd"):
         _log_lost_connection(sim, node, role, "based")
@@ -247,7 +247,7 @@ def on_based_exit(sim: Simulation, event: ScheduledEvent[events.BasedExited]) ->
 
 @on(events.ExecdExited)
 def on_execd_exit(sim: Simulation, event: ScheduledEvent[events.ExecdExited]) -> None:
-    """End the controller when the executor is gone, unless it is not connected to it."""
+    """Terminate the controller when the executor that it is connected to exits."""
     controller = sim.stacks[event.node].controller
     if controller is not None and "execd" in sim.stacks[event.node].frozen:
         has_given_up = controller.waiting_for == "execd" and not controller.request_timer
@@ -258,7 +258,7 @@ def on_execd_exit(sim: Simulation, event: ScheduledEvent[events.ExecdExited]) ->
 
 @on(events.CorosyncExited)
 def on_corosync_exit(sim: Simulation, event: ScheduledEvent[events.CorosyncExited]) -> None:
-    """End the daemons that need Corosync when it is gone; the executor and its resources continue."""
+    """Terminate the daemons that depend on Corosync when it exits. The executor and its resources keep running."""
     launcher = sim.stacks[event.node].launcher
     if launcher is None:
         for role in ROLES:
@@ -358,7 +358,7 @@ def panic(sim: Simulation, event: ScheduledEvent[events.FailFastResetDue]) -> No
 
 @on(events.WatchdogExpired)
 def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.WatchdogExpired]) -> None:
-    """Reset the machine by the watchdog that a dead Corosync has left open, unless the machine was off meanwhile."""
+    """Reset the machine when a watchdog left open by Corosync expires, unless it was powered off in the meantime."""
     machine = sim.machines[event.node]
     if machine.on and machine.booted == event.data.booted:
         sim.record(WatchdogRecord(sim.time, event.node, f"the watchdog reset {event.node}"))
@@ -368,7 +368,7 @@ def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.WatchdogEx
 @on(events.RespawnDue)
 @requires("pacemakerd")
 def respawn(sim: Simulation, event: ScheduledEvent[events.RespawnDue]) -> None:
-    """Start a daemon again that has ended unexpectedly."""
+    """Respawn a daemon that exited unexpectedly."""
     launcher = _get_active_pacemakerd(sim, event)
     if launcher and event.data.role not in launcher.children and not launcher.stopping:
         launch(sim, event.node, event.data.role)
@@ -376,7 +376,7 @@ def respawn(sim: Simulation, event: ScheduledEvent[events.RespawnDue]) -> None:
 
 @on(ProcessReady)
 def on_corosync_ready(sim: Simulation, event: ScheduledEvent[ProcessReady]) -> None:
-    """Let a pacemakerd that waits for Corosync connect at its next attempt."""
+    """Schedule the reconnection of a pacemakerd that is waiting for Corosync."""
     launcher = sim.stacks[event.node].launcher
     trying = any(pending.node == event.node for pending in sim.list_pending(events.PacemakerdReady))
     if launcher and not launcher.connected and not trying:
@@ -402,7 +402,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
 @on(events.PacemakerdStopDue)
 @requires("pacemakerd", *ROLES)
 def stop(sim: Simulation, event: ScheduledEvent[events.PacemakerdStopDue]) -> None:
-    """Stop the remaining daemons in reverse order after the controller has gone, then end pacemakerd."""
+    """Stop the remaining daemons in reverse order after the controller has exited, then exit pacemakerd."""
     launcher = _get_active_pacemakerd(sim, event)
     if launcher is None:
         return

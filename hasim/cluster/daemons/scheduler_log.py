@@ -1,4 +1,4 @@
-"""Log lines about a decision: problems, actions, the input file, and transitions whose actions wait for each other."""
+"""Scheduler log messages about problems, actions, input files, and deadlocked transitions."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, sour
     cluster, launcher = decision.cluster, sim.stacks[dc].launcher
     careless = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
     if careless and launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd"):
-        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")  # once per process
+        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")  # Logged once per process.
     if cluster.options.no_quorum_policy == "ignore":
         _write(sim, dc, "unpack_config", "On loss of quorum: Ignore")
     elif not cluster.quorate:
@@ -96,7 +96,7 @@ def _format_diagnostics(sim: Simulation, cluster: WorkingSet) -> Iterator[LogMes
 
 
 def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple[int, int]:
-    """Return the widths of the columns; a running scheduler only ever makes them wider."""
+    """Return the log column widths, which never shrink while the scheduler is running."""
     launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
     known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
     widths = column_widths(decision.summary, known)
@@ -112,7 +112,7 @@ _OLD = {
     "log_list_item": "LogAction",
     "pcmk__log_transition_summary": "process_pe_message",
 }
-"""The names that functions had in dialect 1.1, where they differ."""
+"""The dialect 1.1 names of functions that were later renamed."""
 
 
 def _write(sim: Simulation, dc: str, function: str, text: str, severity: str = "notice") -> None:
@@ -174,7 +174,7 @@ def log_terminated(sim: Simulation, dc: str, run: ActiveTransition) -> None:
     """Log that the transition has failed, and list its actions with their inputs.
 
     Corresponds to `te_graph_trigger` and `pcmk__log_graph`. The different format of Pacemaker 1.1 is not
-    modelled.
+    modeled.
     """
     log(sim, dc, "te_graph_trigger", "Transition failed: terminated", "warning")
     if sim.dialect.has_early_daemons:

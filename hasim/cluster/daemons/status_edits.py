@@ -13,7 +13,7 @@ LOCK = "shutdown-lock"
 
 
 def _replace_child(parent: Element, old: Element | None, new: Element | None) -> Element:
-    """Replace the child ``old`` of ``parent`` by ``new``; None for ``new`` removes it, for ``old`` it adds ``new``."""
+    """Replace the child ``old`` with ``new``. Remove it if ``new`` is None, or append ``new`` if ``old`` is None."""
     if old is None:
         return parent if new is None else parent.with_child(new)
     if new is None:
@@ -102,7 +102,7 @@ def put_operation(history: Element, operation: Element) -> Element:
 
 
 def drop_operations(history: Element, ids: frozenset[str]) -> Element:
-    """Remove some entries of a resource's history."""
+    """Remove the entries with the given IDs from a resource's history."""
     return replace(history, children=tuple(element for element in history.children if element.id not in ids))
 
 

@@ -1,4 +1,4 @@
-"""The DC's work: run the scheduler, execute its transition graph, and start over when something new happens.
+"""The transition engine, which runs the scheduler on the DC, executes its graph, and aborts it on new events.
 
 A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
 are cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
@@ -44,15 +44,15 @@ from hasim.util.fast_replace import replace
 RECHECK = 900_000
 """The default of cluster-recheck-interval in ms."""
 MARGIN = 150
-"""Time in ms from the time that the scheduler gave to the recheck, as measured."""
+"""The measured delay in ms between the scheduler's recheck time and the actual recheck."""
 
 
 def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
-    """Schedule the next recheck if it can lead to another decision than the last one.
+    """Schedule the next recheck if it could produce a different decision.
 
-    Pacemaker runs the scheduler after every cluster-recheck-interval. That is left out here unless the decision depends
-    on time, or stops a resource because of multiple-active=stop_only, which the next decision starts again. In dialect
-    1.1 the interval is all that counts; since 2.0 the scheduler gives the exact time.
+    Pacemaker runs the scheduler after every cluster-recheck-interval. The simulation skips this run unless the decision
+    depends on time, or stops a resource because of multiple-active=stop_only, which the next decision starts again.
+    Dialect 1.1 uses only the interval. Since 2.0, the scheduler calculates the exact recheck time.
     """
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=0)
@@ -74,7 +74,7 @@ def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> Non
 MAX_ENTRIES: Final = 64
 """Number of cached decisions at which the cache is cleared."""
 LARGE: Final = 500
-"""Actions of a decision that is not kept, since it needs some megabytes."""
+"""The action count that makes a decision too large to cache, because it would occupy several megabytes."""
 
 _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
 
@@ -96,20 +96,20 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
 CALCULATE = 15
 """Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
 HOP = 10
-"""Time in ms from the start of an action until the executor of its node has it."""
+"""Time in ms from the dispatch of an action until it reaches the executor on its node."""
 CONFIRM = 6
 """Time in ms from a result until the actions that waited for it start."""
 PARALLEL = 4
-"""The default of node-action-limit: twice the number of cores, which is two here."""
+"""The default node-action-limit, which is twice the two cores of a simulated machine."""
 _UNDELAYED = ("Cluster recheck", "Peer Cancelled")
 """The reasons for a run of the scheduler after a recheck and after a join."""
 
 
 def abort(sim: Simulation, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
-    """Abort the current transition: start none of its remaining actions, and run the scheduler again.
+    """Abort the current transition, skipping its remaining actions, and run the scheduler again.
 
-    The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
-    later event, has to start it. transition-delay is added unless the controller itself asks for the run.
+    The scheduler runs after ``delay`` ms, unless a later run is already scheduled. If ``delay`` is None, the caller or
+    a later event must trigger the run. transition-delay is added unless the controller itself requests the run.
     """
     if not is_dc(sim, dc):
         return
@@ -142,7 +142,7 @@ def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
 @on(events.SchedulerRunDue)
 @requires("controld", "corosync", "based", "schedulerd")
 def calculate(sim: Simulation, event: ScheduledEvent[events.SchedulerRunDue]) -> None:
-    """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
+    """Run the scheduler, or wait for the previous transition's in-flight actions to finish."""
     dc = event.node
     controller = sim.stacks[dc].controller
     if controller is None or controller.due != event.number or not is_dc(sim, dc):
@@ -275,7 +275,7 @@ def _fire_ready(sim: Simulation, dc: str, run: ActiveTransition) -> ActiveTransi
 
 @dataclass(frozen=True, slots=True)
 class _ActionLimits:
-    """How many operations, and how many migrations, may run on each node; a migration limit below 1 is none."""
+    """The limits on concurrent operations and migrations per node. A migration limit below 1 means unlimited."""
 
     operations: dict[str, int]
     migrations: int
@@ -291,9 +291,9 @@ class _ActionLimits:
 
 @dataclass(slots=True)
 class _ActionCounts:
-    """How many operations, and how many migrations, the controller of each cluster node has in progress.
+    """The number of operations and migrations in progress on each cluster node's controller.
 
-    Those on a Pacemaker Remote node count for the node that is connected to it.
+    Actions on a Pacemaker Remote node count toward the cluster node that hosts its connection.
     """
 
     operations: dict[str, int] = field(default_factory=dict)
@@ -308,7 +308,7 @@ class _ActionCounts:
         return crowds
 
     def add(self, action: GraphAction) -> None:
-        """Count one more action."""
+        """Add an action to the counts."""
         if action.kind == "rsc_op":
             host = action.router_node or action.node
             self.operations[host] = self.operations.get(host, 0) + 1
@@ -348,7 +348,7 @@ def _log_start(sim: Simulation, dc: str, action: GraphAction) -> None:
 
 
 def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
-    """Record that an action has ended; actions that waited for it may then start."""
+    """Confirm a completed action so that the actions that depend on it can start."""
     controller = sim.stacks[dc].controller
     run = controller.run if controller else None
     if run is None or run.number != transition or action not in run.graph.actions:

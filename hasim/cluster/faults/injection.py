@@ -1,4 +1,4 @@
-"""The faults that a learner can cause from outside: power, cables, connections, hosts, paths to shared disks."""
+"""External faults that a learner can inject into power, cables, connections, hosts, and paths to shared disks."""
 
 from __future__ import annotations
 
@@ -132,7 +132,7 @@ FAULTS: Mapping[str, Callable[..., None]] = {
 
 
 def apply_fault(sim: Simulation, fault: str, where: Mapping[str, Any]) -> None:
-    """Cause a fault; ``where`` has its ``node``, ``between``, ``host`` or ``disk``. Raises ValueError."""
+    """Inject a fault at the ``node``, ``between``, ``host``, or ``disk`` in ``where``. Raise ValueError if invalid."""
     if fault not in FAULTS:
         raise ValueError(f"unknown fault {fault!r}; choose from: {', '.join(FAULTS)}")
     FAULTS[fault](sim, where)

@@ -1,4 +1,4 @@
-"""Finding the process, address, mount or file whose removal stops a resource, and the command that removes it.
+"""Detection of the process, address, mount, or file whose removal stops a resource.
 
 This works for any agent: candidates are removed one by one from a copy of the machine until the agent reports
 that the resource is no longer running.
@@ -128,7 +128,7 @@ def build_break_command(primitive: Element, node: str, world: World) -> str | No
 
 
 def build_signal_command(process: Process, machine: Machine, signal: str) -> str:
-    """Return the command that sends a signal (``9``, ``STOP``) to a process, as a person would name the process."""
+    """Return the command that an administrator would use to send a signal (``9``, ``STOP``) to a process."""
     alike = machine.processes.find_by_name(process.name)
     if path := find_pid_file(machine, process):
         return f"kill -{signal} $(cat {quote_command(path)})"

@@ -1,6 +1,6 @@
 """Fence agents: how they reach their hardware, how long they take, and their effect.
 
-To add one, write a subclass of :class:`FenceAgent` and enter it in :data:`FENCE_AGENTS`.
+To add one, write a subclass of :class:`FenceAgent` and register it in :data:`FENCE_AGENTS`.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 LOGIN_TIMEOUT = 5
 """The default timeout in seconds for a device that does not answer."""
 LOGIN, SWITCH = 80, 1000
-"""Durations in ms: a login to the device; from "off" until the device confirms that the power is off."""
+"""Durations in ms of a device login and of a power-off until the device confirms it."""
 DEFAULT_RETRIES, PAUSE = 2, 1000
-"""How often an action is tried in all unless pcmk_ACTION_retries is set, and the pause in ms between attempts."""
+"""The default number of attempts (see pcmk_ACTION_retries), and the pause in ms between attempts."""
 NEVER = 10**9
-"""The duration in ms of an action that ends only by Pacemaker's timeout."""
+"""The duration in ms of an action that hangs until Pacemaker's timeout."""
 UNREACHABLE = "Failed: Unable to connect/login to fencing device"
 NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
 
@@ -51,7 +51,7 @@ class FenceCall:
         return int(text) * 1000 if text.isdecimal() else default * 1000
 
     def get_parameter(self, *names: str) -> str:
-        """Return the value of the first of these parameters that is set, as a parameter can have several names."""
+        """Return the value of the first parameter that is set among the given alternative names."""
         return next((self.parameters[name] for name in names if self.parameters.get(name)), "")
 
 
@@ -77,16 +77,16 @@ class FenceAgent:
     needs_unfencing: ClassVar[bool] = False
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used from that node; "" if it can."""
+        """Return the reason the device cannot be used from the calling node, or "" if it can."""
         address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
         if address not in self.list_addresses(use.sim) or not use.sim.network.is_host_reachable(use.node, address):
             return UNREACHABLE
         return ""
 
     def find_victim(self, use: FenceCall) -> str:
-        """Return the machine that would lose its power, or "".
+        """Return the machine that would be powered off, or "" if there is none.
 
-        With an OS profile, the outlets and virtual machines are the reader's, so an unknown one is the target's.
+        With an OS profile, the user chooses the outlet and virtual machine names, so an unknown name means the target.
         """
         is_assumed = use.sim.machines[use.node].os != DEFAULT_PROFILE and use.target in use.sim.nodes
         return hardware.find_server_by_outlet(use.sim, use.plug) or (use.target if is_assumed else "")
@@ -101,7 +101,7 @@ class FenceAgent:
         return [text for number, name in numbered for text in (str(number), name)]
 
     def monitor(self, use: FenceCall) -> FenceResult:
-        """Check whether the device answers."""
+        """Check whether the device responds."""
         wait = use.get_milliseconds("login_timeout", LOGIN_TIMEOUT)
         reason = self.find_problem(use)
         return FenceResult(wait, reason) if reason else FenceResult(LOGIN)
@@ -161,7 +161,7 @@ class BmcAgent(FenceAgent):
         return [*network.bmcs.values(), *([network.power_switch] if network.power_switch == network.hypervisor else [])]
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the BMC cannot be used: it is unreachable, or its server has broken down."""
+        """Return the reason the BMC cannot be used (it is unreachable or its server has failed), or ""."""
         server = use.sim.machines.get(self.find_victim(use))
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
@@ -188,12 +188,12 @@ class NamedBmcAgent(BmcAgent):
 
 
 class SshFenceAgent(FenceAgent):
-    """Has the target reset itself by ssh; this works only while the target does, so it is for tests only."""
+    """A test-only agent that resets the target over SSH, which works only while the target is responsive."""
 
     in_two_steps = False
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return "": there is no device that could fail."""
+        """Return "" because there is no device that could fail."""
         return ""
 
     def list_targets(self, use: FenceCall) -> list[str]:
@@ -221,10 +221,10 @@ class SshFenceAgent(FenceAgent):
 
 
 class NoOpFenceAgent(FenceAgent):
-    """Reports success without doing anything: the cluster believes that the target is off, but it is still running."""
+    """An agent that reports success without acting, so the cluster wrongly considers the target powered off."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return "": there is no device that could fail."""
+        """Return "" because there is no device that could fail."""
         return ""
 
     def list_targets(self, use: FenceCall) -> list[str]:
@@ -232,7 +232,7 @@ class NoOpFenceAgent(FenceAgent):
         return use.parameters.get("hostlist", "").replace(",", " ").split()
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
-        """Plan a success after a short time."""
+        """Plan a successful result after a short delay."""
         return FenceResult(LOGIN + use.get_milliseconds("delay"))
 
     def switch(self, use: FenceCall, action: str) -> str:
@@ -266,12 +266,12 @@ class WatchdogAgent(NoOpFenceAgent):
 
 
 class SbdFenceAgent(FenceAgent):
-    """Writes a message for the target to the shared disks of SBD, and waits until it must have been obeyed."""
+    """An agent that writes a message for the target to the SBD disks and waits for the message timeout."""
 
     in_two_steps = False
 
     def disks(self, use: FenceCall) -> tuple[str, ...]:
-        """Return the paths of the disks: those of the device, else those in /etc/sysconfig/sbd."""
+        """Return the disk paths from the device parameters, or else from /etc/sysconfig/sbd."""
         paths = use.get_parameter("sbd_device", "devices")
         files = use.sim.machines[use.node].files
         return parse_devices(paths.replace(",", ";") if paths else read_sysconfig(files).get("SBD_DEVICE", ""))
@@ -291,18 +291,18 @@ class SbdFenceAgent(FenceAgent):
         return sorted({slot.node for disk in self._readable(use) for slot in disk.slots})
 
     def monitor(self, use: FenceCall) -> FenceResult:
-        """Check whether all disks can be read, and whether fencing may take as long as a message needs."""
+        """Check that all disks are readable and that the fencing timeout is long enough to deliver a message."""
         reason = self.find_problem(use) or self._check_timeout(use)
         if not reason and len(self._readable(use)) < len(self.disks(use)):
             reason = "sbd list failed: == disk unreadable!"
         return FenceResult(LOGIN, reason)
 
     def _check_timeout(self, use: FenceCall) -> str:
-        """Return a complaint if stonith-timeout is too short, which the agent then raises, or ""."""
+        """Return an error message if stonith-timeout is too short, in which case the agent increases it, or else ""."""
         return ""
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
-        """Write the message immediately; more than half of the disks must take it."""
+        """Write the message immediately. The write must succeed on a majority of the disks."""
         disks = self.disks(use)
         reason = self.find_problem(use) or self._check_timeout(use)
         if reason or action == "on":
@@ -316,12 +316,12 @@ class SbdFenceAgent(FenceAgent):
         )
 
     def switch(self, use: FenceCall, action: str) -> str:
-        """Do nothing: the target has read its message long ago, or its watchdog has reset it."""
+        """Do nothing, because the target has already read its message or been reset by its watchdog."""
         return ""
 
 
 class ExternalSbdAgent(SbdFenceAgent):
-    """The agent of cluster-glue, which raises a stonith-timeout with which no message could ever be in time."""
+    """The cluster-glue SBD agent, which increases stonith-timeout if it is too short to deliver a message."""
 
     def _check_timeout(self, use: FenceCall) -> str:
         if is_true(use.get_parameter("timeout_bypass")):

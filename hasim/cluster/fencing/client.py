@@ -38,7 +38,7 @@ class FencerClient:
         return [device.id for device in devices.list_capable_devices(self.sim, self.node, target)]
 
     def fence_targets(self, device: str) -> list[str] | None:
-        """Return the nodes that a device can fence; None if the device is unknown or cannot be asked."""
+        """Return the nodes that a device can fence, or None if the device is unknown or cannot be queried."""
         self._fencer()
         known = devices.find_device(self.sim, self.node, device)
         return devices.list_device_targets(self.sim, self.node, known) if known is not None else None
@@ -50,11 +50,11 @@ class FencerClient:
         return devices.find_device_problem(self.sim, self.node, known) if known is not None else None
 
     def fence_history(self, target: str = "") -> list[FenceOperation]:
-        """The fencing operations, or those against ``target``: first pending ones, then ended ones, newest first."""
+        """Return the fencing operations, optionally only against ``target``, pending ones first and newest first."""
         return self._fencer().history(target)
 
     def clear_fence_history(self, target: str = "") -> None:
-        """Delete ended operations from the history."""
+        """Delete completed operations from the history."""
         self._fencer()
         clear_history(self.sim, self.node, target)
 
@@ -72,6 +72,6 @@ class FencerClient:
         return find_operation(self.sim, self.node, number)
 
     def confirm_fencing(self, target: str, client: str) -> None:
-        """Record a person's confirmation that a node is down."""
+        """Record a manual confirmation that a node is down."""
         self._fencer()
         confirm_manually(self.sim, self.node, target, client)

@@ -1,4 +1,4 @@
-"""The fencer as a process: it starts without any state, gets it from the other fencers, and loses it when it ends."""
+"""The life cycle of the fencer, which obtains its state from its peers at startup and loses it on exit."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ LOST_STATUS = 1
 
 @on(ProcessStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Initialise a new fencer."""
+    """Initialize a new fencer."""
     if event.data.name == daemon_name(sim.dialect, "fenced"):
         update_stack(sim, event.node, fencer=FencerState(event.data.pid))
         sync_history(sim, event.node)
@@ -26,7 +26,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Drop the state of a fencer that has ended; its operations in progress fail."""
+    """Discard the state of an exited fencer and fail its operations in progress."""
     fencer = sim.stacks[event.node].fencer
     if fencer is not None and fencer.pid == event.data.pid:
         for operation in fencer.history():
@@ -51,7 +51,7 @@ def _mark_devices_stopped(sim: Simulation, node: str) -> None:
 
 @on(events.MembershipChanged)
 def on_membership_change(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Exchange the fencers' histories after a change of membership; operations of lost fencers have failed."""
+    """Exchange fencing histories after a membership change, and fail the operations of lost fencers."""
     if sim.stacks[event.node].fencer is None:
         return
     sync_history(sim, event.node)

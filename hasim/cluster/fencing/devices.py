@@ -59,12 +59,12 @@ class FenceDevice:
 
     @property
     def aliases(self) -> dict[str, str]:
-        """The device's own names for its targets, from pcmk_host_map."""
+        """The device-specific names of the targets, from pcmk_host_map."""
         return parse_host_map(self.parameters.get("pcmk_host_map", ""))
 
     @property
     def check(self) -> str:
-        """How to find out which nodes the device can fence: static-list, dynamic-list, status or none."""
+        """The method that determines the device's targets: static-list, dynamic-list, status, or none."""
         configured = self.parameters.get("pcmk_host_check", "")
         if configured:
             return configured
@@ -73,7 +73,7 @@ class FenceDevice:
         return "dynamic-list" if self.agent is not None and self.agent.lists else "status"
 
     def action(self, wanted: str) -> str:
-        """Return the action that is passed to the agent for this one, as pcmk_ACTION_action may replace it."""
+        """Return the action to pass to the agent, which pcmk_ACTION_action may override."""
         wanted = "off" if wanted == "poweroff" else wanted
         return self.parameters.get(f"pcmk_{wanted}_action", wanted)
 
@@ -82,13 +82,13 @@ class FenceDevice:
         return parse_duration(self.parameters.get(f"pcmk_{action}_timeout")) or default
 
     def tries(self, action: str) -> int:
-        """Return how often the agent is run in all if it fails and time is left."""
+        """Return the maximum number of attempts for an action."""
         text = self.parameters.get(f"pcmk_{action}_retries", "")
         return max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
 
     @property
     def limit(self) -> int:
-        """How many actions the device can execute at the same time; -1 means no limit."""
+        """The maximum number of concurrent actions on the device, or -1 for no limit."""
         text = self.parameters.get("pcmk_action_limit", "1")
         return int(text) if text.lstrip("-").isdecimal() else 1
 
@@ -124,7 +124,7 @@ def parse_host_map(text: str) -> dict[str, str]:
 
 
 def _parse_delay_base(text: str, target: str) -> int:
-    """The value of pcmk_delay_base for a target in ms: one duration for all, or a map from targets to durations."""
+    """Return a target's pcmk_delay_base in ms, given either a single duration or a map of per-target durations."""
     if ":" in text:
         text = parse_host_map(text).get(target, "")
     return parse_duration(text) or 0
@@ -141,7 +141,7 @@ def list_configured_devices(sim: Simulation, node: str) -> list[FenceDevice]:
 
 
 def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
-    """Return the enabled devices in a CIB that no machine runs, at a time in epoch seconds."""
+    """Return the enabled devices in an offline CIB, at a time in epoch seconds."""
     return _read_devices_cached(_CacheKey(cib), now, "UTC", frozenset())
 
 
@@ -199,7 +199,7 @@ def find_device(sim: Simulation, node: str, name: str) -> FenceDevice | None:
 
 
 def build_call(sim: Simulation, node: str, device: FenceDevice, target: str = "") -> FenceCall:
-    """Return the use of a device by a node; its `plug` is the target's name in pcmk_host_map, else the node name."""
+    """Build a fence agent call whose `plug` is the target's name in pcmk_host_map, or else its node name."""
     return FenceCall(sim, node, device.parameters, target, device.aliases.get(target, target))
 
 

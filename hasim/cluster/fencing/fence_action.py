@@ -1,7 +1,7 @@
 """Fencing from the DC's view: the action of a transition that requests it, and the consequences of its result.
 
 After successful fencing, the node's state is set to down and its history is deleted, so that the scheduler can start
-its resources elsewhere. The DC does this whoever requested the fencing.
+its resources elsewhere. The DC does this regardless of who requested the fencing.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
 @on(events.FenceActionDispatched)
 @requires("fenced")
 def fence(sim: Simulation, event: ScheduledEvent[events.FenceActionDispatched]) -> None:
-    """Request the fencing that an action of the transition asks for from the DC's fencer."""
+    """Pass the fencing action of a transition to the DC's fencer."""
     dc, action, number = event.node, event.data.action, event.data.transition
     if not is_dc(sim, dc):
         return
@@ -117,7 +117,7 @@ def _handle_as_dc(sim: Simulation, dc: str, operation: FenceOperation) -> None:
         confirm(sim, dc, *own)
         run = get_controller(sim, dc).run
         if run is not None and len(run.confirmed) == len(run.graph.actions):
-            abort(sim, dc, "Resource state removal")  # unmanaged resources of the target can now start elsewhere
+            abort(sim, dc, "Resource state removal")  # The target's unmanaged resources can now start elsewhere.
     else:
         _handle_failure(sim, dc, operation, *own)
 
@@ -138,7 +138,7 @@ def _record_unfencing(sim: Simulation, dc: str, target: str, transition: int, nu
 
 
 def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transition: int, action: int) -> None:
-    """Request failed fencing again, unless there is no device for it or it has failed too often."""
+    """Retry failed fencing, unless there is no suitable device or it has failed too often."""
     target = operation.target
     failures = get_controller(sim, dc).fence_failures.get(target, 0) + 1
     _count(sim, dc, target, failures)
@@ -153,7 +153,7 @@ def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transit
     confirm(sim, dc, transition, action, failed=True)
     _stop_transition(sim, dc, restart=not hopeless)
     if failures >= most and not get_controller(sim, dc).recheck:
-        schedule_recheck(sim, dc)  # every recheck makes one more attempt
+        schedule_recheck(sim, dc)  # Each recheck makes one more attempt.
 
 
 def _stop_transition(sim: Simulation, dc: str, *, restart: bool) -> None:
@@ -203,7 +203,7 @@ def _find_node_id(sim: Simulation, dc: str, target: str) -> str:
 def _handle_own_fencing(sim: Simulation, operation: FenceOperation) -> None:
     """Make a running node that learns of its own fencing leave the cluster, as others have taken over its resources.
 
-    Pacemaker ends immediately without stopping any resource; with fence-reaction=panic the machine resets itself.
+    Pacemaker exits immediately without stopping any resource; with fence-reaction=panic the machine resets itself.
     """
     node = operation.target
     by = operation.delegate or "the cluster"
@@ -218,7 +218,7 @@ def _handle_own_fencing(sim: Simulation, operation: FenceOperation) -> None:
 
 @on(events.FatalExitDue)
 def leave(sim: Simulation, event: ScheduledEvent[events.FatalExitDue]) -> None:
-    """End all of Pacemaker's daemons; the resources keep running."""
+    """Terminate all Pacemaker daemons, leaving the resources running."""
     launcher = sim.stacks[event.node].launcher
     if launcher is None:
         return
@@ -242,7 +242,7 @@ def panic(sim: Simulation, event: ScheduledEvent[events.SelfFenceDue]) -> None:
 
 
 def _defer_cleanup(sim: Simulation, node: str, target: str) -> None:
-    """Have the controllers remember the fencing of the DC, so that the next DC records it."""
+    """Store the fencing of the DC in the controllers so that the next DC records it."""
     for name in list_controllers(sim, node):
         known = get_controller(sim, name).to_clean
         set_controller(sim, name, to_clean=known | {target})

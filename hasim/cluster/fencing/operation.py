@@ -1,8 +1,8 @@
 """A fencing operation from its request to its result.
 
-The fencer that gets the request asks all fencers of its partition for their devices, and has one of them use a device.
-If that fails, it tries the device again, then another device, then the next topology level. Every fencer that it can
-reach knows of the operation. At the end it emits `FencingEnded`.
+The fencer that receives the request queries all fencers in its partition for their devices and delegates the action to
+one of them. On failure, it retries the device, then tries another device, then the next topology level. All reachable
+fencers are informed of the operation. `FencingEnded` is emitted on completion.
 
 With ``stonith-watchdog-timeout`` and no working device, the fencer waits until the target's watchdog must have reset
 it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
@@ -85,7 +85,7 @@ HUMAN = "a human"
 """The `delegate` of a manual confirmation."""
 GAVE_UP = "No data available"
 NO_DEVICE_STATUS, FAILED_STATUS = 105, 1
-"""The exit statuses of a tool that waited for a failed operation: without a device, and otherwise."""
+"""The exit statuses of a tool whose fencing operation failed for lack of a device or for another reason."""
 
 _FenceStep = events.FenceTimer | events.FenceAgentDue | events.FencePowerCut | events.FenceAgentExited
 
@@ -162,7 +162,7 @@ def _is_duplicate(sim: Simulation, node: str, target: str, action: str, toleranc
 
 
 def _choose_owner(sim: Simulation, node: str, target: str) -> str:
-    """Return the node that handles the request: another one if the node itself is the target and is not alone."""
+    """Return the node that handles the request, which is a peer if the local node is the target and has peers."""
     if node != target:
         return node
     return next((name for name in list_fencers(sim, node) if name != target), node)
@@ -226,7 +226,7 @@ def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
 @on(events.FenceAgentDue)
 @requires("fenced")
 def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> None:
-    """Run the fence agent, once the device is free: it handles as many actions at a time as its limit allows.
+    """Run the fence agent as soon as the device is below its limit on concurrent actions.
 
     A reboot switches the power off and then on again.
     """
@@ -243,7 +243,8 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
         return
     action = device.action(attempt.action)
     effect = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
-    if (attempt.peer, device.id, "start") in sim.imported_status.failures:  # it could not be started on the real node
+    # The device failed to start on the real node.
+    if (attempt.peer, device.id, "start") in sim.imported_status.failures:
         effect = replace(effect, reason=UNREACHABLE)
     limit = device.timeout(attempt.action, operation.timeout)
     call = operation.id, attempt.device, attempt.peer
@@ -267,7 +268,7 @@ def _is_device_busy(sim: Simulation, attempt: FenceAttempt, limit: int) -> bool:
 
 @on(events.FencePowerCut)
 def on_power_cut(sim: Simulation, event: ScheduledEvent[events.FencePowerCut]) -> None:
-    """Switch the power off as the first half of a reboot; whether it comes on again does not matter for the result."""
+    """Power off the target as the first half of a reboot. The result does not depend on the power-on."""
     operation = get_active_operation(sim, event)
     if operation is None:
         return
@@ -394,9 +395,9 @@ def finish(
 
 
 def confirm_manually(sim: Simulation, node: str, target: str, client: str) -> FenceOperation:
-    """Record a person's confirmation that the target is down; operations in progress against it count as successful.
+    """Record a manual confirmation that the target is down; operations in progress against it count as successful.
 
-    Nothing checks the confirmation: if it is wrong, the same resources may run twice.
+    Nothing checks the confirmation: if it is wrong, resources may run on two nodes at once.
     """
     log(sim, node, "fenced_handle_manual_confirmation", f"Received manual confirmation that {target} has been fenced")
     number = _make_operation_id(sim, target, "off", client)

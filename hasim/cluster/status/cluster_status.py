@@ -107,7 +107,7 @@ def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus
 
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
-    """Return the views of all nodes that have one, by name."""
+    """Return the cluster status according to each node that has a CIB, by node name."""
     statuses = {name: read_status(world, name) for name in sorted(world.nodes)}
     return {name: status for name, status in statuses.items() if status is not None}
 
@@ -135,7 +135,7 @@ def _unpack(key: _CacheKey) -> WorkingSet:
 
 
 def unpack_cached(copy: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
-    """The scheduler's working set from a copy of the CIB, before any decision; it is cached, so do not change it."""
+    """Return the unpacked working set of a CIB before scheduling. The result is cached and must not be modified."""
     return _unpack(_CacheKey(copy, now, timezone))
 
 
@@ -156,7 +156,7 @@ def _build_status(key: _CacheKey) -> ClusterStatus:
 
 
 def _read_roles(leaf: Primitive) -> dict[str, str]:
-    """Return the roles of a resource by node; a failed resource that waits for its recovery has none."""
+    """Return a resource's roles by node, omitting failed instances that await recovery."""
     if leaf.failed or leaf.role <= Role.STOPPED:
         return {}
     role = Role.UNPROMOTED if leaf.role is Role.STARTED and leaf.top.promotable else leaf.role
@@ -236,8 +236,8 @@ _LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
 
 
 def find_running(world: World) -> dict[str, list[str]]:
-    """Return all configured primitives and the nodes on which each really runs, whatever the cluster believes."""
-    # The checksum of an input and its first frame ask about the same world. Worlds are not hashable.
+    """Map each configured primitive to the nodes on which it is actually running, regardless of the CIB status."""
+    # An input's checksum and its first frame query the same world. Worlds are not hashable.
     running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
     if running is None:
         running = _find_running(world)

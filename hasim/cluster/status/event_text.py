@@ -1,4 +1,4 @@
-"""Localised descriptions of the records in a cluster's history."""
+"""Localized descriptions of the records in a cluster's history."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ def describe_record(record: EventRecord, lang: str = "en") -> str:
 
 
 def translate_record(record: EventRecord, lang: str) -> str:
-    """Build the description of a record from its fields and the message catalogue, even in English."""
+    """Build the description of a record from its fields and the message catalog, even in English."""
     key, values = _select_message(record, lang)
     return translate(f"event.{key}", lang, **{"node": record.node, **record.details, **values})
 
 
 def describe_kind(kind: str, lang: str = "en") -> str:
-    """Return the localised name of a record kind, or `kind` itself if it is unknown."""
+    """Return the localized name of a record kind, or `kind` itself if it is unknown."""
     return translate(f"kind.{kind}", lang) if kind in list_kinds() else kind
 
 

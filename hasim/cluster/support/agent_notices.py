@@ -46,7 +46,7 @@ def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentN
 
 
 def describe_stub(agent: str) -> str:
-    """Return one line that says what the stub of an agent does."""
+    """Return a one-line description of what an agent's stub does."""
     return _make_stub_notice(agent).describe()
 
 

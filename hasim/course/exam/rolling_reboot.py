@@ -13,7 +13,7 @@ from hasim.i18n import Message
 from hasim.session import Session
 
 MAX_DOWNTIME = 5.5
-"""In seconds: two planned moves, as measured by a client that polls once a second."""
+"""The allowed downtime in seconds, which covers two planned moves as measured by a client polling once a second."""
 
 
 @dataclass(frozen=True, slots=True)

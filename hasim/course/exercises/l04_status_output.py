@@ -58,7 +58,7 @@ LABELS: Final = {
 
 
 class DetectionDelayQuestion(ClusterQuestion):
-    """Asks how soon a monitor detects a failure."""
+    """A question about how soon a monitor detects a failure."""
 
     def solve(self, session: Session, before: Session | None = None) -> str:
         """Classify the time from `before` to the first failed monitor."""

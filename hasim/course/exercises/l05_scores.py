@@ -116,7 +116,8 @@ SUM: Final = QuizExercise(
         "two-servers",
         (
             {"settle": True},
-            # Only when db runs on node1: at the first start, without inertia, the 60 would take it to node2.
+            # Add this constraint only once db runs on node1. At the first start, without stickiness, it would place db
+            # on node2.
             {"at": "node1", "run": "crm configure location one db 60: node2"},
             {"settle": True},
         ),

@@ -155,7 +155,7 @@ FOLLOW: Final = TaskExercise(
 
 
 def get_role_on_node1(session: Session) -> str:
-    """The role of pg on node1."""
+    """Return the role of pg on node1."""
     return get_roles(session, "pg").get("node1", "Stopped")
 
 

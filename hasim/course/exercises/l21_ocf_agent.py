@@ -13,7 +13,7 @@ from hasim.session import Session
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"
 CONFIGURATION: Final = "property stonith-enabled=false no-quorum-policy=ignore\nrsc_defaults migration-threshold=10\n"
-"""The threshold ends the restart loop that a monitor causes if it always fails."""
+"""The base configuration. The migration threshold ends the restart loop caused by a monitor that always fails."""
 MANUAL_TEST: Final = (
     ("monitor", 7, 0),
     *[("start", 0, 1)] * 2,

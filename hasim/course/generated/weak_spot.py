@@ -23,7 +23,7 @@ from hasim.i18n import Message
 from hasim.importers import parse_config
 
 NODES: Final = ("alpha", "beta", "delta", "gamma", "omega", "sigma")
-"""Sorted in the scheduler's tie-break order."""
+"""The node names, in the scheduler's tie-break order."""
 SERVICES: Final = (
     ("shop", "tomcat"),
     ("ledger", "pgsql"),

@@ -17,7 +17,7 @@ from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
 MAX_INPUTS = 5_000
-"""Longer sessions are rejected without replaying them."""
+"""The maximum number of inputs. Longer sessions are rejected without being replayed."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from hasim.replay.autosave_journal import parse_journal
 from hasim.replay.inputs import SessionError
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
-"""In terminal columns."""
+"""The maximum widths of a cell and of a problem description, in terminal columns."""
 _COLUMNS = ("idle", "learner", "notebook", "done", "open", "last")
 
 

@@ -14,7 +14,7 @@ from hasim.course.pre_post_test import PHASES, build_test
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
-"""Some spreadsheets need a byte order mark to detect UTF-8."""
+"""The byte order mark, which some spreadsheets need to detect UTF-8."""
 
 
 @dataclass(frozen=True, slots=True)

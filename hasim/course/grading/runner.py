@@ -61,7 +61,7 @@ class GradingOptions:
 
 
 class SessionGrader:
-    """Grades session files in subprocesses, and remembers the grade of a file until it changes."""
+    """A grader that runs each session file in a subprocess and caches the grade until the file changes."""
 
     def __init__(self, options: GradingOptions) -> None:
         self._options = options
@@ -207,7 +207,7 @@ def _load_own_exercises(options: GradingOptions, name: str | None) -> list[Exerc
 
 
 def _set_resource_limits(seconds: int, *, exclude_current_usage: bool) -> None:
-    """Limit this process. What an instructor's file has used so far must not count against the learner."""
+    """Set this process's resource limits. Usage by the instructor's file must not count against the learner."""
     if resource is None:
         return
     memory = MEMORY_LIMIT_MB * 2**20

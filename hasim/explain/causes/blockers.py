@@ -24,7 +24,7 @@ from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 
 
 class BlockerSearch:
-    """Finds candidate causes in a decision that was computed with ``explain=True``."""
+    """A search for candidate causes in a decision that was computed with ``explain=True``."""
 
     def __init__(self, decision: Decision, facts: RuntimeFacts = NO_FACTS) -> None:
         self.decision, self.cluster, self.facts = decision, decision.cluster, facts
@@ -53,7 +53,7 @@ class BlockerSearch:
                 yield from self._trace_orderings(leaf, "promote")
 
     def reset(self) -> BlockerSearch:
-        """Forget the visited resources and return self."""
+        """Clear the set of visited resources and return self."""
         self._visited.clear()
         self._visited_pairs.clear()
         return self
@@ -182,7 +182,8 @@ class BlockerSearch:
             return
         yield from self._trace_negative_scores(breakdown.causes, leaf, node)
         entry = leaf.scores.get(node)
-        if breakdown.score >= 0 and entry is not None and entry.score < 0:  # it became negative during the assignment
+        # The score became negative during assignment.
+        if breakdown.score >= 0 and entry is not None and entry.score < 0:
             yield from self._trace_negative_scores(entry.causes, leaf, node)
 
     def find_node_problems(self, node: Node) -> Iterator[Cause]:

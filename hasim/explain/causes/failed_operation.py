@@ -112,7 +112,7 @@ def _get_transition_id(operation: HistoryEntry) -> str:
 
 @dataclass(frozen=True, slots=True)
 class FailureCauseBuilder:
-    """Builds the causes for failed operations."""
+    """A builder of causes for failed operations."""
 
     cluster: WorkingSet
     cib: Cib

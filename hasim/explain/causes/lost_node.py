@@ -17,7 +17,7 @@ from hasim.explain.runtime_facts import RuntimeFacts
 
 @dataclass(frozen=True, slots=True)
 class LostNodeCauseBuilder:
-    """Builds the causes for lost nodes."""
+    """A builder of causes for lost nodes."""
 
     cluster: WorkingSet
     cib: Cib
@@ -42,7 +42,7 @@ class LostNodeCauseBuilder:
         )
 
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
-        """Return the change that brings a node back; none for a network fault, which no command repairs."""
+        """Return the change that makes a node rejoin, or no change for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
         is_member = problem is None and self.facts.votes is not None
         if problem == "network" or is_member:

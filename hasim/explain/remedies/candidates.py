@@ -38,7 +38,7 @@ def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
 
 
 class CandidateGenerator:
-    """Suggests changes against whatever keeps a resource off a node, following colocations."""
+    """A generator of changes that remove whatever keeps a resource off a node, following colocations."""
 
     def __init__(self, cluster: WorkingSet) -> None:
         self.cluster = cluster
@@ -268,7 +268,7 @@ class CandidateGenerator:
         winner = leaf.assigned
         if winner is None or winner is node:
             entry = leaf.scores.get(node)
-            if entry is not None and entry.score < 0:  # became negative during the assignment
+            if entry is not None and entry.score < 0:  # The score became negative during assignment.
                 yield from self._fix_negative_scores(entry.causes, leaf, node)
             yield from self.suggest_clone_limits(leaf)
             return

@@ -12,7 +12,7 @@ from hasim.cluster.agents.node_attributes import iter_published_attributes
 FAILURE_PREFIXES = ("fail-count-", "last-failure-")
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
 _NODE_SPECIFIC_PREFIXES = ("shutdown", "standby", "maintenance", "terminate", *FAILURE_PREFIXES)
-"""The beginnings of the names of transient attributes that concern only one node."""
+"""The name prefixes of transient attributes that are specific to one node."""
 
 
 def remove_element(cib: Cib, id: str) -> Cib:

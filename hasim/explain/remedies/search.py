@@ -34,7 +34,7 @@ _WORK_LIMIT = 40_000
 _MIN_TRIALS, _MAX_TRIALS = 16, 160
 """The minimum and the maximum number of trials."""
 _SCHEDULE_COST, _SCHEDULE_COST_LARGE, _LARGE_SIZE = 4, 8, 2_000
-"""How many trials a full decision counts for in a small and in a large cluster, and from which size it is large."""
+"""The cost in trials of a full scheduler run in a small and a large cluster, and the size threshold between them."""
 
 
 @dataclass(frozen=True, slots=True)

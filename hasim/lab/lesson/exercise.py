@@ -42,7 +42,7 @@ class FeedbackLevel(IntEnum):
     NONE = 0
     GOALS = 1
     ALL = 2
-    """Goals and misconception hints."""
+    """Show the goals and misconception hints."""
 
 
 def exercise(
@@ -271,7 +271,7 @@ class GeneratedExercisePanel(ExercisePanel):
             self.exercise = TASK_GENERATORS[self.exercise.name](int(str(number)))
 
     def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
-        """Also accept later variants that were reached from the cell's number."""
+        """Return whether a saved session belongs to this exercise or to a later variant reached from it."""
         is_successor = (header.get("exercise"), header.get(REQUESTED_KEY)) == (self.exercise.name, self.number)
         return is_successor or (super()._is_same_exercise(header) and REQUESTED_KEY not in header)
 

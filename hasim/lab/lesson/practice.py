@@ -17,7 +17,7 @@ from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.notebook import display_output
 
 FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE)
-"""Indexed by streak. The last level applies to all longer streaks."""
+"""The feedback level for each streak length. The last level applies to all longer streaks."""
 
 
 def practice(*, lang: str | None = None, today: date | None = None) -> ExercisePanel:

@@ -58,7 +58,7 @@ def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
 
 
 class PrePostTestPanel:
-    """Asks the questions in turn, and gives feedback only after the last answer."""
+    """A panel that asks the questions in turn and gives feedback only after the last answer."""
 
     def __init__(self, phase: str, lang: str) -> None:
         self.phase, self.lang = phase, lang

@@ -31,7 +31,7 @@ from hasim.views.palette import THEME
 
 USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())
 PREDICT_ENV_VAR = "HASIM_PREDICT"
-"""If set to ``off``, the cell runs immediately and prints the answer. For non-interactive runs."""
+"""The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
 UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
 RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
@@ -173,7 +173,7 @@ class PredictionPrompt:
         self.result_id, self._record_id = uuid4().hex, uuid4().hex
         self._answer_html = ""
         self.cell_id = get_cell_id()
-        """The id of the notebook's cell that asks, "" where that is not known."""
+        """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
         self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
         self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
         self._verdict.add_class("hasim-predict-verdict")

@@ -29,7 +29,7 @@ class SavablePredictions(Protocol):
     """The learner's predictions, which are saved with the session."""
 
     def to_json(self) -> list[list[Any]]:
-        """All predictions as JSON values."""
+        """Return all predictions as JSON values."""
 
     def load_json(self, rows: Any) -> None:
         """Restore saved predictions."""
@@ -40,7 +40,7 @@ _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 
 
 class Autosave:
-    """Writes the branches of a Board to a file.
+    """A writer that saves the branches of a Board to a file.
 
     `resumable` is an earlier session found in the file, `messages` are notices for the user, and `error` is the
     reason why saving fails, or "".
@@ -67,7 +67,7 @@ class Autosave:
 
     @property
     def has_other_start(self) -> bool:
-        """Whether the resumable session has another initial state than the current one."""
+        """Whether the resumable session has a different initial state from the current session."""
         return self.resumable is not None and not autosave_journal.has_same_start(
             self.resumable.header, self._state.session.header
         )
@@ -137,7 +137,7 @@ class Autosave:
         )
         if self.resumable is not None:
             if is_prefix_of(saved, self.resumable):
-                return  # the file already has all of this
+                return  # The file already contains these inputs.
             if _is_same(saved, self.resumable):
                 self.resumable = None
             elif _has_inputs(saved):
@@ -150,7 +150,7 @@ class Autosave:
     def _write(self, saved: autosave_journal.SavedState) -> None:
         try:
             self._write_journal(saved)
-        except (OSError, ValueError) as error:  # ValueError: a text that cannot be encoded
+        except (OSError, ValueError) as error:  # ValueError is raised for text that cannot be encoded.
             self._record_error(error)
         else:
             self.error, self._written = "", True
@@ -182,12 +182,12 @@ class Autosave:
         try:
             header = {**contents.header, "lang": self._state.session.lang}
             branches = restore_branches(contents, header, self._lang, progress)
-        except ReplayError as error:  # as after an upgrade: resume what can be replayed
+        except ReplayError as error:  # This can happen after an upgrade. Resume the part that can be replayed.
             self._set_aside("keep.aside.part", error=error, count=len(error.partial_session.history))
             branches = BranchSet.from_sessions(
                 {contents.current_name: error.partial_session}, contents.current_name, self._lang
             )
-        except Exception as error:  # the file must survive, and the Board must work
+        except Exception as error:  # Preserve the file and keep the Board usable.
             report_error(error)
             self._set_aside("keep.aside.broken", error=error)
             return
@@ -299,7 +299,7 @@ HIDDEN_FOLDER = ".hasim"
 """The hidden folder beside the notebook in which sessions are saved."""
 
 _boards_per_cell: dict[str, tuple[str, int]] = {}
-"""For each cell: the last run in which a Board was created there, and how many were created in that run."""
+"""The last run in which each cell created a Board, and the number of Boards created in that run."""
 
 
 def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) -> str | None:
@@ -349,7 +349,7 @@ def _resolve_folder(argument: bool | str | None) -> Path | None:
 
 
 def is_voila(environment: Mapping[str, str] = os.environ) -> bool:
-    """Return whether the kernel serves a Voila dashboard, whose visitors share one folder."""
+    """Return whether the kernel serves a Voila dashboard, whose users share one folder."""
     return environment.get("SERVER_SOFTWARE", "").startswith("voila")
 
 

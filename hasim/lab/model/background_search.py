@@ -23,11 +23,11 @@ PAUSE: Final = 0.01
 TIME_BUDGET: Final = 30.0
 """Seconds of work after which the search pauses until it is resumed."""
 MAX_FINDINGS: Final = 6
-"""Findings that are shown."""
+"""The maximum number of findings to show."""
 
 
 class BackgroundSearch:
-    """Searches a fork of a session and calls `changed` after each time slice.
+    """An outage search on a fork of a session that calls `changed` after each time slice.
 
     `error` describes the exception that ended the search, if any.
     """

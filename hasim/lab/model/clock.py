@@ -13,7 +13,7 @@ from hasim.plotting.rendering import RENDER_LOCK
 TICK_INTERVAL: Final = 0.5
 """Seconds between two ticks."""
 MAX_TICK: Final = 2.0
-"""The most simulated seconds per tick, so that the time does not jump after a long cell or a suspended computer."""
+"""The maximum simulated seconds per tick, so that time does not jump after a long cell or a suspended computer."""
 REFRESH_INTERVAL: Final = 10.0
 """Seconds after which all widgets and the autosave file are updated even if nothing has happened."""
 IDLE_MINUTES: Final = 10
@@ -21,7 +21,7 @@ IDLE_MINUTES: Final = 10
 
 
 class RealTimeClock:
-    """Calls `Session.tick` in the kernel's event loop while ``state.clock_running`` is set."""
+    """A clock that calls `Session.tick` in the kernel's event loop while ``state.clock_running`` is set."""
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state

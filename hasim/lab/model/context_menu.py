@@ -50,7 +50,8 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
     if node not in session.machines:
         return
     yield from _iter_machine_items(controller, node)
-    if len(session.nodes) > 2 and node in session.nodes:  # The diagram then has no link for each pair.
+    # With more than two nodes, the diagram does not draw a link for each pair.
+    if len(session.nodes) > 2 and node in session.nodes:
         yield from (_create_peer_item(controller, node, peer) for peer in session.nodes if peer != node)
     if session.view() is not None:
         yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))

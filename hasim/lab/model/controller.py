@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class BoardController(ObservableBoardState):
-    """Applies commands to the session, one undoable step each, and owns the lecture, predictions and autosave."""
+    """The controller that applies commands as undoable steps and owns the lecture, predictions, and autosave."""
 
     def __init__(self, session: Session, lang: str) -> None:
         super().__init__(session, lang)
@@ -113,12 +113,12 @@ class BoardController(ObservableBoardState):
         self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
 
     def call_from_widget(self, verb: Callable[..., None], *arguments: object) -> None:
-        """Call a verb and suppress its rejection, which the log already shows."""
+        """Call a session method and suppress its SessionError, which the log already shows."""
         with suppress(SessionError):
             verb(*arguments)
 
     def _apply(self, verb: Callable[[], object], attempt: str = "") -> None:
-        """Call a session verb, log its inputs, show the first frame and settle; a SessionError is logged and raised.
+        """Call a session method, log its inputs, show the first frame and settle; a SessionError is logged and raised.
 
         With `attempt`, the error is logged as the output of that line, which a hidden Board does not reveal.
         """
@@ -232,7 +232,7 @@ class BoardController(ObservableBoardState):
             self.player.play("play", redo_input)
 
     def toggle_clock(self) -> None:
-        """Start or pause the passing of simulated time. Like any input, starting discards the undone inputs."""
+        """Start or pause the simulated clock. Like any input, starting it discards the undone inputs."""
         if not self.clock_running and self.session.can_redo:
             self.session.tick(0)
         self.clock_running = not self.clock_running
@@ -270,7 +270,7 @@ class BoardController(ObservableBoardState):
         self.run_step(note, action, grouped=True)
 
     def discard_branch(self, name: str, previous: str) -> None:
-        """Delete the branch `name` and switch to `previous`, as far as they still exist."""
+        """Delete the branch `name` and switch to `previous`, ignoring branches that no longer exist."""
 
         def action() -> None:
             if name == self.branches.name and previous in self.branches.names:

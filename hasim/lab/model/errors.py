@@ -1,4 +1,4 @@
-"""The handler for unexpected exceptions, which widget callbacks cannot raise to anyone."""
+"""The handler for unexpected exceptions in widget callbacks, which have no caller to propagate them to."""
 
 import logging
 

@@ -1,4 +1,4 @@
-"""Which resources of a session can be killed or moved."""
+"""Queries for the resources of a session that can be killed or moved."""
 
 from hasim.cluster.faults.kill_commands import find_kill_targets
 from hasim.cluster.faults.targets import find_fault_target
@@ -32,7 +32,7 @@ def find_kill_node(session: Session, resource: str) -> str | None:
 
 
 def choose_resource(session: Session, selected: str) -> str | None:
-    """Return the resource to select after the list has changed; a fence device only if there is nothing else."""
+    """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
     options, resources = list_movable(session), read_resources(session.world)
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
     candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]

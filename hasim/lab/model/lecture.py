@@ -1,7 +1,8 @@
-"""Lectures: a script of prepared scenes for a class, each a note and the inputs that one press of Next carries out.
+"""Lecture scripts, which consist of scenes. Each scene has a note and the inputs that one click on Next applies.
 
-A script has the format of a session file's inputs. An input with a `note` begins a scene, those without one belong to
-it; if no input has a note, each one that is not a mere wait begins a scene. A note is a text, or texts by language:
+A script has the format of a session file's inputs. An input with a `note` begins a scene, which includes the following
+inputs without one. If no input has a note, every input except a wait begins a scene. A note is a string or a mapping
+from language to string:
 
     {"note": {"en": "A crash", "ja": "異常終了"}, "hide": true, "at": "node1", "run": "pkill -9 httpd"}
     {"settle": true}
@@ -37,7 +38,7 @@ START_KEYS = (
     "system_vg",
     "power_switch",
 )
-"""The keys of a session file's head that must agree with the Board's session for the inputs to fit."""
+"""The session header keys that must match the Board's session for the script to apply."""
 
 ScriptRows = Iterable[Mapping[str, Any]]
 History = tuple[Step, ...]
@@ -116,7 +117,7 @@ class Lecture:
             self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
 
     def loads(self, text: str) -> None:
-        """Load a script from the text of a session file. Raises SessionError if it is invalid or starts elsewhere."""
+        """Load a script from session file text. Raises SessionError if it is invalid or has another initial state."""
         header, rows = parse_session_file(text)
         session_header = self._state.session.header
         for key in START_KEYS:
@@ -133,7 +134,7 @@ class Lecture:
 
     @property
     def is_off_script(self) -> bool:
-        """Whether inputs that are not in the script were done after the last scene."""
+        """Whether inputs outside the script were applied after the last scene."""
         return bool(self.scenes) and len(self._state.session.history) > len(self._checkpoints[self.position])
 
     @property
@@ -191,7 +192,7 @@ class Lecture:
         self._rewind(self._checkpoints[self.position])
 
     def previous_scene(self) -> None:
-        """Undo the last scene, or only the inputs that were done after it outside of the script."""
+        """Undo any inputs applied outside the script since the last scene, or else undo that scene."""
         position = self.position
         if position and not self.is_off_script:
             del self._checkpoints[position:]

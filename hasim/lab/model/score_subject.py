@@ -1,4 +1,4 @@
-"""Which resource's scores the diagram shows."""
+"""Selection of the resource whose scores the diagram shows."""
 
 from typing import Any
 
@@ -8,13 +8,13 @@ from hasim.lab.model.state import ObservableBoardState
 
 
 class ScoreSubject:
-    """Follows the resource that the user selects or adds a constraint for. Until then, there is none."""
+    """A tracker for the resource that the user last selected or added a constraint for, initially none."""
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
         self.resource = ""
         """The resource id, or ""."""
-        self._constraint = ""  # The id of the constraint that chose the resource, if one did.
+        self._constraint = ""  # The ID of the constraint that selected the resource, if any.
         self._constraints = self._read_constraints()
 
     def choose(self, resource: str) -> None:

@@ -73,7 +73,7 @@ class ObservableBoardState(HasTraits):
         return self.auto and not self.clock_running
 
     def tick(self, seconds: float, *, refresh: bool = False) -> bool:
-        """Let time pass. Refresh all widgets after an event or with `refresh`, and return whether that was done."""
+        """Advance time. Refresh all widgets after an event or if `refresh` is set, and return whether they were."""
         refresh, start = refresh or self.is_stale, self.session.world.time
         self.is_ticking = True
         try:
@@ -158,5 +158,5 @@ class ObservableBoardState(HasTraits):
     def _on_mode_change(self, change: dict[str, object]) -> None:
         if change["name"] == "hidden":
             self._last_revealed_world = self.session.world
-        if not self._in_step:  # A step ends with a refresh of its own.
+        if not self._in_step:  # A step already ends with a refresh.
             self.refresh()

@@ -10,7 +10,7 @@ Tick = Callable[[], bool]
 
 
 class TimerLoop(HasTraits):
-    """Repeats a step in the kernel's event loop, without threads."""
+    """A timer that repeats a step in the kernel's event loop, without threads."""
 
     playing = Unicode()
     """The name of the running playback, or ""."""

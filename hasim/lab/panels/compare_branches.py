@@ -1,4 +1,4 @@
-"""Two branches side by side on the Board: a picture of each, what differs marked, and the differences as a table."""
+"""The panel that compares two branches in side-by-side diagrams and a table of differences."""
 
 from collections.abc import Sequence
 from html import escape
@@ -19,7 +19,7 @@ CELL = "text-align:left;vertical-align:top;padding:2px 10px 2px 0"
 
 
 class CompareBranchesPanel:
-    """Two branches to select, compared at the moment where each of them is."""
+    """A panel that compares the current states of two selected branches."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -61,7 +61,7 @@ class CompareBranchesPanel:
 
 
 def render_comparison(sides: Sequence[tuple[str, Session]], lang: str) -> str:
-    """Two named sessions as pictures beside each other, and a table of what differs, as HTML."""
+    """Render two named sessions as side-by-side diagrams with a table of their differences."""
     found = diff_sessions(sides[0][1], sides[1][1], lang)
     picks = {pick for each in found for pick in each.picks}
     status = get_plot_status(lang)
@@ -95,7 +95,7 @@ def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
 
 
 def _render_table(found: Sequence[SessionDifference], sides: Sequence[tuple[str, Session]], lang: str) -> str:
-    """The differences as an HTML table."""
+    """Render the differences as an HTML table."""
     if not found:
         return f"<div>{escape(translate('compare.same', lang))}</div>"
     names = [translate("compare.kind", lang), translate("compare.what", lang), sides[0][0], sides[1][0]]

@@ -104,7 +104,7 @@ def _render_section(title: str, body: str, lang: str) -> str:
 
 
 def _render_output(title: str, text: str, lang: str) -> str:
-    """The output of a tool; "" if there is none."""
+    """Render the output of a tool, or "" if there is none."""
     printed = text.strip("\n")
     return (
         _render_section(title, f'<pre style="{OUTPUT_STYLE}">{escape(printed)}</pre>', lang) if printed.strip() else ""
@@ -112,7 +112,7 @@ def _render_output(title: str, text: str, lang: str) -> str:
 
 
 class ConfigurationPanel:
-    """The configuration as text; buttons to preview, apply and discard changes; and the result of the preview."""
+    """A configuration editor with a preview area and buttons to preview, apply, and discard changes."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -154,12 +154,12 @@ class ConfigurationPanel:
 
     @property
     def _node(self) -> str | None:
-        """The node whose configuration is edited, None where there is no cluster."""
+        """Return the node whose configuration is edited, or None if there is no cluster."""
         session = self._controller.session
         return next((name for name in session.nodes if session.view(name) is not None), None)
 
     def refresh(self) -> None:
-        """Read the configuration again, unless the text was edited: that is kept until it is applied or discarded."""
+        """Reload the configuration unless there are edits that have not been applied or discarded."""
         now = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
         untouched = self._text.value in (self._read, now)
         behind = not untouched and now != self._read
@@ -226,10 +226,10 @@ class ConfigurationPanel:
             and self._node
             and trial.after == read_configuration(self._controller.session, self._node, xml=False)
         ):
-            self._reread()  # the text is stored, so it is not an edit any more
+            self._reread()  # The text has been applied, so it is no longer an edit.
 
     def _deed(self) -> UserAction | None:
-        """Save the text on the node and store it, as one step."""
+        """Return the action that saves the text on the node and applies it in one step."""
         trial = self._trial
         if trial is None or not trial.accepted:
             return None

@@ -1,4 +1,4 @@
-"""The panel with the event log: all observable events, with filters. Its links travel to the moment of an event."""
+"""The panel with the filterable event log. Clicking an event seeks to it in the history."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -15,7 +15,7 @@ from hasim.session import Session
 from hasim.views.palette import THEME
 
 MAX_EVENTS = 200
-"""The greatest number of events that are shown; the oldest are left out."""
+"""The maximum number of events to show. The oldest are omitted."""
 EVERY = ""
 WIDTHS = {"kind": "11em", "node": "8em", "resource": "9em", "text": "8em", "start": "4.5em", "end": "4.5em"}
 CELL = 'style="text-align:left;padding-right:1em;vertical-align:top"'
@@ -24,7 +24,7 @@ LINK = f"border:0;background:none;padding:0;font:inherit;color:{THEME.accent};te
 
 @dataclass(frozen=True, slots=True)
 class EventRow:
-    """An event. `moment` is the number of inputs up to and including its own; `future` is True if that is undone."""
+    """An event. `moment` is the position of its input in the history, and `future` is true if that input is undone."""
 
     record: EventRecord
     moment: int
@@ -32,13 +32,13 @@ class EventRow:
 
     @property
     def resources(self) -> tuple[str, ...]:
-        """The resource that it is about, if any."""
+        """The resource that the event concerns, if any."""
         found = self.record.details.get("resource")
         return (str(found).partition(":")[0],) if found else ()
 
 
 class EventsPanel:
-    """Filters by kind, node, resource, text and time, and the events that match them."""
+    """A table of events with filters for kind, node, resource, text, and time."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -100,7 +100,7 @@ class EventFilter:
     lang: str
 
     def matches(self, event: EventRow) -> bool:
-        """Whether the event matches all filters."""
+        """Return whether the event matches all filters."""
         record = event.record
         return (
             self.kind in (EVERY, record.kind)
@@ -116,7 +116,7 @@ class EventFilter:
 
 
 def _parse_number(text: str, default: float) -> float:
-    """The typed number, or `default` if it is not one."""
+    """Parse a number, returning `default` if the text is invalid."""
     try:
         return float(text)
     except ValueError:
@@ -124,7 +124,7 @@ def _parse_number(text: str, default: float) -> float:
 
 
 def iter_event_rows(session: Session) -> Iterator[EventRow]:
-    """All events, oldest first, including those of undone inputs."""
+    """Yield all events, oldest first, including those of undone inputs."""
     past = len(session.history)
     for moment, step in enumerate((*session.history, *session.redo_stack), 1):
         for record in step.records:
@@ -132,7 +132,7 @@ def iter_event_rows(session: Session) -> Iterator[EventRow]:
 
 
 def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) -> str:
-    """The events as an HTML table, the last one first, and how many of all match the filters."""
+    """Render the events as an HTML table, newest first, with the number of matching and total events."""
     rows = [_render_row(each, lang) for each in events]
     names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "what")]
     head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)

@@ -34,7 +34,7 @@ CHOSEN, OTHER = THEME.ok, THEME.muted
 
 
 class ExplanationPanel:
-    """Explains the selected resource, or the resource or node that was asked about."""
+    """A panel that explains the selected resource, or the resource or node that the user asked about."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -55,7 +55,7 @@ class ExplanationPanel:
 
 
 def _find_primitive(session: Session, name: str) -> str | None:
-    """Return the instance whose scores stand for a resource, such as the first member of a group; None for a node."""
+    """Return the instance whose scores represent a resource, such as a group's first member, or None for a node."""
     cib = session.cib()
     if cib is None:
         return None
@@ -91,12 +91,12 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
 
 
 def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
-    """A piece of evidence as HTML; if it is a statement of the configuration, it can be unfolded in its context."""
+    """Render an item of evidence. A configuration statement can be expanded to show its context."""
     return _render_origin(line, origins, lang) if line in origins.statements else escape(line)
 
 
 def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
-    """A remedy as HTML: what to do, its commands, and its side effects."""
+    """Render a remedy with its description, commands, and side effects."""
     typed = "".join(
         f'<div style="{LINE}">{escape(line)}</div>' for line in (remedy.pcs if tools == PCS else remedy.commands)
     )
@@ -148,7 +148,7 @@ def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins:
 
 
 def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementIndex, lang: str) -> str:
-    """One score of the resource `owner`, and below it the statement that it comes from."""
+    """Render one score of the resource `owner`, followed by the statement that causes it."""
     text = f"{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
     line = f'<div style="{LINE};white-space:pre-wrap">{escape(text)}</div>'
     where = _render_origin(origins.find_by_cause(cause, owner), origins, lang, origins.get_keyword(cause))
@@ -156,7 +156,7 @@ def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementI
 
 
 def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str = "") -> str:
-    """The statement behind a score, in small type; unfolded, it is marked within its configuration."""
+    """Render the statement behind a score, which expands to show it highlighted within the configuration."""
     if not statement:
         return ""
     said = escape(translate("panel.why.from", lang, line=statement))

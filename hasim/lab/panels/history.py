@@ -54,7 +54,7 @@ def _render_row(position: int, text: str, now: int, lang: str) -> str:
 
 
 def _describe_with_time(step: Step, before: World, lang: str) -> str:
-    """An input in words, with the simulated time at which it began."""
+    """Describe an input, including the simulated time at which it began."""
     return f"{before.time / 1000:.1f} s  {describe_input(step, before, lang)}"
 
 
@@ -119,7 +119,7 @@ class HistoryPanel:
         )
 
     def refresh(self) -> None:
-        """Update the panel to the present moment of the session."""
+        """Update the panel to the session's current position."""
         controller, lang = self._controller, self._lang
         past, future = controller.session.history, controller.session.redo_stack
         self._following = True

@@ -45,7 +45,7 @@ class LectureScriptPanel:
         return f'<div class="hasim-scenes" lang="{lang}" style="{PANEL_STYLE}">{page}</div>'
 
     def _loaded(self, event: dict[str, Any]) -> None:
-        """Load an uploaded script; if that fails, show the error and keep the present one."""
+        """Load an uploaded script. On failure, show the error and keep the current script."""
         if not event["new"]:
             return
         text = ""

@@ -1,4 +1,4 @@
-"""The panel with the logs of each machine: journal and files, with a filter; new lines are marked."""
+"""The panel that shows a machine's journal and log files, with a filter and highlighting of new lines."""
 
 from html import escape
 from itertools import islice
@@ -16,7 +16,7 @@ from hasim.session import Session
 from hasim.views.palette import THEME
 
 MAX_LINES = 300
-"""The greatest number of lines that are shown; the oldest are left out."""
+"""The maximum number of lines to show. The oldest are omitted."""
 FOLDER = "/var/log/"
 JOURNAL = ""
 SCREEN = (
@@ -30,7 +30,7 @@ NEW = f"padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;backgrou
 
 
 class LogsPanel:
-    """A machine and a log to select, and a text that the shown lines must contain."""
+    """A log viewer with selectors for the machine and the log, and a text filter."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -52,7 +52,7 @@ class LogsPanel:
         self.widget = widgets.VBox([widgets.HBox([*row, self._follow]), self._shown]).add_class("hasim-fill")
 
     def refresh(self) -> None:
-        """Update the list of logs and the lines, unless the learner has switched that off."""
+        """Update the list of logs and the displayed lines, unless the learner has disabled updates."""
         if self._follow.value or not self._shown.html:
             self._show()
 
@@ -67,25 +67,25 @@ class LogsPanel:
 
 
 def get_world_after(session: Session, length: int) -> World:
-    """The world after the first `length` inputs."""
+    """Return the world after the first `length` inputs."""
     return session.history[length - 1].world if length > 0 else session.initial_world
 
 
 def list_log_files(machine: Machine) -> list[str]:
-    """The log files of a machine, by name."""
+    """Return the log files of a machine, sorted by name."""
     found = (path for path, entry in machine.files.entries.items() if entry.kind is FileType.FILE)
     return sorted(path for path in found if path.startswith(FOLDER))
 
 
 def read_log(machine: Machine, path: str) -> str:
-    """The text of a log, or of the journal for an empty path; "" for a missing file."""
+    """Return the text of a log file ("" if it is missing), or of the journal if the path is empty."""
     if path == JOURNAL:
         return str(machine.journal)
     return machine.files.read(path) if machine.files.is_file(path) else ""
 
 
 def _render_log(machine: Machine, before: Machine, path: str, wanted: str, lang: str) -> str:
-    """The last lines that contain `wanted`, as HTML; those that are not in the log of `before` are marked."""
+    """Render the last lines that contain `wanted`, highlighting those that are not in the log of `before`."""
     text, old = read_log(machine, path), read_log(before, path)
     known = old.count("\n") if text.startswith(old) else text.count("\n")
     lines = [(number >= known, line) for number, line in enumerate(text.splitlines())]

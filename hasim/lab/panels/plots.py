@@ -31,14 +31,14 @@ SAVED_SIZE: Final = (8.0, 4.0)
 
 
 class PlotWidget(anywidget.AnyWidget):
-    """Requests an image for its size and theme after `revision` changes, unless it is hidden."""
+    """A widget that requests an image for its size and theme when `revision` changes, unless it is hidden."""
 
     _esm = STATIC / "plot_panel.js"
     revision = traitlets.Int().tag(sync=True)
 
 
 class PlotsPanel(ObservingView):
-    """Plots the last state whose result is not hidden."""
+    """A panel that plots the last state whose result is not hidden."""
 
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
@@ -86,7 +86,7 @@ class PlotsPanel(ObservingView):
         self.plot.revision += 1
 
     def _send_plot(self, request: dict[str, Any]) -> None:
-        """Reply with the image, the reason why there is none, or a request to ask again."""
+        """Reply with the image, the reason it is unavailable, or a request to retry."""
         reply: dict[str, object]
         with RENDER_LOCK:
             if CELL.is_running or request["revision"] != self.plot.revision:
@@ -101,7 +101,7 @@ class PlotsPanel(ObservingView):
         size = (request["width"] / CSS_DPI, request["height"] / CSS_DPI)
         try:
             plot = self._render(size, DARK if request["dark"] else LIGHT, "png", request["ratio"])
-        except Exception as error:  # Otherwise the previous image would pass for the current one.
+        except Exception as error:  # Otherwise the previous image would be mistaken for the current one.
             return {"status": translate("report.failed", self._controller.lang, error=report_error(error))}
         return {
             "src": plot.to_uri(),

@@ -20,11 +20,11 @@ from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, is_l
 from hasim.session import ReplayError, Session
 
 MAX_MEBIBYTES = 16
-"""The greatest size of a session file that can be opened."""
+"""The maximum size of a session file that can be opened."""
 
 
 class SaveOpenPanel:
-    """Ways to save the session above, ways to open another one below."""
+    """A panel with controls for saving the session and for opening another session."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -58,7 +58,7 @@ class SaveOpenPanel:
         self.widget = widgets.VBox([self._where, out, self._link, self._hint, self._paste, into, self._note])
 
     def refresh(self) -> None:
-        """Offer the present session as a file; hide a link or report that was made of an earlier state."""
+        """Offer the current session for download, and hide any link or report generated from an earlier state."""
         text = self._controller.session.dumps()
         if text == self._shown:
             return
@@ -129,7 +129,7 @@ class SaveOpenPanel:
             update_traits(self._note, value=self._sheet(translate("keep.nothing", self._lang), "alert"))
 
     def _open(self, text: str) -> None:
-        """Replay a session and show it, as far as possible; if nothing can be replayed, the Board stays as it is."""
+        """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
         if len(text) > MAX_MEBIBYTES * 2**20:
             self._refuse(translate("keep.large", self._lang, most=MAX_MEBIBYTES))
             return
@@ -153,7 +153,7 @@ class SaveOpenPanel:
 
 
 class ImportConfigPanel:
-    """The box to paste a configuration into."""
+    """A panel for pasting a configuration to import."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang

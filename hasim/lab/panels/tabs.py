@@ -37,12 +37,12 @@ class BoardPanel(Protocol):
 
 
 class PanelArea:
-    """Shows the controller's `dialog` if there is one, and otherwise its `tab`."""
+    """A container that shows the controller's `dialog` if one is open, and otherwise its `tab`."""
 
     def __init__(
         self, controller: BoardController, shared: Mapping[str, BoardPanel], create: Callable[[str], BoardPanel]
     ) -> None:
-        """`shared` holds the panels that already exist, and `create` creates any other one from its key."""
+        """Initialize the area with the existing panels in `shared`, and `create` as the factory for the others."""
         self._controller, self._create = controller, create
         self._panels = dict(shared)
         self._permanent = {*shared, *DIALOGS}

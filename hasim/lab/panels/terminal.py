@@ -29,7 +29,7 @@ LABELS = (
 
 
 class TerminalPane(anywidget.AnyWidget):
-    """Shows the `Terminal` of the selected node. The browser edits the line and sends one request at a time."""
+    """A pane that shows the selected node's `Terminal`. The browser edits the line and sends one request at a time."""
 
     _esm = STATIC / "terminal.js"
     _css = load_css("terminal")
@@ -49,7 +49,7 @@ class TerminalPane(anywidget.AnyWidget):
         self._controller, self._node, self._lang = controller, node, lang
         self._terminals: dict[str, Terminal] = {}
         self._editor_keys: dict[str, str] = {}
-        """Identifies the open editor on each node, whose unsaved text only the browser has."""
+        """The key of the open editor on each node, whose unsaved text exists only in the browser."""
         self.on_msg(lambda _, content, __: self.handle_request(content))
         self.refresh()
 
@@ -61,7 +61,7 @@ class TerminalPane(anywidget.AnyWidget):
         return self._terminals[self._node]
 
     def refresh(self) -> None:
-        """Show the terminal after it has caught up with the session."""
+        """Synchronize the terminal with the session and display it."""
         terminal, node = self.terminal, self._node
         terminal.sync(self._controller.session)
         mode = terminal.mode
@@ -137,7 +137,8 @@ class TerminalPanel:
         self.widget = widgets.HBox(self.panes)
         self.widget.add_class("hasim-terminals")
         controller.observe(self._on_tick, "ticks")
-        self.widget.observe(lambda _: controller.unobserve(self._on_tick, "ticks"), "comm")  # When it is closed.
+        # Stop observing when the widget is closed.
+        self.widget.observe(lambda _: controller.unobserve(self._on_tick, "ticks"), "comm")
 
     def refresh(self) -> None:
         """Update both panes from the session."""

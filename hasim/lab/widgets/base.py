@@ -117,7 +117,7 @@ def load_css(*names: str) -> str:
 
 
 class ClickableHtml(anywidget.AnyWidget):
-    """Shows `html`; `picked` is called with the value of ``data-value`` when an element that has one is clicked."""
+    """An HTML widget that calls `picked` with the ``data-value`` attribute of a clicked element."""
 
     _esm = STATIC / "clickable_html.js"
     html = traitlets.Unicode().tag(sync=True)

@@ -25,7 +25,7 @@ from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get
 
 
 class ClusterWidget(anywidget.AnyWidget):
-    """A widget that plays films of the cluster; its script needs no network.
+    """A widget that plays animations of the cluster. Its script needs no network access.
 
     `view_data` holds the serialized `frames`, their `summary` and its `translation` into a second language. `number`
     stays the same while an `incomplete` animation grows. With `skip_animation`, the last frame is shown at once.
@@ -64,7 +64,7 @@ class ShownAnimation:
 
 
 class ClusterAnimator:
-    """Sends new steps to a ClusterWidget as an animation, or a still frame after an undo.
+    """An adapter that sends new steps to a ClusterWidget as an animation, or a still frame after an undo.
 
     All steps of one cell form one animation. Without a widget, animations are built but not shown.
     """
@@ -79,7 +79,7 @@ class ClusterAnimator:
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
         self._episode: tuple[int, int] | None = None
-        """While the clock runs: the index of the first step that the caption describes, and the events since then."""
+        """While the clock runs, the index of the first captioned step and the event count since then."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())

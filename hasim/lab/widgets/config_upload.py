@@ -71,7 +71,7 @@ def _format_roles(roles: Mapping[str, str], lang: str) -> str:
 
 
 def _render_table(names: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
-    """A table with a heading for each column, which scrolls if it is long."""
+    """Render a scrollable table with column headings."""
     table = render_table(names, rows, cell_style=CELL, style="border-collapse:collapse")
     return f'<div tabindex="0" style="max-height:360px;overflow:auto">{table}</div>'
 
@@ -80,7 +80,7 @@ NOTHING, DEAD, DOWN = "nothing", "dead", "down"
 
 
 class ConfigUpload:
-    """Imports a pasted or uploaded configuration, and calls `on_import` if it can be simulated."""
+    """A form that imports a pasted or uploaded configuration and calls `on_import` if it can be simulated."""
 
     def __init__(self, lang: str, on_import: Callable[[ImportedConfig], None]) -> None:
         self._lang, self._live = lang, on_import
@@ -142,7 +142,7 @@ class ConfigUpload:
             self._show_error(translate("own.error.unsupported", self._lang, error=error))
         else:
             self.show_notes(config)
-            if self._text.value == data:  # else the page and the notebook keep what was pasted
+            if self._text.value == data:  # Otherwise the pasted text would remain in the page and the notebook.
                 update_traits(self._text, value=config.dump_sanitized() or data)
             if config.mode is ImportMode.LIVE:
                 self._live(config)

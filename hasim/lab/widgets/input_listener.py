@@ -14,7 +14,7 @@ STYLE = load_css("board")
 
 
 class InputListener(anywidget.AnyWidget):
-    """Listens to the page elements of the Board named `board`. `visible` is whether it is on or near the screen."""
+    """A listener on the page elements of the Board named `board`. `visible` is whether it is on or near the screen."""
 
     _esm = SCRIPT
     _css = STYLE
@@ -24,7 +24,7 @@ class InputListener(anywidget.AnyWidget):
     visible = traitlets.Bool(True).tag(sync=True)
 
     def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:
-        """`on_input` receives {"selection": ...}, {"selection": ..., "item": ...} or {"key": ...}."""
+        """Create the listener. `on_input` receives a dict with "selection" and optionally "item", or with "key"."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = self.layout.margin = "0px"
         self.on_msg(lambda _, content, __: self._handle_message(on_input, content))

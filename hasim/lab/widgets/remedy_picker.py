@@ -1,4 +1,4 @@
-"""Lists the changes that would make a resource run on a node, and applies the selected one."""
+"""A widget that lists the changes that would make a resource run on a node and applies the selected one."""
 
 from collections.abc import Sequence
 from html import escape

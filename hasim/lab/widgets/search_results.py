@@ -94,7 +94,7 @@ REFRESH_INTERVAL: Final = 0.3
 
 
 class SearchButtonCallbacks(Protocol):
-    """What the buttons of the box do."""
+    """The callbacks for the buttons in the results box."""
 
     replay_branch: str
 
@@ -104,7 +104,7 @@ class SearchButtonCallbacks(Protocol):
 
 
 class _FindingRow:
-    """A finding, and the button that plays it."""
+    """A finding with its replay button."""
 
     def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
         self._box, self._told = box, explained
@@ -120,7 +120,7 @@ class _FindingRow:
 
 
 class SearchResultsBox:
-    """Shows a search. During a replay, it shows only that finding and the Back button."""
+    """The results of a search. During a replay, only the replayed finding and the Back button are shown."""
 
     def __init__(self, controller: BoardController, control: SearchButtonCallbacks, search: BackgroundSearch) -> None:
         self._controller, self.lang = controller, controller.lang

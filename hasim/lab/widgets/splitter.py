@@ -7,7 +7,7 @@ from hasim.lab.widgets.base import STATIC
 
 
 class Splitter(anywidget.AnyWidget):
-    """Can be dragged, or moved with the arrow keys. `share` is the diagram's percentage of the space."""
+    """A handle that is moved by dragging or with the arrow keys. `share` is the diagram's percentage of the space."""
 
     _esm = STATIC / "splitter.js"
     label = traitlets.Unicode().tag(sync=True)

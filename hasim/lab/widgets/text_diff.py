@@ -18,7 +18,7 @@ COLOURS = {
     "-": (THEME.error_surface, THEME.error),
     " ": (THEME.background, THEME.text),
 }
-"""Background and text colour of added, removed and unchanged lines; the signs have the same meaning."""
+"""The background and text colors of added, removed, and unchanged lines, by diff marker."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -118,7 +118,7 @@ class Toolbar(ObservingView):
         update_traits(self._resource, value=self._selected or None)
         set_options(self._node, tuple(session.nodes))
         active_nodes = session.running().get(self._selected, ())
-        if not controller.is_ticking or self._node.value in active_nodes:  # Keep a choice that is being made.
+        if not controller.is_ticking or self._node.value in active_nodes:  # Preserve a selection in progress.
             target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
             update_traits(self._node, value=target)
 
@@ -182,7 +182,7 @@ class AutosaveBar(ObservingView):
 
 
 class LectureBar(ObservingView):
-    """Back, the position, and one forward button: next scene, reveal the result, or return to the script."""
+    """The lecture controls. The forward button shows the next scene, reveals the result, or returns to the script."""
 
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)

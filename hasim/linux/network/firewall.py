@@ -105,7 +105,7 @@ def list_values(settings: ZoneSettings, zone: str, kind: str) -> list[str]:
 
 
 def get_target(settings: ZoneSettings, zone: str) -> str:
-    """Return what a zone does with packets that no rule matches."""
+    """Return a zone's target for packets that match no rule."""
     return next(iter(list_values(settings, zone, "target")), _TARGETS.get(zone, "default"))
 
 
@@ -188,9 +188,9 @@ def with_boot_rules(machine: Machine) -> Machine:
 
 
 def enforce_rules(sim: MutableWorld, node: str, settings: ZoneSettings) -> str:
-    """Make a firewalld that has been open since the installation apply these settings from now on.
+    """Start enforcing the settings in a firewalld that has allowed all traffic since its installation.
 
-    Return the line that tells the user, or "" if the rules already apply.
+    Return a notice for the user, or "" if the rules are already enforced.
     """
     machine = sim.machines[node]
     if not machine.files.is_file(OPEN_MARKER):

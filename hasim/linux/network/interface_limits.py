@@ -1,4 +1,4 @@
-"""Refusals for network interfaces and addresses that a tutorial uses but the session does not have."""
+"""Errors for network interfaces and addresses that a tutorial uses but the session does not have."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SETTINGS = (
 
 
 def format_interface_arguments(machine: Machine, name: str) -> tuple[str, str]:
-    """Return the arguments of `Session` that make an interface the first one, and those that make it the second."""
+    """Return the `Session` arguments that select an interface as the first interface, and as the second."""
     first = next(interface.name for interface in machine.interfaces if interface.name != "lo")
     return f'interface="{name}"', f'links=2, interface=["{first}", "{name}"]'
 

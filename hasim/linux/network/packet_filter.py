@@ -176,6 +176,6 @@ def parse_rule(words: Sequence[str]) -> FilterRule:
 
 
 def find_verdict(chains: Chains, names: Sequence[str], packet: Packet) -> str:
-    """Return the target of the first rule in these chains that decides on a packet, or "" if none does."""
+    """Return the target of the first rule in the chains that accepts or denies a packet, or "" if none does."""
     rules = (rule for name in names for rule in chains.get(name, ()))
     return next((rule.target for rule in rules if rule.target != "LOG" and rule.matches(packet)), "")

@@ -44,7 +44,7 @@ def is_address(text: str) -> bool:
 
 
 def resolve(sim: MutableWorld, node: str, host: str) -> str | None:
-    """Return the address of a host name by the machine's /etc/hosts; None for an unknown name."""
+    """Resolve a host name through the machine's /etc/hosts, or return None if it is unknown."""
     if is_address(host):
         return host
     return lookup_hosts_file(sim, node, host) or ("127.0.0.1" if host in (node, "localhost") else None)

@@ -21,13 +21,13 @@ HYPERVISOR = "192.168.0.251"
 class Network:
     """The addresses of the hosts on the switch, and the faults between them.
 
-    ``addresses`` maps a machine's name to its permanent address; ``hosts`` are the addresses of all other hosts that
-    answer a ping. ``cuts`` are pairs of machines whose path to each other is cut, ``unreachable`` pairs of a machine
-    and an address that it cannot reach, ``unplugged`` machines whose cable is out, ``down`` other hosts that are
-    switched off.
+    ``addresses`` maps machine names to permanent addresses, and ``hosts`` holds the addresses of all other hosts that
+    respond to ping. ``cuts`` holds pairs of machines whose path is cut, and ``unreachable`` holds (machine, address)
+    pairs that cannot communicate. ``unplugged`` holds machines with a disconnected cable, and ``down`` holds external
+    hosts that are powered off.
 
-    ``carriers`` maps virtual machines and containers to the machines that they run on, whose cables they use.
-    ``forwards`` maps an address and a port of a host to the container that answers there.
+    ``carriers`` maps virtual machines and containers to the hosts whose cables they use. ``forwards`` maps a host's
+    address and port to the container that serves it.
     """
 
     addresses: Mapping[str, str]
@@ -41,7 +41,7 @@ class Network:
     carriers: Mapping[str, str] = field(default_factory=dict)
     forwards: Mapping[tuple[str, int], str] = field(default_factory=dict)
     second: Network | None = None
-    """A further switch with cables and faults of its own, which only joins the machines."""
+    """An optional second switch, with separate cables and faults, that connects only the machines."""
     gateway: str = GATEWAY
     power_switch: str = POWER_SWITCH
     hypervisor: str = HYPERVISOR
@@ -54,11 +54,11 @@ class Network:
 
     @property
     def links(self) -> tuple[Network, ...]:
-        """All networks between the machines, by the numbers of their links."""
+        """The networks between the machines, indexed by link number."""
         return (self,) if self.second is None else (self, self.second)
 
     def get_link_for(self, address: str) -> Network:
-        """Return the network that an address belongs to: the second one for those in its range."""
+        """Return the second network if an address is in its range, or else the first network."""
         if self.second is None:
             return self
         own = next(iter(self.second.addresses.values()))
@@ -110,7 +110,7 @@ class Network:
         return replace(self, unreachable=self.unreachable | {(machine, address)})
 
     def unblock_address(self, machine: str, address: str) -> Network:
-        """Let ``machine`` reach the address again."""
+        """Restore the connectivity from ``machine`` to an address."""
         return replace(self, unreachable=self.unreachable - {(machine, address)})
 
     def switch_off(self, address: str) -> Network:

@@ -36,7 +36,7 @@ _FAMILY_DIRECTORIES = {
 }
 _LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "usr/lib64", "/var/run": "../run"}
 _STOCK_EQUIVALENTS = {REPOSITORY_PACKAGE: (), "pacemaker-all": ("pacemaker", "crmsh", "cluster-glue")}
-"""What a server with an OS profile installs to have the same software as a server of the lessons."""
+"""The packages that give a server with an OS profile the same software as the default lesson servers."""
 _DEVICES = ("/dev/null", "/dev/zero", "/dev/tty", "/dev/console", "/dev/urandom", "/dev/random", "/proc/sysrq-trigger")
 
 
@@ -78,7 +78,7 @@ def create_bare_server(
 
 @lru_cache(maxsize=8)
 def _base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
-    """Build the part that all servers of a dialect share. It is cached because installation is slow."""
+    """Build the base system shared by all servers of a dialect. The result is cached because installation is slow."""
     selinux = SELinuxMode.ENFORCING if os.is_stock and os.family == "rhel" else SELinuxMode.DISABLED
     machine = Machine("", dialect, os=os, files=_skeleton(os, selinux, now), selinux=selinux)
     optional = _optional(dialect)
@@ -95,7 +95,7 @@ def _base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
 
 
 def _optional(dialect: Dialect) -> set[str]:
-    """Return the distribution's packages that are not installed at first: the cluster software."""
+    """Return the distribution's cluster packages, which are not installed initially."""
     ours = {package.name for package in get_catalog(dialect) if package.repository == "pacemaker"}
     return ours | {PCS, SBD}
 

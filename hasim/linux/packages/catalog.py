@@ -22,7 +22,7 @@ from hasim.linux.packages.storage_packages import DRBD_FILES, DRBD_PROGRAMS
 
 _UNITS = "/usr/lib/systemd/system"
 
-# name -> (version in the distribution, version in the cluster's repository; "" where it has none)
+# Package name -> (version in the distribution, version in the cluster repository or "")
 _VERSIONS: dict[Dialect, dict[str, tuple[str, str]]] = {
     Dialect.V1_1: {
         "pacemaker": ("1.1.21-4.el7", "1.1.21-1.el7"),
@@ -75,7 +75,8 @@ def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Pack
     cluster = [
         p for column, repository in enumerate(("base", "pacemaker")) for p in _cluster(dialect, os, column, repository)
     ]
-    if os.is_stock:  # Only the last version of each package remains: the one that the simulated tools report.
+    # Keep only the latest version of each package, which is the version that the simulated tools report.
+    if os.is_stock:
         cluster = list({package.name: replace(package, repository="highavailability") for package in cluster}.values())
     else:  # DRBD does not depend on the repository that the lessons set up.
         cluster += [replace(package, repository="extras") for package in cluster if package.name == "drbd-utils"]
@@ -181,7 +182,7 @@ def _list_release_files(dialect: Dialect, os: OsProfile) -> dict[str, str]:
             f"{REPOS}/CentOS-Base.repo": config_files.CENTOS_BASE_REPO,
         }
     files[f"{REPOS}/almalinux.repo"] = "\n".join(map(config_files.render_repository, ("baseos", "appstream", "extras")))
-    # The profile stands for all rebuilds of RHEL, and each has its own name for this file.
+    # The profile represents all RHEL rebuilds, each of which names this file differently.
     for name in _HA_REPOSITORY_FILES.split():
         files[f"{REPOS}/{name}.repo"] = config_files.render_repository("highavailability", enabled=False)
     return files

@@ -244,7 +244,7 @@ COROSYNC_UDPU_EXAMPLE = (
 )
 
 HOSTNAME = "@HOSTNAME@"
-"""Stands for the machine's name in the text of a packaged file."""
+"""The placeholder for the machine's name in a packaged file."""
 
 DEBIAN_COROSYNC_CONF = """\
 # A cluster of this machine alone. Replace it to form a real one.
@@ -310,7 +310,7 @@ BASE_FILES = {
     "sudo": {"/etc/sudoers": "root ALL=(ALL) ALL\n"},
     "lvm2": {"/etc/lvm/lvm.conf": LVM_CONF},
 }
-"""The configuration files of packages of the base system that have nothing else but programs."""
+"""The configuration files of base system packages that otherwise contain only programs."""
 
 ALERTS = "/usr/share/pacemaker/alerts"
 _ALERT_TEXT = """\
@@ -333,4 +333,4 @@ ALERT_FILE = (
 ALERT_SMTP = (
     _ALERT_TEXT % "Sends a mail for each event to the address that is the recipient"
 ) + 'echo "$text" | mail -s "cluster: $CRM_alert_kind event for $CRM_alert_node" "$CRM_alert_recipient"\n'
-"""Samples of alert agents, written for the simulated shell; their lines are like those of Pacemaker's samples."""
+"""Sample alert agents for the simulated shell, whose output resembles that of Pacemaker's samples."""

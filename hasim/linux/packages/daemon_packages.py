@@ -106,7 +106,7 @@ _MYSQL_SCRIPTS = {
     "mysql_secure_installation": "mariadb-secure-installation",
     "mysqld_safe": "mariadbd-safe",
 }
-"""MySQL's programs and the further names that they have in MariaDB 10.5 and later."""
+"""MySQL's programs and their aliases in MariaDB 10.5 and later."""
 
 
 def list_daemon_packages(dialect: Dialect, os: OsProfile) -> list[Package]:
@@ -140,7 +140,7 @@ def list_daemon_packages(dialect: Dialect, os: OsProfile) -> list[Package]:
 def _build_server(
     os: OsProfile, name: str, version: str, unit: str, summary: str, command: str, files: dict[str, str]
 ) -> Package:
-    """Return a package with a program and its unit; on Debian, it starts at once."""
+    """Return a package with a program and its unit. On Debian, the service starts on installation."""
     is_debian = os.family == "debian"
     text = (
         f"[Unit]\nDescription={summary}\nAfter=network.target\n\n[Service]\nType=simple\nExecStart={command}\n"

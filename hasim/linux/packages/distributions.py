@@ -130,7 +130,7 @@ _RECOMMENDED = {
     "ha-cluster-bootstrap": ("sbd", "cluster-glue", "hawk2"),
     "crmsh": ("pacemaker",),
 }
-"""What apt and zypper install along with a package."""
+"""The recommended packages that apt and zypper install along with a package."""
 
 _STARTED_BY_DPKG = {
     "corosync": "corosync",

@@ -1,7 +1,7 @@
 """The programs, daemons and resource agents that each package installs.
 
-A program that is not listed here is an unknown command on a simulated machine. One that is listed but not simulated is
-refused by name.
+A program that is not listed here is an unknown command on a simulated machine. A listed program that is not
+simulated is reported as such.
 """
 
 from __future__ import annotations

@@ -73,7 +73,7 @@ class PackageNotFoundError(LookupError):
 
 
 class MissingDependencyError(LookupError):
-    """A package requires another that no repository offers: ``wanting`` requires ``needed``."""
+    """Raised when the package ``wanting`` requires the package ``needed``, which no repository offers."""
 
     def __init__(self, wanting: Package, needed: str) -> None:
         super().__init__(needed)

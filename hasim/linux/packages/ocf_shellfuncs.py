@@ -146,7 +146,7 @@ ocf_promotion_score() { "$HA_SBIN_DIR/crm_master" -l reboot "$@"; }
 
 _DIRECTORY = "/usr/lib/ocf/lib/heartbeat"
 _PARTS = ("ocf-binaries", "ocf-directories", "ocf-returncodes")
-"""Files that the real ``ocf-shellfuncs`` consists of. Here they are links to it."""
+"""The component files of the real ``ocf-shellfuncs``, which are simulated as links to it."""
 _UNSUPPORTED_LIBRARIES = (
     "apache-conf.sh findif.sh http-mon.sh lvm-clvm.sh lvm-plain.sh lvm-tag.sh mysql-common.sh nfsserver-redhat.sh"
     " openstack-common.sh ora-common.sh sapdb-nosha.sh sapdb.sh"

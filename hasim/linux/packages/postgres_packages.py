@@ -60,7 +60,7 @@ def _list_rpm_packages(major: str) -> list[Package]:
 
 
 def _list_debian_packages(major: str) -> list[Package]:
-    """Return a server that comes initialized and running, with its configuration in /etc, and its client."""
+    """Return the Debian server package, which is initialized and started on installation, and the client package."""
     version, data, config = f"{major}.15-1", f"/var/lib/postgresql/{major}/main", f"/etc/postgresql/{major}/main"
     server = _build_server(f"postgresql-{major}", version, f"/usr/lib/postgresql/{major}/bin", data, "postgresql")
     client = _build_client(f"postgresql-client-{major}", version)

@@ -18,7 +18,7 @@ _AGENTS = "/usr/lib/ocf/resource.d"
 
 
 def _units(**commands: tuple[str, str]) -> dict[str, str]:
-    """Unit files by path, from names (with ``_`` for ``-``), descriptions and commands."""
+    """Build unit files by path from unit names (with ``_`` for ``-``), descriptions, and commands."""
     named = {name.replace("_", "-"): pair for name, pair in commands.items()}
     return {
         f"{_UNITS}/{name}.service": unit_files.render_daemon(text, command) for name, (text, command) in named.items()
@@ -236,4 +236,4 @@ SERVERS = (
     *_DATABASES,
     *_SAP,
 )
-"""All packages of this module."""
+"""All packages defined in this module."""

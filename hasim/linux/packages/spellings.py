@@ -15,7 +15,7 @@ _MIN_STEM_LENGTH = 3
 
 
 def list_plain_names(name: str) -> list[str]:
-    """Return the names that a versioned or vendor-specific package name may stand for, the most specific first.
+    """Return the names that a versioned or vendor-specific package name may refer to, the most specific first.
 
     Examples
     --------

@@ -1,4 +1,4 @@
-"""Small programs (echo, seq, sleep), those that run others (env, xargs, bash) and those that need a terminal."""
+"""Basic programs (echo, seq, sleep), program launchers (env, xargs, bash), and programs that need a terminal."""
 
 from __future__ import annotations
 
@@ -52,26 +52,26 @@ def pwd(context: MachineContext, arguments: list[str]) -> int:
 
 @command("true")
 def true(context: MachineContext, arguments: list[str]) -> int:
-    """Succeed."""
+    """true: exit with status 0."""
     return 0
 
 
 @command("false")
 def false(context: MachineContext, arguments: list[str]) -> int:
-    """Fail."""
+    """false: exit with status 1."""
     return 1
 
 
 @command("yes")
 def yes(context: MachineContext, arguments: list[str]) -> int:
-    """yes [TEXT...]: prints 24 lines, then stops."""
+    """yes [TEXT...]: print 24 lines, then stop."""
     context.out(f"{' '.join(arguments) or 'y'}\n" * 24)
     return 0
 
 
 @command("sleep")
 def sleep(context: MachineContext, arguments: list[str]) -> int:
-    """sleep NUMBER[smhd]...: lets simulated time pass."""
+    """sleep NUMBER[smhd]...: advance simulated time."""
     context.wait(parse_sleep_arguments(arguments))
     return 0
 
@@ -93,7 +93,7 @@ def parse_sleep_arguments(arguments: list[str]) -> float:
 
 @command("nohup")
 def nohup(context: MachineContext, arguments: list[str]) -> int:
-    """nohup COMMAND...: only runs the command, since no terminal hangs up."""
+    """nohup COMMAND...: run the command. Terminal hangups are not simulated."""
     if not arguments:
         raise CommandUsageError("nohup: missing operand\nTry 'nohup --help' for more information.", 125)
     return context.execute(arguments, context.stdin)
@@ -137,7 +137,7 @@ def _parse_seconds(text: str) -> float | None:
 
 @command("timeout")
 def timeout(context: MachineContext, arguments: list[str]) -> int:
-    """timeout SECONDS COMMAND...: runs the command to its end.
+    """timeout SECONDS COMMAND...: run the command to completion.
 
     Raises Unsupported if the command took longer than that, since it cannot be stopped.
     """
@@ -157,7 +157,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 
 @command("watch")
 def watch(context: MachineContext, arguments: list[str]) -> int:
-    """watch [-n SECONDS] [-t] COMMAND...: runs the command once; a terminal repeats it on copies of the world."""
+    """watch [-n SECONDS] [-t] COMMAND...: run the command once. A terminal repeats it on copies of the world."""
     parsed = getopt("watch", arguments, "n:t", ("interval=", "no-title"), idle="c color d differences?", permute=False)
     given, text = parsed.get("n") or parsed.get("interval", "2"), " ".join(parsed.operands)
     interval = _parse_seconds(given)
@@ -261,7 +261,7 @@ def _run_shell(context: MachineContext, arguments: list[str], *, is_posix: bool)
 
 @command("clear", "reset")
 def clear(context: MachineContext, arguments: list[str]) -> int:
-    """clear or reset: clears the terminal, if there is one."""
+    """clear or reset: clear the terminal, if there is one."""
     if context.terminal:
         context.terminal.clear()
     return 0
@@ -269,7 +269,7 @@ def clear(context: MachineContext, arguments: list[str]) -> int:
 
 @command("vi", "view", "vim", "nano", "sudoedit")
 def editor(context: MachineContext, arguments: list[str]) -> int:
-    """vi, vim or nano [FILE...]: opens the terminal's editor on each file."""
+    """vi, vim or nano [FILE...]: open each file in the terminal's editor."""
     paths = [context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))]
     if context.terminal is None:
         path = paths[0] if paths else "/FILE"
@@ -289,7 +289,7 @@ def editor(context: MachineContext, arguments: list[str]) -> int:
 
 @command("man")
 def man(context: MachineContext, arguments: list[str]) -> int:
-    """man PAGE: shows the help of one of the cluster's tools; there are no other manual pages."""
+    """man PAGE: show the help of a cluster tool. There are no other manual pages."""
     if not arguments:
         return context.fail("What manual page do you want?")
     page = arguments[-1]

@@ -1,4 +1,4 @@
-"""The programs test and [, which check conditions on files, texts and numbers."""
+"""The programs test and [, which evaluate conditions on files, strings, and numbers."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _test(context: MachineContext, name: str, words: list[str]) -> int:
 
 
 def _check_short(name: str, words: list[str]) -> None:
-    """Check that the operator in an expression of two or three words is at its place; raises UsageFault."""
+    """Check the operator position in an expression of two or three words. Raises CommandUsageError."""
     if len(words) == 3 and words[1] in BINARY | {"-a", "-o"}:
         return
     rest = words[1:] if words[0] == "!" else words
@@ -48,7 +48,7 @@ def _check_short(name: str, words: list[str]) -> None:
 
 
 class _Expression:
-    """Evaluates a test expression: ``!``, ``( )``, ``-a`` and ``-o`` around tests of one or two operands."""
+    """An evaluator for test expressions, which combine simple tests with ``!``, ``( )``, ``-a``, and ``-o``."""
 
     def __init__(self, context: MachineContext, name: str, words: list[str]) -> None:
         self.context, self.name, self.words = context, name, words

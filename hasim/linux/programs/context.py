@@ -1,4 +1,4 @@
-"""The interface between a program and its surroundings: its streams, its node's files, its cluster, and the time.
+"""The interface between a program and its environment: its streams, its node's files, its cluster, and the time.
 
 A program is the same whether it runs on a simulated node or, with `CIB_file`, on a file on the learner's own machine.
 Only the `FileAccess` and the `ClusterConnection` in its `ProgramContext` are different.
@@ -26,7 +26,7 @@ class FileAccess(Protocol):
     """The files of one node. Paths are absolute; a missing file raises FileNotFoundError."""
 
     def read(self, path: str) -> str:
-        """The file's text."""
+        """Return the contents of a file."""
 
     def write(self, path: str, text: str) -> None:
         """Create or overwrite a file."""
@@ -35,27 +35,27 @@ class FileAccess(Protocol):
         """Append text to a file, which is created if it is missing."""
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a directory at the path."""
+        """Return whether a file or directory exists at the path."""
 
     def is_dir(self, path: str) -> bool:
-        """Whether the path names a directory."""
+        """Return whether the path is a directory."""
 
     def listdir(self, path: str) -> list[str]:
-        """The names in a directory, sorted."""
+        """Return the sorted names in a directory."""
 
     def remove(self, path: str) -> None:
         """Delete a file."""
 
 
 def format_ctime(epoch: float, zone: tzinfo) -> str:
-    """A time as C's ctime() writes it, without the newline: `Sun May 3 09:46:48 2020`."""
+    """Format a time as C's ctime() does, without the newline: `Sun May 3 09:46:48 2020`."""
     moment = datetime.fromtimestamp(int(epoch), zone)
     day = f"{_DAYS[moment.weekday()]} {_MONTHS[moment.month - 1]} {moment.day:2d}"
     return f"{day} {moment:%H:%M:%S} {moment.year}"
 
 
 def format_iso_date(epoch: float, zone: tzinfo) -> str:
-    """A time as an ISO date: `2026-11-22 10:53:48Z`, or outside UTC `2020-05-03 10:53:48 +09:00`."""
+    """Format a time as an ISO date, such as `2026-11-22 10:53:48Z` or `2020-05-03 10:53:48 +09:00`."""
     moment = datetime.fromtimestamp(int(epoch), zone)
     offset = moment.strftime("%z")
     ending = "Z" if offset in ("", "+0000") else f" {offset[:3]}:{offset[3:5]}"
@@ -63,7 +63,7 @@ def format_iso_date(epoch: float, zone: tzinfo) -> str:
 
 
 def _no_pause(seconds: float) -> None:
-    """Do nothing: without a simulated node no time passes."""
+    """Do nothing, because time does not advance without a simulated node."""
 
 
 @dataclass
@@ -75,7 +75,7 @@ class ProgramContext:
     files: FileAccess
     cluster: ClusterConnection
     clock: Callable[[], float]
-    """Returns the time in epoch seconds."""
+    """A function that returns the time in epoch seconds."""
     dialect: Dialect = Dialect.V2_1
     pause: Callable[[float], None] = _no_pause
     node: str = ""
@@ -94,7 +94,7 @@ class ProgramContext:
         return self.clock()
 
     def wait(self, seconds: float) -> None:
-        """Let simulated time pass, with everything that happens in it."""
+        """Advance simulated time, processing all events that become due."""
         self.pause(seconds)
 
     def ask(self, prompt: str, *, echo: bool = True) -> str | None:
@@ -111,17 +111,17 @@ class ProgramContext:
             raise TerminalWait(FollowRequest(render, full_screen))
 
     def resolve_path(self, name: str) -> str:
-        """A file name as typed, as an absolute path."""
+        """Convert a file name to an absolute path."""
         if not self.cwd.startswith("/"):  # The program runs on a file on a Windows host.
             return ntpath.normpath(ntpath.join(self.cwd, name))
         return posixpath.normpath(posixpath.join(self.cwd, name))
 
     def format_ctime(self, epoch: float) -> str:
-        """A time in epoch seconds, in this node's time zone, as ctime() writes it."""
+        """Format epoch seconds in the node's time zone, as ctime() does."""
         return format_ctime(epoch, self.timezone)
 
     def format_iso_date(self, epoch: float) -> str:
-        """A time in epoch seconds, in this node's time zone, as an ISO date."""
+        """Format epoch seconds as an ISO date in the node's time zone."""
         return format_iso_date(epoch, self.timezone)
 
     def fail(self, line: str, status: int = 1) -> int:
@@ -134,12 +134,12 @@ class ProgramContext:
         self.err(f"hasim: {text}\n")
 
     def report_no_effect(self, subject: str) -> int:
-        """Write a notice that a command or setting does not matter in the simulation, and return exit status 0."""
+        """Print a notice that a command or setting has no effect in the simulation, and return exit status 0."""
         self.report_notice(f"{subject} has no effect in this simulation")
         return 0
 
     def capture_output(self) -> tuple[ProgramContext, list[str], list[str]]:
-        """A copy of this context that collects its output: (context, pieces of stdout, pieces of stderr)."""
+        """Return a copy of this context that captures its output, and the lists that receive stdout and stderr."""
         out: list[str] = []
         err: list[str] = []
         return replace(self, out=out.append, err=err.append, terminal=None), out, err

@@ -35,7 +35,7 @@ def format_mode(entry: FileEntry) -> str:
 
 
 def _format_mtime(context: MachineContext, mtime: float) -> str:
-    """The modification time as ``ls -l`` shows it: with the time of day for a recent file, else with the year."""
+    """Format a modification time as ``ls -l`` does, with the time of day for a recent file and otherwise the year."""
     moment = to_local_time(mtime, context.sim.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
     recent = context.now - _HALF_YEAR < mtime <= context.now
@@ -44,7 +44,7 @@ def _format_mtime(context: MachineContext, mtime: float) -> str:
 
 @command("ls")
 def ls(context: MachineContext, arguments: list[str]) -> int:
-    """ls [-laAdRtrhFpS] [FILE...]; prints one name per line, as the real one does into a pipe."""
+    """ls [-laAdRtrhFpS] [FILE...]: print one name per line, as the real ls does when writing to a pipe."""
     parsed = getopt(
         "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), idle="1 color?", refused="i Z n o full-time", status=2
     )
@@ -155,7 +155,7 @@ class _Listing:
 
 @command("stat")
 def stat(context: MachineContext, arguments: list[str]) -> int:
-    """stat [-c FORMAT] FILE...; the formats %n %s %a %A %U %G %F %Y"""
+    """stat [-c FORMAT] FILE...: supports the formats %n %s %a %A %U %G %F %Y."""
     parsed = getopt("stat", arguments, "Lc:", ("format=",))
     status = 0
     for operand in parsed.operands:

@@ -51,7 +51,7 @@ def _resolve_targets(context: MachineContext, program: str, parsed: ParsedOption
 
 
 def _confirm(context: MachineContext, question: str) -> bool:
-    """Ask the question of ``-i``. Without a terminal or any input, as in a cell, the answer is yes."""
+    """Prompt for the confirmation of ``-i``. Without a terminal or any input, as in a cell, the answer is yes."""
     if context.terminal:
         answer = context.ask(question) or ""
     else:
@@ -95,7 +95,7 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("install")
 def install(context: MachineContext, arguments: list[str]) -> int:
-    """install [-m MODE] [-o OWNER] [-g GROUP] SOURCE... DESTINATION; install -d DIRECTORY...: copy files, executable"""
+    """install [-m MODE] [-o OWNER] [-g GROUP] SOURCE... DESTINATION | -d DIRECTORY...: copy files as executables."""
     parsed = getopt("install", arguments, "dDm:o:g:", ("directory", "mode=", "owner=", "group="), idle="v p c")
     mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
     owner, group = parsed.get("o") or parsed.get("owner", "root"), parsed.get("g") or parsed.get("group", "root")

@@ -19,9 +19,9 @@ from hasim.util.execution_budget import get_cached, spend
 from hasim.util.fast_replace import replace
 
 _DISK = 50_000_000
-"""The most characters that the files of a machine may hold together."""
+"""The maximum total size of a machine's files, in characters."""
 _ENTRIES = 100
-"""The number of entries of a file system whose copying counts as one step."""
+"""The number of file system entries that can be copied per budget step."""
 
 T = TypeVar("T")
 
@@ -60,7 +60,7 @@ class MachineFiles:
                 propagate_changes(self.sim, self.node, before)
 
     def read(self, path: str) -> str:
-        """The file's text."""
+        """Return the contents of a file."""
         return self.tree.read(path)
 
     def write(self, path: str, text: str) -> None:
@@ -96,15 +96,15 @@ class MachineFiles:
         return sum(len(entry.content) for entry in self.tree.entries.values())
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a directory at the path."""
+        """Return whether a file or directory exists at the path."""
         return self.tree.exists(path)
 
     def is_dir(self, path: str) -> bool:
-        """Whether the path names a directory."""
+        """Return whether the path is a directory."""
         return self.tree.is_dir(path)
 
     def listdir(self, path: str) -> list[str]:
-        """The names in a directory, sorted."""
+        """Return the sorted names in a directory."""
         return self.tree.listdir(path)
 
     def remove(self, path: str) -> None:
@@ -118,7 +118,7 @@ RunText = Callable[[str, str, ShellState, CommandStreams], int]
 
 @dataclass(kw_only=True)
 class MachineContext(ProgramContext):
-    """A context on a simulated machine, with access to the stage.
+    """A context on a simulated machine, with access to the simulation.
 
     ``execute`` runs another command (words, standard input) with the same output streams and ``environment``. ``shell``
     is the state of the shell that started the program. ``fresh_state`` returns the state of a new login shell of root
@@ -143,9 +143,9 @@ class MachineContext(ProgramContext):
         return self.disk.tree
 
     def wait_until(self, condition: Callable[[], bool], limit: float) -> None:
-        """Let events happen until a condition holds or ``limit`` seconds have passed.
+        """Process events until a condition holds or ``limit`` seconds have passed.
 
-        Raises MachineGone if the machine loses its power.
+        Raises PowerLostError if the machine loses power.
         """
         end = self.sim.time + round(limit * 1000)
         while not condition():
@@ -157,7 +157,7 @@ class MachineContext(ProgramContext):
             self.check_power()
 
     def wait_for_jobs(self, units: Sequence[str]) -> None:
-        """Let events happen until systemd has finished the jobs of these units."""
+        """Process events until systemd has finished the jobs of the given units."""
         finish_jobs(self.sim, self.node, units)
 
     def run_once(self, effect: Callable[[], T]) -> T:
@@ -165,6 +165,6 @@ class MachineContext(ProgramContext):
         return effect()
 
     def check_power(self) -> None:
-        """Raise MachineGone if the machine is not on."""
+        """Raise PowerLostError if the machine is not powered on."""
         if not self.machine.on:
             raise PowerLostError(self.node)

@@ -22,11 +22,11 @@ class OptionArity(Enum):
 
 
 class UsageError(Exception):
-    """The command line is wrong; the message is the one that the real tools print."""
+    """An invalid command line. The message is the one that the real tools print."""
 
 
 class OptionError(UsageError):
-    """An option is wrong: ``str()`` is GLib's message, ``getopt`` that of getopt.
+    """An invalid option. ``str()`` is GLib's message, ``getopt`` that of getopt.
 
     ``unknown`` is the option with its dashes if it is not defined, or the whole word if it takes no value.
     """
@@ -38,7 +38,7 @@ class OptionError(UsageError):
 
 
 Known = Mapping[str, tuple[str, OptionArity]]
-"""The name of each option and whether it has a value, by its spellings with their dashes."""
+"""A mapping from each option spelling, including dashes, to the option's name and arity."""
 
 
 def read_options(

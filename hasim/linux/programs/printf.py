@@ -52,7 +52,7 @@ def printf(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Stop(Exception):
-    r"""Ends the output, at ``\c`` in an argument of %b or at an invalid conversion.
+    r"""Raised to end the output at ``\c`` in an argument of %b or at an invalid conversion.
 
     ``str()`` is the last text to print.
     """
@@ -67,7 +67,7 @@ class _Formatter:
         self.status = 0
 
     def text(self, form: str) -> str:
-        """The format with its conversions replaced by arguments, repeated until all arguments are used."""
+        """Substitute the arguments into the format, repeating it until all arguments are consumed."""
         pieces: list[str] = []
         try:
             while True:
@@ -134,7 +134,7 @@ class _Formatter:
         return f"{spec}{'d' if letter == 'u' else letter}" % value
 
     def _whole(self, text: str) -> int:
-        """The integer at the beginning of an argument; prints an error message if the argument is not an integer."""
+        """Return the integer prefix of an argument, printing an error if the argument is not an integer."""
         if text[:1] in ("'", '"') and len(text) > 1:
             return ord(text[1])
         match = _WHOLE.match(text)

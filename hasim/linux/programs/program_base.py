@@ -43,7 +43,7 @@ class CommandUsageError(Exception):
 def command(*names: str) -> Callable[[UnixProgram], UnixProgram]:
     """Register a function as a program of the simulated machines, under these names.
 
-    If it raises a UsageFault or an OSError, the message is printed to standard error.
+    If it raises a CommandUsageError or an OSError, the message is printed to standard error.
     """
 
     def register(function: UnixProgram) -> UnixProgram:
@@ -78,7 +78,7 @@ class ParsedOptions:
         return any(option == name for option, _ in self.options)
 
     def has(self, *names: str) -> bool:
-        """Whether any of these options was given."""
+        """Return whether any of the named options was given."""
         return any(name in self for name in names)
 
     def get(self, name: str, default: str = "") -> str:
@@ -107,7 +107,7 @@ def getopt(
     followed by ``?`` may have one. ``idle`` and ``refused`` are further names of both kinds, separated by spaces and
     marked by ``=`` and ``?``: options in ``idle`` are accepted without effect, those in ``refused`` raise Unsupported.
     So does any other option, unless ``REAL_OPTIONS`` shows that the real program lacks it too.
-    ``status`` is the exit status for a UsageFault. Without ``permute`` the options end at the first operand.
+    ``status`` is the exit status for a CommandUsageError. Without ``permute`` the options end at the first operand.
     """
     marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
     specs = {
@@ -178,12 +178,12 @@ def resolve_operand(context: ProgramContext, operand: str) -> str:
 
 
 def read(context: MachineContext, operand: str) -> str:
-    """The text of the file that an operand names."""
+    """Return the contents of the file that an operand names."""
     if operand in ENDLESS_DEVICES:
         raise Unsupported(f"reading all of {operand}; use dd with count= or head -c")
     path = resolve_operand(context, operand)
     if path.startswith("/proc/"):
-        # That module imports this one.
+        # Imported here to avoid an import cycle.
         from hasim.linux.programs.storage.block_devices import format_proc_file
 
         if (text := format_proc_file(context, path)) is not None:

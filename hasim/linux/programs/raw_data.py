@@ -27,7 +27,7 @@ from hasim.linux.storage.device_paths import get_size, get_volume_key, is_system
 from hasim.linux.storage.mount_table import is_block_device
 
 _MAX_STORED = 65536
-"""The number of bytes that are kept of a generated file."""
+"""The maximum number of bytes stored for a generated file."""
 _ALPHABET = string.ascii_letters + string.digits
 _DD_IDLE = {
     "conv": {"fsync", "fdatasync", "noerror"},
@@ -60,7 +60,7 @@ def _parse_size(program: str, text: str) -> int:
 
 @command("dd")
 def dd(context: MachineContext, arguments: list[str]) -> int:
-    """dd [if=FILE] [of=FILE] [bs=SIZE] [count=BLOCKS]: copies a file, generates one, or erases a block device."""
+    """dd [if=FILE] [of=FILE] [bs=SIZE] [count=BLOCKS]: copy or generate a file, or erase a block device."""
     given = {}
     for argument in arguments:
         name, equals, value = argument.partition("=")
@@ -163,7 +163,7 @@ def mktemp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("sync")
 def sync(context: MachineContext, arguments: list[str]) -> int:
-    """sync: succeeds at once, because simulated writes are not cached."""
+    """sync: succeed immediately, because simulated writes are not cached."""
     return 0
 
 

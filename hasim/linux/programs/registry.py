@@ -33,13 +33,13 @@ def program(*program_names: str) -> Callable[[Program], Program]:
 
 
 def register_module(module: str, program_names: Iterable[str]) -> None:
-    """Register which module (a full dotted name) has these programs; it is imported when one of them is looked up."""
+    """Register the module (a full dotted name) to import when one of the given programs is looked up."""
     for name in program_names:
         _modules[name] = module
 
 
 def lookup(name: str) -> Program | None:
-    """The program of that name, or None if there is none."""
+    """Return the program with the given name, or None if there is none."""
     if name not in _programs and name in _modules:
         import_module(_modules[name])
     return _programs.get(name)
@@ -54,5 +54,5 @@ def run_program(context: ProgramContext, name: str, arguments: list[str]) -> int
 
 
 def list_programs() -> list[str]:
-    """All known program names, sorted."""
+    """Return the sorted names of all known programs."""
     return sorted(_modules.keys() | _programs.keys())

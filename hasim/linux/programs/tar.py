@@ -69,7 +69,7 @@ def _format_details(context: MachineContext, entry: FileEntry) -> str:
 
 
 def _collect_members(context: MachineContext, base: str, names: list[str]) -> tuple[_Members, int]:
-    """Return the entries in and below the named files, and the exit status."""
+    """Return the named files, including directory contents, as archive members, and the exit status."""
     if not names:
         raise CommandUsageError("tar: Cowardly refusing to create an empty archive", 2)
     if any(name.startswith("/") for name in names):
@@ -109,7 +109,7 @@ def _parse_archive(text: str) -> _Members:
 
 
 def _select_members(context: MachineContext, members: _Members, names: list[str]) -> tuple[_Members, int]:
-    """Return the members in and below the named ones (all, without names), and the exit status."""
+    """Return the named members and their descendants (all members if no name is given), and the exit status."""
     selected, status = {} if names else members, 0
     for name in names:
         found = {member: entry for member, entry in members.items() if f"{member}/".startswith(f"{name.rstrip('/')}/")}

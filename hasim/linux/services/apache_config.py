@@ -27,7 +27,7 @@ CORE = frozenset(
     scoreboardfile seerequesttail sendbuffersize serveradmin serveralias serverlimit servername serverpath
     serverroot serversignature servertokens sethandler setinputfilter setoutputfilter startservers timeout
     traceenable undefine usecanonicalname usecanonicalphysicalport user
-    """.split()  # noqa: SIM905 (a list of words reads better as words)
+    """.split()  # noqa: SIM905 (the string is more readable than a list)
 )
 
 MODULES: dict[str, frozenset[str]] = {
@@ -65,13 +65,13 @@ MODULES: dict[str, frozenset[str]] = {
         "version": "",
     }.items()
 }
-"""Module name as in ``LoadModule NAME_module`` -> its directives in lower case."""
+"""The lowercase directives of each module, by its name in ``LoadModule NAME_module``."""
 
 SECTIONS = frozenset(
     """
     directory directorymatch files filesmatch location locationmatch ifmodule ifdefine ifversion virtualhost
     limit limitexcept if elseif else requireall requireany requirenone proxy proxymatch
-    """.split()  # noqa: SIM905 (a list of words reads better as words)
+    """.split()  # noqa: SIM905 (the string is more readable than a list)
 )
 
 
@@ -158,7 +158,7 @@ class _ConfigParser:
         self.defines = defines
         self.configuration = defaults
         self.directives = set(CORE)
-        """Those that the server knows, in lower case; each module that is loaded adds its own."""
+        """The known directives in lowercase, extended by each loaded module."""
         self.depth = 0
 
     def read(self, path: str) -> None:

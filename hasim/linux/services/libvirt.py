@@ -1,6 +1,6 @@
-"""libvirt domains, modelled as host processes with an XML definition.
+"""libvirt domains, modeled as host processes with an XML definition.
 
-The guest is simulated only if it is a cluster node. It honours a shutdown request unless its process is stopped.
+The guest is simulated only if it is a cluster node. It honors a shutdown request unless its process is stopped.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ DEFINED = "/etc/libvirt/qemu"
 SERVICE = "libvirtd.service"
 PROGRAM = "qemu-kvm"
 MOVED = "moved"
-"""In the data of a process: the machine in it was running on another host, and goes on here."""
+"""The process data key that marks a domain as migrated from another host while running."""
 SHUTDOWN = 4000
-"""Ms from the request to the end of a virtual machine that shuts itself down."""
+"""Time in ms from a shutdown request until the virtual machine powers off."""
 
 
 class DomainError(Exception):
@@ -59,7 +59,7 @@ def list_domains(machine: Machine) -> list[Process]:
 def start(sim: MutableWorld, node: str, xml: str, more: Mapping[str, object] = MappingProxyType({})) -> None:
     """Start a domain; `more` is added to the data of its process.
 
-    Raises DomainError if libvirt does not run, or if a disk is missing.
+    Raises DomainError if libvirt is not running, or if a disk is missing.
     """
     machine, name = sim.machines[node], parse_name(xml)
     if not machine.is_active(SERVICE):

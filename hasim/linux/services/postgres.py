@@ -82,7 +82,7 @@ def _is_standby(machine: Machine, data: str) -> bool:
 
 
 def get_role(machine: Machine, data: str) -> str:
-    """Return the role of the running server of a data directory, or "" if none runs."""
+    """Return the role of the server for a data directory, or "" if it is not running."""
     if find_server(machine, data) is None:
         return ""
     return STANDBY if _is_standby(machine, data) else PRIMARY

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _NO_STATE = UnitState()
 
 Check = Callable[[Any, str], None]
-"""A function ``(sim, node)`` that raises Unsupported if the unit would start with something that is not modelled."""
+"""A function ``(sim, node)`` that raises Unsupported if the unit would start with something that is not modeled."""
 _checks: dict[str, Check] = {}
 
 
@@ -116,7 +116,7 @@ def _list_dependents(machine: Machine, name: str) -> list[str]:
 
 
 def start(sim: MutableWorld, node: str, name: str) -> None:
-    """Queue start jobs for a unit and all that it requires or wants; raises UnknownUnit or MaskedUnit."""
+    """Queue start jobs for a unit and its dependencies. Raises UnknownUnitError or MaskedUnitError."""
     _load(sim, node, name)
     _run_start_checks(sim, node, name)
     _queue_start(sim, node, name, set())

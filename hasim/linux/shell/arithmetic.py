@@ -18,7 +18,7 @@ _PRECEDENCE = {operator: level for level, operators in enumerate(_LEVELS) for op
 _ASSIGNMENTS = frozenset({"=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "<<=", ">>="})
 _DIGITS = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_"
 _DEPTH = 500
-"""The greatest nesting of parentheses and of variables whose values are expressions; bash allows 1024."""
+"""The maximum nesting depth of parentheses and of variables whose values are expressions. Bash allows 1024."""
 
 
 class ShellArithmeticError(ValueError):
@@ -33,7 +33,7 @@ def evaluate(text: str, variable: Callable[[str], str], assign: Callable[[str, s
     """Return the value of an expression.
 
     ``variable`` returns the text of a variable, where "" counts as 0; ``assign`` is called for assignments in the
-    expression. Raises ArithmeticFault.
+    expression. Raises ShellArithmeticError.
     """
     return _Evaluator(text, variable, assign, 0).value()
 
@@ -52,7 +52,7 @@ class _Evaluator:
         self.assign = assign
         self.depth = depth
         self.idle = 0
-        """The number of surrounding operators whose operand at the current place is read without being evaluated."""
+        """The number of enclosing short-circuit operators that suppress evaluation at the current position."""
         self.place = 0
         self.tokens: list[str] = []
         self.starts: list[int] = []
@@ -81,7 +81,7 @@ class _Evaluator:
         return self.tokens[self.place] if self.place < len(self.tokens) else ""
 
     def _take(self, *wanted: str) -> str:
-        """Take the next token if it is one of these and return it; otherwise return ""."""
+        """Consume and return the next token if it is in `wanted`, or else return ""."""
         token = self._peek()
         if token not in wanted:
             return ""
@@ -89,7 +89,7 @@ class _Evaluator:
         return token
 
     def value(self) -> int:
-        """Return the value of the whole text."""
+        """Evaluate the whole expression."""
         if not self.tokens:
             return 0
         result = self._list()

@@ -15,7 +15,7 @@ from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 _OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob", "a": "allexport"}
 _UNSUPPORTED_OPTIONS = frozenset({"C", "noclobber", "n", "noexec", "k", "keyword", "t", "onecmd", "posix"})
 _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false", "kill"})
-"""Programs that are also built into bash; they behave like the files."""
+"""Programs that are also bash builtins. Both forms behave identically."""
 _NAME = re.compile(r"[A-Za-z_]\w*")
 
 

@@ -17,7 +17,7 @@ class NotAnIntegerError(ValueError):
 
 
 def reject_process_path(path: str) -> None:
-    """Raise Unsupported for ``/proc/PID``, so that a running process is not taken for a missing one."""
+    """Raise Unsupported for ``/proc/PID``, so that a running process is not reported as missing."""
     if re.match(r"/proc/\d+(/|$)", path):
         raise Unsupported(f"{path} (to check a process, use kill -0 PID or ps -p PID)")
 

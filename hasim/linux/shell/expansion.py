@@ -35,7 +35,7 @@ _DYNAMIC_VARIABLES = frozenset({
 
 
 class WordExpander:
-    """Expands words with the state of a shell; ``substitute`` runs commands and returns their output."""
+    """A word expander bound to a shell's state. ``substitute`` runs commands and returns their output."""
 
     def __init__(self, state: ShellState, host: ShellHost, substitute: Callable[[CommandList], str]) -> None:
         self.state = state
@@ -82,7 +82,7 @@ class WordExpander:
         return word
 
     def _home_of(self, user: str) -> str:
-        """Return the home directory of a user by /etc/passwd; "" for an unknown one."""
+        """Return a user's home directory from /etc/passwd, or "" for an unknown user."""
         files = self.host.tree
         rows = (
             line.split(":") for line in (files.read("/etc/passwd") if files.is_file("/etc/passwd") else "").splitlines()
@@ -90,7 +90,7 @@ class WordExpander:
         return next((row[5] for row in rows if row[0] == user and len(row) > 5), "")
 
     def _split(self, word: Word) -> list[str]:
-        """Return the fields that a word is split into, still as patterns."""
+        """Split a word into fields, each of which is still a glob pattern."""
         done: list[str] = []
         current: str | None = None
         for part, is_nested in self._flatten(word):
@@ -126,8 +126,8 @@ class WordExpander:
     def _split_value(self, done: list[str], current: str | None, value: str) -> tuple[list[str], str | None]:
         """Split an unquoted value at the characters in IFS.
 
-        Its first and last fields join the adjacent parts of the word. ``done`` are the word's complete fields so far,
-        ``current`` is the unfinished one; returns both as they are after the value.
+        Its first and last fields join the adjacent parts of the word. ``done`` holds the completed fields and
+        ``current`` the unfinished field. Return the updated values of both.
         """
         place, value = 0, value.replace("\\", "\\\\")
         for between in re.finditer(compile_separators(self.state.variables.get("IFS", " \t\n")), value):
@@ -310,7 +310,7 @@ def _split_at_slash(word: Word) -> tuple[Word, Word]:
 
 
 def _attach(done: list[str], current: str | None, pieces: list[str]) -> tuple[list[str], str | None]:
-    """Add the texts in ``pieces`` as fields: the first joins the unfinished field, the last remains unfinished."""
+    """Append ``pieces`` as fields. The first piece extends the unfinished field, and the last remains unfinished."""
     if not pieces:
         return done, current
     pieces = [(current or "") + pieces[0], *pieces[1:]]

@@ -10,7 +10,7 @@ from hasim.util.execution_budget import get_cached, spend
 from hasim.util.posix_regex import PatternError, PosixRegex, compile_pattern
 
 _BRACE = 20
-"""The steps of the budget that each word made by brace expansion costs."""
+"""The budget cost in steps of each word produced by brace expansion."""
 
 
 def escape(text: str) -> str:
@@ -138,7 +138,7 @@ def _brace_end(text: str, start: int) -> int:
 
 
 def _alternatives(inner: str) -> list[str]:
-    """Return the parts between the commas that are not in an inner group."""
+    """Split the contents of a brace group at its top-level commas."""
     parts, depth = [""], 0
     for char in inner:
         depth += (char == "{") - (char == "}")

@@ -33,7 +33,7 @@ from hasim.util.execution_budget import enter_nested, get_cached, spend
 from hasim.util.posix_regex import PatternError, compile_pattern
 
 _COMMAND = 40
-"""The steps of the budget that every command costs."""
+"""The budget cost in steps of each command."""
 NOT_FOUND, NOT_EXECUTABLE = 127, 126
 _DECLARATIONS = frozenset({"local", "export", "declare", "typeset", "readonly"})
 
@@ -53,7 +53,7 @@ BUILTINS: dict[str, Builtin] = {}
 
 
 def builtin(*names: str) -> Callable[[Builtin], Builtin]:
-    """Register a function as a builtin of the shell under these names; its ``arguments`` begin with the name."""
+    """Register a function as a shell builtin under the given names. Its first argument is the command name."""
 
     def register(function: Builtin) -> Builtin:
         BUILTINS.update(dict.fromkeys(names, function))
@@ -80,7 +80,7 @@ class ShellInterpreter:
     sourced: int = 0
 
     def run_text(self, text: str, streams: CommandStreams) -> int:
-        """Run a text line by line, up to a line that does not parse. Returns the exit status."""
+        """Run shell source line by line until a syntax error occurs, and return the exit status."""
         status = 0
         try:
             for tree in parse_lines(text):
@@ -94,7 +94,7 @@ class ShellInterpreter:
         return status
 
     def run_script(self, text: str, streams: CommandStreams) -> int:
-        """Run a text as the whole input of this shell, then its EXIT trap. Returns the exit status."""
+        """Run a script as the shell's entire input, then run its EXIT trap, and return the exit status."""
         self.state.started = self.host.now
         return self._run_to_exit(lambda shell, own: shell.run_text(text, own), streams)
 
@@ -231,7 +231,7 @@ class ShellInterpreter:
 
     @contextmanager
     def _report_errors(self, streams: CommandStreams) -> Iterator[None]:
-        """Print the error that ends a command, and abort the line or the script where bash does."""
+        """Print a command's fatal error, and abort the line or script in the cases where bash does."""
         try:
             yield
         except RedirectionError as error:
@@ -427,7 +427,7 @@ class ShellInterpreter:
         return self.run_external(words, streams, values)
 
     def restore(self, old: dict[str, str | None]) -> None:
-        """Set variables back to earlier values; None unsets a variable."""
+        """Restore the previous values of variables. None unsets a variable."""
         for key, value in old.items():
             if value is None:
                 self.state.variables.pop(key, None)

@@ -1,4 +1,4 @@
-"""Tell a command that hasim lacks from one that the simulated machine lacks."""
+"""Detection of whether a missing command is absent from hasim or only from the simulated machine."""
 
 from __future__ import annotations
 

@@ -98,7 +98,7 @@ def parse(text: str) -> syntax_tree.CommandList:
 
 
 def parse_lines(text: str) -> Iterator[syntax_tree.CommandList]:
-    """Parse the lines of a text one at a time, so that those before a syntax error can be run."""
+    """Parse a script one line at a time, so that the lines before a syntax error can run."""
     if len(text) < _CACHED_LENGTH:
         yield from _iter_lines(text)
         return
@@ -143,7 +143,7 @@ def _parse(text: str, place: int, inside: bool) -> tuple[syntax_tree.CommandList
 class _Parser(ConditionParser):
     def __init__(self, text: str, parse: word_parser.Parse, place: int) -> None:
         self.cuts: list[tuple[int, int]] = []
-        """The places in the text from which here-documents were cut out, with their lengths."""
+        """The position and length of each here-document that was removed from the text."""
         super().__init__(text, parse, place)
 
     def skip_blank_lines(self) -> bool:
@@ -287,7 +287,7 @@ class _Parser(ConditionParser):
             raise word_parser.UnsupportedSyntaxError("extended glob patterns")
 
     def _arithmetic(self, start: int, end: int) -> syntax_tree.Word:
-        """Read the expression between ``((`` and ``))`` and continue after it."""
+        """Parse the expression between ``((`` and ``))`` and advance past it."""
         self.place = end + 2
         word = word_parser.WordReader(self.text[start:end], 0, self.parse).read_document()
         self.token = self._next()
@@ -327,7 +327,7 @@ class _Parser(ConditionParser):
         return syntax_tree.Redirect(redirect.fd, "<<", self.bodies[number])
 
     def _read_ahead(self) -> None:
-        """Cut the here-documents out of the text after the current line, the rest of which is still to be parsed."""
+        """Extract the here-documents that follow the current line before the rest of that line is parsed."""
         end = self.text.find("\n", self.place)
         if end < 0:
             end = len(self.text)
@@ -477,7 +477,7 @@ class _Parser(ConditionParser):
 
 
 def parse_assignment(word: syntax_tree.Word) -> syntax_tree.VariableAssignment | None:
-    """Return the assignment that a word spells, or None."""
+    """Parse a word as a variable assignment, or return None if it is not one."""
     first = word[0] if word else None
     if not isinstance(first, syntax_tree.LiteralText) or first.quoted:
         return None

@@ -1,4 +1,4 @@
-"""Builds command lines that are shown to users, who may copy them into a shell."""
+"""Quoting of command lines that are shown to users, who may copy them into a shell."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ _ESCAPES: Final = {"\\": "\\\\", "'": "\\'", "\t": "\\t", "\n": "\\n", "\r": "\\
 
 
 def quote_command(*words: str) -> str:
-    r"""Join words to a command line, or to a part of one; words with characters that are special in a shell are quoted.
+    r"""Join words into a command line, quoting those that contain shell metacharacters.
 
-    A name may come from a stranger's configuration, and the line may be pasted into a real terminal. A terminal acts on
-    line breaks and other control characters as on keys, even between quotes, so these are written as bash's escapes.
+    A name may come from an untrusted configuration, and the line may be pasted into a real terminal. A terminal treats
+    line breaks and other control characters as key presses, even inside quotes, so they are written as bash escapes.
 
     >>> quote_command("move", "web$(reboot)")
     "move 'web$(reboot)'"

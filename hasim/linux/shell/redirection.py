@@ -21,14 +21,14 @@ class RedirectionError(Exception):
 
 @dataclass
 class Redirector:
-    """Applies the redirections of one command of a shell."""
+    """The handler for the redirections of one shell command."""
 
     host: ShellHost
     state: ShellState
     expander: WordExpander
 
     def apply(self, redirects: tuple[Redirect, ...], streams: CommandStreams) -> CommandStreams:
-        """Return the streams after these redirections, applied in order."""
+        """Apply redirections in order and return the resulting streams."""
         result = CommandStreams(streams.stdin, dict(streams.sinks))
         for redirect in redirects:
             self._redirect(redirect, result)

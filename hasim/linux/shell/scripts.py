@@ -1,4 +1,4 @@
-"""Start of a script: its ``#!`` line and the initial state of its shell."""
+"""Script startup, including the ``#!`` line and the initial shell state."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class BadInterpreterError(Exception):
 
 
 class Shebang(NamedTuple):
-    """How a ``#!`` line starts the shell: as ``sh`` or as ``bash``, and with which options."""
+    """The shell (``sh`` or ``bash``) and options that a ``#!`` line selects."""
 
     is_posix: bool = False
     options: frozenset[str] = frozenset()

@@ -26,7 +26,7 @@ class InputStream:
     """The terminal, if the stream is connected to one."""
 
     def peek(self) -> str:
-        """Return the rest of the text, without reading it."""
+        """Return the remaining text without consuming it."""
         return self.text[self.place :]
 
     def read(self) -> str:
@@ -36,7 +36,7 @@ class InputStream:
         return taken
 
     def read_line(self) -> str | None:
-        """Read the next line, without its line end; None at the end of the text."""
+        """Read the next line without its line ending, or return None at the end of input."""
         if self.place >= len(self.text):
             return None
         start, end = self.place, self.text.find("\n", self.place)
@@ -80,7 +80,7 @@ class CommandStreams:
 
 
 def _nowhere(text: str) -> None:
-    """Ignore the text, as for a closed file descriptor."""
+    """Discard output, as for a closed file descriptor."""
 
 
 @dataclass
@@ -192,7 +192,7 @@ class UnsetParameterError(ExpansionError):
 
 
 class ShellExit(Exception):
-    """``exit`` ends the shell with this status."""
+    """Raised by ``exit`` to terminate the shell with a status."""
 
     def __init__(self, status: int) -> None:
         super().__init__(status)
@@ -200,7 +200,7 @@ class ShellExit(Exception):
 
 
 class LineAborted(ShellExit):
-    """An expansion failed: a subshell ends, any other shell continues with its next line."""
+    """Raised when an expansion fails. A subshell exits, and any other shell continues with its next line."""
 
 
 class LoopJump(Exception):
@@ -213,7 +213,7 @@ class LoopJump(Exception):
 
 
 class FunctionReturn(Exception):
-    """``return`` ends a function or a sourced file with this status."""
+    """Raised by ``return`` to leave a function or a sourced file with a status."""
 
     def __init__(self, status: int) -> None:
         super().__init__(status)

@@ -15,7 +15,7 @@ class LiteralText:
 
 @dataclass(frozen=True, slots=True)
 class ParameterExpansion:
-    """``$name`` or ``${name}``; for forms like ``${name:-word}`` also the operator and its argument."""
+    """A ``$name`` or ``${name}`` expansion, with the operator and argument of forms such as ``${name:-word}``."""
 
     name: str
     quoted: bool = False
@@ -27,7 +27,7 @@ class ParameterExpansion:
 
 @dataclass(frozen=True, slots=True)
 class CommandSubstitution:
-    """``$(list)`` or backquotes: replaced by the output of the commands."""
+    """A ``$(list)`` or backquote substitution, which expands to the output of its commands."""
 
     body: CommandList
     quoted: bool = False
@@ -35,7 +35,7 @@ class CommandSubstitution:
 
 @dataclass(frozen=True, slots=True)
 class ArithmeticExpansion:
-    """``$((expression))``; expansions inside the expression are made first."""
+    """A ``$((expression))`` expansion. Nested expansions are performed first."""
 
     expression: Word
     quoted: bool = False
@@ -59,7 +59,7 @@ class Redirect:
 
 @dataclass(frozen=True, slots=True)
 class VariableAssignment:
-    """``name=word`` or ``name+=word``; with ``elements``, ``name=(word ...)``."""
+    """An assignment ``name=word`` or ``name+=word``, or ``name=(word ...)`` if it has ``elements``."""
 
     name: str
     value: Word
@@ -78,9 +78,9 @@ class SimpleCommand:
 
 @dataclass(frozen=True, slots=True)
 class Pipeline:
-    """Commands joined by ``|``; ``errors[i]`` says that ``|&`` follows command i and pipes its errors too.
+    """Commands joined by ``|``. ``errors[i]`` is true if ``|&`` follows command i and also pipes its standard error.
 
-    ``timed`` is ``time``, or ``-p`` for ``time -p``, if the time that it takes is to be printed.
+    ``timed`` is ``time`` or ``-p`` (for ``time -p``) if the duration is to be printed.
     """
 
     commands: tuple[Command, ...]
@@ -125,7 +125,7 @@ class IfCommand:
 
 @dataclass(frozen=True, slots=True)
 class ForLoop:
-    """``for name in words``; ``words`` is None for the positional parameters."""
+    """A ``for name in words`` loop. ``words`` is None when iterating over the positional parameters."""
 
     name: str
     words: tuple[Word, ...] | None
@@ -145,7 +145,7 @@ class WhileLoop:
 
 @dataclass(frozen=True, slots=True)
 class CaseCommand:
-    """``case word in pattern) list;; esac``."""
+    """A ``case word in pattern) list;; esac`` command."""
 
     word: Word
     clauses: tuple[tuple[tuple[Word, ...], CommandList], ...]
@@ -154,7 +154,7 @@ class CaseCommand:
 
 @dataclass(frozen=True, slots=True)
 class FunctionDefinition:
-    """``name() command``."""
+    """A function definition of the form ``name() command``."""
 
     name: str
     body: Command
@@ -181,7 +181,7 @@ Condition = SimpleCondition | CompoundCondition
 
 @dataclass(frozen=True, slots=True)
 class ConditionalCommand:
-    """``[[ condition ]]``."""
+    """A ``[[ condition ]]`` command."""
 
     condition: Condition
     redirects: tuple[Redirect, ...] = ()
@@ -197,7 +197,7 @@ class ArithmeticCommand:
 
 @dataclass(frozen=True, slots=True)
 class ArithmeticForLoop:
-    """``for (( start; condition; step ))``."""
+    """A ``for (( start; condition; step ))`` loop."""
 
     start: Word
     condition: Word

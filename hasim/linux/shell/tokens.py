@@ -53,7 +53,7 @@ class ShellToken:
 
 
 class ShellTokenReader:
-    """Reads tokens from a text; the callback ``parse`` parses the commands inside substitutions."""
+    """A tokenizer. The ``parse`` callback parses the commands inside substitutions."""
 
     def __init__(self, text: str, parse: Parse, place: int = 0) -> None:
         self.text = text
@@ -100,7 +100,7 @@ class ShellTokenReader:
                 return
 
     def advance(self) -> ShellToken:
-        """Read the next token and return the one before it."""
+        """Advance to the next token and return the previous one."""
         token = self.token
         self.token = self._next()
         return token
@@ -113,7 +113,7 @@ class ShellTokenReader:
         return ShellSyntaxError(f"syntax error near unexpected token `{shown}'")
 
     def _read_documents(self) -> None:
-        """Read the here-documents whose redirections are on the line that ends here."""
+        """Read the here-documents for the redirections on the line that just ended."""
         for key, delimiter, strip, literal in self.documents:
             text, self.place = read_here_document(self.text, self.place, delimiter, strip)
             reader = WordReader(text, 0, self.parse)

@@ -42,7 +42,7 @@ class ReplCheckpoint:
 
 @dataclass(frozen=True, slots=True)
 class LineRequest:
-    """A program waits for a line. The main prompt of a long-running program has a `checkpoint`."""
+    """A request for a line of input. The main prompt of a long-running program has a `checkpoint`."""
 
     prompt: str
     echo: bool = True
@@ -51,19 +51,19 @@ class LineRequest:
 
 @dataclass(frozen=True, slots=True)
 class EditRequest:
-    """A program waits for an editor. `text` differs from `original` after a rejected edit."""
+    """A request to open an editor. `text` differs from `original` after a rejected edit."""
 
     title: str
     original: str
     text: str
     error: str = ""
     path: str = ""
-    """The file that is edited, if saving only writes that file."""
+    """The path of the edited file, if saving has no effect other than writing that file."""
 
 
 @dataclass(frozen=True, slots=True)
 class FollowRequest:
-    """A program runs until it is interrupted. `render` prints its whole output, given a context in a later world."""
+    """A request to run until interrupted. `render` prints the complete output, given a context in a later world."""
 
     render: Callable[[Any], object]
     full_screen: bool
@@ -71,7 +71,7 @@ class FollowRequest:
 
 @dataclass(frozen=True, slots=True)
 class LoginRequest:
-    """ssh has connected to `node`, which was named `host` and resolved to `address`. Both are empty for su."""
+    """A login to `node`, which ssh resolved from `host` to `address`. For su, `host` and `address` are empty."""
 
     node: str
     host: str
@@ -91,7 +91,7 @@ class WaitingProcess:
 
 
 class TerminalWait(BaseException):
-    """Ends a run that needs the user. It derives from BaseException so that no simulated program catches it."""
+    """Raised to end a run that needs user input. It derives from BaseException so that programs do not catch it."""
 
     def __init__(self, request: TerminalRequest) -> None:
         super().__init__()
@@ -109,7 +109,7 @@ class TerminalInterrupt(Exception):
 
 @dataclass
 class Tty:
-    """Supplies typed replies to the programs of one run, and collects what appears on the screen."""
+    """A terminal that supplies typed replies to the programs of one run and collects their screen output."""
 
     replies: Sequence[Reply] = ()
     typeahead: deque[str] = field(default_factory=deque)
@@ -125,9 +125,9 @@ class Tty:
     notices: list[str] = field(default_factory=list)
     """Output from before the last reply that the user has not seen."""
     snapshot: Callable[[], list[object]] = list
-    """Returns the immutable parts of the world."""
+    """A function that returns the immutable parts of the world."""
     wait: TerminalWait | None = None
-    """What the run ended with, if it did not finish."""
+    """The exception that suspended the run, or None if the run finished."""
     has_side_effects: bool = False
     """Whether the world changed between the first reply and the last prompt."""
     is_cleared: bool = False
@@ -184,6 +184,6 @@ class Tty:
 
 
 def format_echo(prompt: str, line: str, *, echo: bool = True) -> str:
-    """Return what stays on the screen after a line or a control key was typed at a prompt."""
+    """Return the text that remains on the screen after a line or control key is typed at a prompt."""
     shown = "^C" if line == CTRL_C else line if echo and line != CTRL_D else ""
     return f"{prompt}{shown}\n" if prompt or line != CTRL_D else ""

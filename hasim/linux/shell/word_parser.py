@@ -37,9 +37,9 @@ _ANSI = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "e": "\x1b", "\\
 
 
 Parse = Callable[[str, int, bool], tuple[syntax_tree.CommandList, int]]
-"""Parses the commands in a text from a position on; returns them and the position where they end.
+"""A function that parses commands from a start position and returns them with their end position.
 
-That is the end of the text or, if the third argument is true, the closing parenthesis.
+Parsing ends at the end of the text or, if the third argument is true, at the closing parenthesis.
 """
 
 
@@ -56,7 +56,7 @@ def make_unmatched_error(quote: str) -> ShellSyntaxError:
 
 
 class WordReader:
-    """Reads a word from ``text`` at ``place``; the callback ``parse`` parses the commands inside substitutions."""
+    """A parser for the word at position ``place`` in ``text``. The ``parse`` callback parses substituted commands."""
 
     def __init__(self, text: str, place: int, parse: Parse) -> None:
         self.text = text
@@ -64,14 +64,14 @@ class WordReader:
         self.parse = parse
 
     def read_word(self, ends: frozenset[str] = _ENDS) -> syntax_tree.Word:
-        """Read the word at the current place, up to a character in ``ends``."""
+        """Read the word at the current position, up to a character in ``ends``."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] not in ends:
             parts += self._piece()
         return _joined(parts)
 
     def read_document(self) -> syntax_tree.Word:
-        """Read the whole text as the body of a here-document: expansions are made, quotes are ordinary characters."""
+        """Read the whole text as a here-document body, in which expansions apply and quotes are literal."""
         return _joined(self._quoted_parts(None))
 
     def _piece(self) -> list[syntax_tree.Part]:
@@ -258,7 +258,7 @@ def find_arithmetic_end(text: str, place: int) -> int | None:
 def read_here_document(text: str, place: int, delimiter: str, strip: bool) -> tuple[str, int]:
     """Return the text of the here-document that begins at ``place``, and the position of the line after its delimiter.
 
-    Without the delimiter the text reaches to the end, as in bash (which warns about it in a script).
+    If the delimiter is missing, the document extends to the end, as in bash (which warns about it in a script).
     """
     lines: list[str] = []
     while place < len(text):

@@ -37,7 +37,7 @@ _HARDWARE = re.compile(
     r"(?:(?<=/dev/[shv]d[a-z])\d+|(?<=xvd[a-z])\d+|(?<=mpath[a-z])p?\d+|(?<=n\d)p\d+|-part\d+)?"
 )
 SYSTEM_VOLUMES = {"root": "/", "swap": "[SWAP]"}
-"""The logical volumes of the system volume group and where they are used."""
+"""The mount point of each logical volume in the system volume group."""
 
 
 def get_mapper_path(group: str, volume: str) -> str:

@@ -23,7 +23,7 @@ SHARED = ("/dev/sdb", "/dev/sdc")
 """The disks that are attached to all machines."""
 SYSTEM = "/dev/sda"
 USUAL_SIZE = 10240
-"""The size of any other device."""
+"""The default size of a device."""
 SYSTEM_PARTITION = "/dev/sda2"
 """The partition with the root file system or the system volume group."""
 DRBD_MEMBER = "drbd-pv"

@@ -25,7 +25,7 @@ PRIMARY, SECONDARY, DOWN = "Primary", "Secondary", "Unconfigured"
 
 @dataclass(frozen=True, slots=True)
 class SplitBrainRecord(EventRecord):
-    """Two replicas of a DRBD resource met after both had been written to."""
+    """A record that two DRBD replicas reconnected after both had been written to."""
 
     kind = "split-brain"
     resource: str
@@ -36,10 +36,10 @@ class SplitBrainRecord(EventRecord):
 class DrbdReplica:
     """One machine's replica of a DRBD resource.
 
-    ``generations`` is the data history, newest last. ``fresh``: up to date as far as it knows. ``alone``:
-    StandAlone after a split brain. ``shared``: a peer also has the newest generation. ``boot`` is the boot time
-    (ms) for which the role is valid. ``dual``: ``allow-two-primaries`` is in effect. ``automatic``: it was promoted
-    by a mount.
+    ``generations`` is the data history, newest last. ``fresh`` means that the replica considers itself up to date,
+    ``alone`` that it is StandAlone after a split brain, and ``shared`` that a peer also has the newest generation.
+    ``boot`` is the boot time (ms) for which the role is valid. ``dual`` means that ``allow-two-primaries`` is in
+    effect, and ``automatic`` that the replica was promoted by a mount.
     """
 
     role: str = DOWN
@@ -130,7 +130,7 @@ def _can_dial(sim: MutableWorld, node: str, peer: str, resource: str) -> bool:
 
 
 def list_peers(sim: MutableWorld, node: str, resource: str) -> list[str]:
-    """Return the reachable machines whose replicas are up. Both sides dial, so one open firewall is enough."""
+    """Return the reachable machines whose replicas are up. Both sides connect, so one open firewall is enough."""
     return [
         name
         for name, machine in sim.machines.items()

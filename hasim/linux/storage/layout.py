@@ -1,7 +1,7 @@
 """The disk layout of machines: device names, the system volume group, partition tables and sharing.
 
 Tutorials use the same name, usually /dev/sdb, for a shared LUN and for a local disk below DRBD. A data disk
-therefore starts out shared, and becomes a separate disk on each machine when it is used as only a local disk can be.
+therefore starts out shared, and becomes a separate disk on each machine once its usage implies a local disk.
 """
 
 from __future__ import annotations
@@ -97,7 +97,7 @@ def create_storage(machines: Iterable[Machine], system_vg: str) -> DiskStorage:
 
 
 def read_used_table(sim: MutableWorld, node: str, disk: str) -> PartitionTable:
-    """Return a disk's partition table, without the ready-made partition of a data disk as long as that is blank."""
+    """Return a disk's partition table, omitting a data disk's default partition while that partition is blank."""
     storage = sim.storage
     is_written = storage.get_key(node, disk) in storage.tables or disk == SYSTEM
     is_used = any(storage.get_key(node, path) in storage.volumes for path in storage.list_partitions(node, disk))
@@ -134,7 +134,7 @@ def list_shared_disks(sim: MutableWorld, node: str, device: str) -> list[str]:
 
 
 def claim_disk(sim: MutableWorld, node: str, path: str) -> bool:
-    """Note that a machine is about to initialize a disk or partition; return whether that made the disk local.
+    """Record that a machine is initializing a disk or partition, and return whether the disk became local.
 
     With an OS profile, a disk becomes local when a second machine initializes it, unless it is evidently meant to be
     shared: the machine has an iSCSI session, or the disk has an SBD header or a cluster's volume group.

@@ -43,7 +43,7 @@ def find_mount(machine: Machine, directory: str) -> MountEntry | None:
 
 
 def add_mount(machine: Machine, mount: MountEntry, now: float = 0.0) -> Machine:
-    """Return a copy with one more mount."""
+    """Return a copy with a mount added."""
     return _with_mounts(machine, [*list_mounts(machine), mount], now)
 
 

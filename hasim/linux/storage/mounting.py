@@ -139,7 +139,7 @@ def _check_locking(sim: MutableWorld, node: str, volume: Volume, key: str) -> No
 
 
 def find_holders(machine: Machine, directory: str) -> list[int]:
-    """Return the ids of the processes that keep a mount busy; 0 stands for an NFS export or bind mount."""
+    """Return the IDs of the processes that keep a mount busy, with 0 for an NFS export or bind mount."""
     start = directory.rstrip("/") + "/"
 
     def is_inside(path: str) -> bool:
@@ -300,7 +300,7 @@ def _on_power_off(sim: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
 
 @on(DrbdGenerationChanged)
 def _on_drbd_generation(sim: MutableWorld, event: ScheduledEvent[DrbdGenerationChanged]) -> None:
-    """Move mounts to a new DRBD generation, after saving the data that both copies have."""
+    """Move mounts to a new DRBD generation after saving the data that both replicas share."""
     for (name, directory), mounted in list(sim.storage.attached.items()):
         volume, _, generation = mounted.place.rpartition(":")
         is_affected = volume.partition("/")[0] == f"drbd:{event.data.resource}" and generation == str(event.data.old)

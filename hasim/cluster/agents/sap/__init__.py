@@ -1,1 +1,1 @@
-"""Agents for SAP. SAP's programs cannot be installed here: instances and databases count as installed on every node."""
+"""SAP agents. SAP instances and databases are assumed to be installed on every node."""

@@ -18,14 +18,14 @@ QUICK, START, STOP, TAKEOVER = 300, 20_000, 8000, 12_000
 ARGUMENTS = 2
 PROGRAM = "hdbnameserver"
 PRIMARY, SECONDARY, UNREGISTERED = "primary", "sync", "none"
-"""Modes of a node's database; one that was replaced by a takeover has to be registered before it replicates again."""
+"""Database replication modes. After a takeover, the former primary must be registered before it can replicate."""
 SCORES = {PRIMARY: "150", SECONDARY: "100", UNREGISTERED: "-9000"}
 CUT_OFF = "-INFINITY"
-"""The promotion score of a secondary that does not get its primary's data."""
+"""The promotion score of a secondary that is not receiving data from its primary."""
 
 
 def get_mode_path(system: str) -> str:
-    """Return the file with the mode of a node's database."""
+    """Return the path of the file that stores the replication mode of a node's database."""
     return f"/usr/sap/{system}/SYS/global/hdb/mode"
 
 
@@ -37,7 +37,7 @@ class HanaAgent(ResourceAgent):
     wide = True
 
     def _mode(self, call: AgentCall, node: str = "") -> str:
-        """Return the mode of a node's database; before anything has happened, the first node is the primary."""
+        """Return the replication mode of a node's database. Initially, the first node is the primary."""
         path, node = get_mode_path(call.parameters.get("SID", "")), node or call.node
         files = call.sim.machines[node].files
         if files.is_file(path):
@@ -108,7 +108,7 @@ class SapHana(HanaAgent):
     }  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the database runs."""
+        """Return whether the database is running."""
         return self._database(machine, parameters) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -117,7 +117,7 @@ class SapHana(HanaAgent):
         return process is not None and bool(process.data.get("primary"))
 
     def _find_primary(self, call: AgentCall) -> str:
-        """Return a node that this one reaches, with a running primary, or ""."""
+        """Return a reachable node with a running primary, or "" if there is none."""
         for node, machine in call.sim.machines.items():
             linked = node != call.node and machine.on and can_reach_peer(call.sim, call.node, node)
             if linked and self._mode(call, node) == PRIMARY and self.is_running(machine, call.parameters):
@@ -125,7 +125,7 @@ class SapHana(HanaAgent):
         return ""
 
     def _update_status(self, call: AgentCall) -> None:
-        """Set the promotion score and the state of the replication."""
+        """Update the promotion score and the replication state."""
         mode = self._mode(call)
         synced = mode == PRIMARY or (mode == SECONDARY and self._is_in_sync(call))
         state = "PRIM" if mode == PRIMARY else "SOK" if synced else "SFAIL"
@@ -134,7 +134,7 @@ class SapHana(HanaAgent):
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)
 
     def _is_in_sync(self, call: AgentCall) -> bool:
-        """Return whether the secondary has all data: it replicates now, or did until its primary was lost."""
+        """Return whether the secondary is in sync, or was in sync when its primary was lost."""
         cut = f"{get_mode_path(call.parameters['SID'])}.behind"
         primary = self._find_primary(call)
         machine = call.machine
@@ -163,7 +163,7 @@ class SapHana(HanaAgent):
         call.set_machine(call.machine.with_file(path, f"{mode}\n", now=call.sim.now))
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the database. One that another has replaced is registered first, if AUTOMATED_REGISTER allows it."""
+        """Start the database, first registering a former primary if AUTOMATED_REGISTER allows it."""
         lacking = self._validate(call)
         if lacking or self.is_running(call.machine, call.parameters):
             return lacking or ActionResult(OK, after=QUICK)
@@ -192,7 +192,7 @@ class SapHana(HanaAgent):
             kill(call.sim, call.node, process.pid, TERM)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
-        """Open the primary for work, or take over: the secondary becomes the primary, and the old one is replaced."""
+        """Promote the database, performing a takeover if it is the secondary."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(NOT_RUNNING, after=QUICK)
         if self._mode(call) == UNREGISTERED:
@@ -205,7 +205,7 @@ class SapHana(HanaAgent):
         return ActionResult(OK, after=TAKEOVER if taken else QUICK)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
-        """Give up the primary role."""
+        """Demote the database."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(NOT_RUNNING, after=QUICK)
         self._terminate(call)

@@ -15,13 +15,13 @@ from hasim.linux.process import TERM, Process, kill, spawn
 
 QUICK, START, STOP = 250, 6000, 4000
 ARGUMENTS = 2
-"""The exit status for a parameter without the right form."""
+"""The exit status for a malformed parameter."""
 PROFILE = re.compile(r"([A-Z][A-Z0-9]{2})_([A-Z]\w*\d\d)_([A-Za-z][\w-]*)")
-"""The name of an instance profile: system id, instance with its number, virtual host name."""
+"""The name of an instance profile, consisting of the system ID, the numbered instance, and the virtual host name."""
 
 
 class SapAgent(ResourceAgent):
-    """Base class of both agents: a process named ``program`` for each instance profile."""
+    """Base class of the SAP instance agents, which run one ``program`` process per instance profile."""
 
     fits_any_server = False
     program: ClassVar[str] = ""
@@ -64,7 +64,7 @@ class SapAgent(ResourceAgent):
         return lacking or ActionResult(OK, after=START)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """End the process."""
+        """Stop the process."""
         lacking = self._validate(call)
         process = self._process(call.machine, call.parameters)
         if process is not None and not lacking:

@@ -1,4 +1,4 @@
-"""controld and lvmlockd: the distributed lock manager, and the locks of shared volume groups that need it."""
+"""The controld and lvmlockd agents, which run the distributed lock manager and the LVM lock daemon."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Controld(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 100}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the daemon runs."""
+        """Return whether the daemon is running."""
         return bool(machine.processes.find_by_name(parameters.get("daemon") or DLM))
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -34,7 +34,7 @@ class Controld(ResourceAgent):
         return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the daemon; refused if the cluster has no fencing."""
+        """Start the daemon. Fails if fencing is disabled."""
         if self.is_running(call.machine, call.parameters):
             return ActionResult(OK, after=QUICK)
         if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._is_fencing_enabled(call):
@@ -74,7 +74,7 @@ class Lvmlockd(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the daemon runs."""
+        """Return whether the daemon is running."""
         return bool(machine.processes.find_by_name(LOCKD))
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
@@ -91,7 +91,7 @@ class Lvmlockd(ResourceAgent):
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Set use_lvmlockd, and start the daemon; the lock manager has to run."""
+        """Set use_lvmlockd and start the daemon, which requires a running lock manager."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -107,7 +107,7 @@ class Lvmlockd(ResourceAgent):
             call.set_machine(write_setting(call.machine, "use_lvmlockd", "1", call.sim.now))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """End the daemon; fails while a volume of a shared group is active."""
+        """Stop the daemon. Fails while a volume in a shared volume group is active."""
         lacking = self._validate(call)
         if lacking or not self.is_running(call.machine, call.parameters):
             return lacking or ActionResult(OK, after=QUICK)

@@ -1,4 +1,4 @@
-"""iSCSITarget and iSCSILogicalUnit: devices that are exported over the network. Who imports them is not simulated."""
+"""The iSCSITarget and iSCSILogicalUnit agents, which export devices over the network. Initiators are not simulated."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ PROGRAMS = {"iet": "ietadm", "tgt": "tgtadm", "lio": "lio_node", "lio-t": "targe
 
 
 class IscsiAgent(ResourceAgent):
-    """Base class of both: which implementation there is."""
+    """Base class of the iSCSI agents, which detects the installed target implementation."""
 
     fits_any_server = False
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return the error for missing parameters, or if there is no program for targets."""
+        """Return an error if a required parameter is missing or no target implementation is installed."""
         if missing := [name for name in self.required if not call.parameters.get(name)]:
             return ActionResult(NOT_CONFIGURED, f'Missing resource parameter "{missing[0]}"!', QUICK)
         there = (kind for kind, name in PROGRAMS.items() if self._program(call.machine, name))
@@ -46,7 +46,7 @@ class IscsiTarget(IscsiAgent):
     required = ("iqn",)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the machine has the target."""
+        """Return whether the target exists on the machine."""
         return has_target(machine, parameters.get("iqn", ""))
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -77,7 +77,7 @@ class IscsiLogicalUnit(IscsiAgent):
     required = ("target_iqn", "lun", "path")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the target exports the device under this number."""
+        """Return whether the target exports the device under the configured LUN."""
         path = parameters.get("path", "")
         return bool(path) and get_luns(machine, parameters.get("target_iqn", "")).get(parameters.get("lun", "")) == path
 

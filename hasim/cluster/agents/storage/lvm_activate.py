@@ -16,7 +16,7 @@ from hasim.util.fast_replace import replace
 
 QUICK, START, STOP = 120, 450, 300
 ARGUMENTS = 2
-"""The exit status for settings of the machine that do not fit the parameters."""
+"""The exit status for a machine configuration that is inconsistent with the parameters."""
 
 
 def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
@@ -39,7 +39,7 @@ class LvmActivate(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether a volume of the group, or the one that is named, is active."""
+        """Return whether the named logical volume, or any volume in the group if none is named, is active."""
         group, volume = parameters.get("vgname", ""), parameters.get("lvname", "")
         if volume:
             return machine.find_file(get_mapper_path(group, volume)) is not None
@@ -49,7 +49,7 @@ class LvmActivate(ResourceAgent):
         return self.is_running(call.machine, call.parameters)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Check for active volumes; at level 10, also read from one, which fails without a path to the disk."""
+        """Check for active volumes. At depth 10, also read from a volume, which fails without a path to the disk."""
         if not self._is_active(call):
             return ActionResult(NOT_RUNNING if call.probe else ERROR, after=QUICK)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
@@ -67,7 +67,7 @@ class LvmActivate(ResourceAgent):
         return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return the error for parameters that can never work."""
+        """Return an error if the parameters are invalid."""
         mode = call.parameters.get("activation_mode") or "exclusive"
         if not call.parameters.get("vgname"):
             return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
@@ -76,7 +76,7 @@ class LvmActivate(ResourceAgent):
         return None
 
     def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
-        """Return the group to start, or the error for which the agent does not touch it."""
+        """Return the volume group to activate, or the error that prevents its activation."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
         try:
             group = lvm.get_group(call.sim, call.node, name, others=True)
@@ -144,7 +144,7 @@ class LvmActivate(ResourceAgent):
         return changed
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Deactivate the volumes; fails if one is in use, or if the group is out of reach or has become another's."""
+        """Deactivate the volumes. Fails if one is in use, or the group is inaccessible or owned by another node."""
         misread = self._validate(call)
         if misread:
             return misread
@@ -173,6 +173,6 @@ class LvmActivate(ResourceAgent):
             lvm.start_locks(call.sim, call.node, group, start=False)
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
-        """Run the checks of a start."""
+        """Run the same checks as the start action."""
         result = self._validate(call) or self._group(call)
         return result if isinstance(result, ActionResult) else ActionResult(OK, after=QUICK)

@@ -47,7 +47,7 @@ class Lvm(ResourceAgent):
         return next((group for group in groups if group.name == call.parameters.get("volgrpname")), None)
 
     def _get_tag(self, call: AgentCall, group: VolumeGroup) -> str:
-        """Return the tag that marks the group as taken, or "" if activation does not use one."""
+        """Return the tag that marks the group as owned, or "" if activation does not use tags."""
         is_tagged = is_true(call.parameters.get("exclusive")) and not group.clustered
         return (call.parameters.get("tag") or "pacemaker") if is_tagged else ""
 
@@ -97,7 +97,7 @@ class Clvm(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the daemon runs."""
+        """Return whether the daemon is running."""
         return bool(machine.processes.find_by_name(CLVMD))
 
     def _list_groups(self, call: AgentCall) -> list[VolumeGroup]:

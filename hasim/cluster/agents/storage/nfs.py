@@ -1,4 +1,4 @@
-"""nfsserver, exportfs, nfsnotify: an NFS server that moves with the file system that it exports."""
+"""The nfsserver, exportfs, and nfsnotify agents, which fail over an NFS server with its exported file system."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hasim.linux.storage.nfs import SERVER, NfsExport, export, is_serving, list_
 
 QUICK, LOOK = 80, 400
 INFO = "/var/lib/nfs"
-"""Where the server keeps its state; the agent puts a directory of the shared file system there."""
+"""The NFS server's state directory, on which the agent mounts a directory from the shared file system."""
 HELPERS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
 
 
@@ -54,7 +54,7 @@ class NfsServer(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Put the shared directory in place and start the units; fails if that directory cannot be made."""
+        """Mount the shared state directory and start the units. Fails if the directory cannot be created."""
         lacking = self._validate(call)
         if lacking or (is_serving(call.machine) and not call.phase):
             return lacking or ActionResult(OK, after=QUICK)
@@ -76,7 +76,7 @@ class NfsServer(ResourceAgent):
             call.set_machine(add_mount(machine, MountEntry(folder, INFO, "none", "rw,bind"), call.sim.now))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the units, and take the shared directory away."""
+        """Stop the units and unmount the shared state directory."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -141,7 +141,7 @@ class Exportfs(StateFileAgent):
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Export the directories, each with an fsid of its own."""
+        """Export the directories, each with a distinct fsid."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -180,7 +180,7 @@ class Nfsnotify(StateFileAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether it has notified, and the daemon for locks still runs."""
+        """Return whether the clients were notified and the lock daemon is still running."""
         return super().is_running(machine, parameters) and machine.is_active(HELPERS[0])
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -191,7 +191,7 @@ class Nfsnotify(StateFileAgent):
         return ActionResult(OK, after=QUICK) if call.machine.is_active(HELPERS[0]) else ActionResult(ERROR, text, QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Send the notices; the daemon for locks has to run."""
+        """Notify the clients. Requires a running lock daemon."""
         if not call.machine.is_active(HELPERS[0]):
             return ActionResult(NOT_RUNNING, after=QUICK)
         if not self._is_up(call):

@@ -1,4 +1,4 @@
-"""What all package managers do alike: select packages, ask for confirmation, and change the machine."""
+"""Logic shared by all package managers for selecting packages, confirming, and applying a transaction."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from hasim.util.fast_replace import replace
 _SECONDS_PER_PACKAGE = 0.5
 _REPOSITORY_PACKAGE = re.compile(r".*-(release|repo|keyring)(-.*)?")
 _MIN_TYPO_LENGTH = 4
-"""Shorter names are too often one letter away from each other."""
+"""The minimum name length for typo detection. Shorter names too often differ by only one letter."""
 
 NO_MATCHES = "No matches found in this simulation's package catalog."
 
@@ -63,7 +63,7 @@ def list_installed(context: MachineContext, patterns: Sequence[str] = ()) -> lis
 
 
 def filter_packages(packages: Sequence[Package], patterns: Sequence[str]) -> list[Package]:
-    """Return the first package of each name that matches a pattern, sorted by name. No pattern matches all."""
+    """Return the first package of each name that matches a pattern (or any, if there are none), sorted by name."""
     return [p for p in manager.find_newest(packages, "*") if not patterns or any(map(p.matches, patterns))]
 
 

@@ -1,1 +1,1 @@
-"""Programs for disks: LVM, file systems, what block devices there are, and DRBD."""
+"""Storage programs for LVM, file systems, block devices, and DRBD."""

@@ -1,4 +1,4 @@
-"""Storage setup commands: lvmconfig, lvmconf, iscsiadm, dlm_tool, and those that have nothing to do here."""
+"""Storage setup commands: lvmconfig, lvmconf, iscsiadm, dlm_tool, and commands without a simulated effect."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ from hasim.linux.storage.lvm import is_active
 from hasim.linux.storage.mount_table import MountEntry, is_block_device, list_mounts
 
 _MAX_INDENT = 16
-"""Ends the tree if an edited DRBD configuration stacks a device on itself."""
+"""The maximum tree indentation, which stops the recursion if a DRBD device is stacked on itself."""
 
 
 def _list_children(context: MachineContext, path: str) -> list[tuple[str, str]]:
@@ -78,7 +78,7 @@ def _read_signature(context: MachineContext, path: str) -> Volume:
 
 @command("lsblk")
 def lsblk(context: MachineContext, arguments: list[str]) -> int:
-    """lsblk [-f] [-d] [-n] [-p] [-o COLUMNS] [DEVICE...]: the disks and the devices on them."""
+    """lsblk [-f] [-d] [-n] [-p] [-o COLUMNS] [DEVICE...]: list the disks and the devices on them."""
     parsed = getopt("lsblk", arguments, "fdnpo:", ("fs",), idle="a all", refused="J json l list S scsi b")
     usual = "NAME,FSTYPE,UUID,MOUNTPOINTS" if parsed.has("f", "fs") else "NAME,SIZE,TYPE,MOUNTPOINTS"
     chosen = parsed.get("o", usual).upper()
@@ -116,7 +116,7 @@ def lsblk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("blkid")
 def blkid(context: MachineContext, arguments: list[str]) -> int:
-    """blkid [-s TAG] [-o value] [DEVICE...]: the types and UUIDs of devices; status 2 if nothing is found."""
+    """blkid [-s TAG] [-o value] [DEVICE...]: print device types and UUIDs, or exit with status 2 if none is found."""
     parsed = getopt("blkid", arguments, "s:o:", refused="t= L= U= p", idle="c=")
     if parsed.get("o", "full") not in ("full", "value"):
         raise Unsupported(f"blkid -o {parsed.get('o')}")
@@ -161,7 +161,7 @@ def format_proc_file(context: MachineContext, path: str) -> str | None:
 
 @command("df")
 def df(context: MachineContext, arguments: list[str]) -> int:
-    """df [-h] [-T] [FILE...]: the mounted file systems; how full they are is not simulated and not shown."""
+    """df [-h] [-T] [FILE...]: list the mounted file systems. Disk usage is not simulated or shown."""
     parsed = getopt("df", arguments, "T", idle="h H P k m l a x= t= human-readable")
     mounts = _list_all_mounts(context)
     mounts = [_find_containing_mount(context, mounts, operand) for operand in parsed.operands] or mounts
@@ -185,7 +185,7 @@ def _find_containing_mount(context: MachineContext, mounts: list[MountEntry], op
 
 @command("findmnt")
 def findmnt(context: MachineContext, arguments: list[str]) -> int:
-    """findmnt [-t TYPE] [DEVICE|DIRECTORY]: the mounts as a list; status 1 if none matches."""
+    """findmnt [-t TYPE] [DEVICE|DIRECTORY]: list the mounts, or exit with status 1 if none matches."""
     parsed = getopt("findmnt", arguments, "t:", idle="l list")
     paths = {resolve_device(context.machine, context.resolve_path(operand)) for operand in parsed.operands}
     rows = [

@@ -1,6 +1,6 @@
-"""drbdadm: brings replicated devices up and down, changes their roles, and repairs a split brain.
+"""The program drbdadm, which starts and stops replicated devices, changes their roles, and resolves a split brain.
 
-A device that is brought up to date here has its peer's data at once. The messages are those of drbd-utils 9.
+Resynchronization is instantaneous. The messages are those of drbd-utils 9.
 """
 
 from __future__ import annotations

@@ -74,7 +74,7 @@ def _run(context: MachineContext, name: str, arguments: list[str]) -> int:
 
 @command("lvm")
 def lvm(context: MachineContext, arguments: list[str]) -> int:
-    """lvm COMMAND [ARGUMENTS]: any of LVM's commands, and `systemid` and `version`."""
+    """lvm COMMAND [ARGUMENTS]: run any LVM command, including `systemid` and `version`."""
     name = arguments[0] if arguments else ""
     if name == "systemid":
         context.out(f"  system ID: {get_system_id(context.machine)}\n")
@@ -138,7 +138,7 @@ def _find_owning_group(context: MachineContext, place: str) -> VolumeGroup | Non
 
 @_register_command("pvcreate")
 def pvcreate(context: MachineContext, arguments: list[str]) -> None:
-    """pvcreate [-y] DEVICE...: make devices physical volumes."""
+    """pvcreate [-y] DEVICE...: initialize devices as physical volumes."""
     parsed = _parse_options("pvcreate", arguments, "M:Z:u:", ["norestorefile", "metadatasize=", "dataalignment="])
     if not parsed.operands:
         raise LvmError("Please enter a physical volume path.", 3)
@@ -180,7 +180,7 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvmdevices")
 def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
-    """lvmdevices [--adddev DEVICE]: the devices that LVM uses; here it uses all that a machine reaches."""
+    """lvmdevices [--adddev DEVICE]: list the devices that LVM uses, which are all reachable devices."""
     parsed = _parse_options("lvmdevices", arguments, "", ["adddev=", "deldev="], idle="addpvid= delpvid= check update")
     device = parsed.get("adddev")
     if device and not is_block_device(context.machine, device_paths.resolve_device(context.machine, device)):
@@ -363,7 +363,7 @@ def _confirm(context: MachineContext, question: str) -> bool:
 
 @_register_command("vgremove")
 def vgremove(context: MachineContext, arguments: list[str]) -> None:
-    """vgremove [-f] NAME...: remove groups; those with volumes only with -f or -y."""
+    """vgremove [-f] NAME...: remove volume groups. A group that contains volumes requires -f or -y."""
     parsed = _parse_options("vgremove", arguments, "")
     for name in parsed.operands:
         group = get_group(context.sim, context.node, name)
@@ -384,7 +384,7 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvcreate")
 def lvcreate(context: MachineContext, arguments: list[str]) -> None:
-    """lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP; other types than a linear volume are not simulated."""
+    """lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP: create a logical volume. Only linear volumes are simulated."""
     long = ["size=", "extents=", "name=", "activate=", "setautoactivation="]
     idle = "zero= Z= wipesignatures= W= addtag= contiguous= type= stripes= i= stripesize= I="
     parsed = _parse_options("lvcreate", arguments, "L:l:n:a:", long, idle=idle)
@@ -435,7 +435,7 @@ def _parse_extents(group: VolumeGroup, text: str) -> int:
 
 
 def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
-    """The group and the name in ``vg/lv`` or ``/dev/vg/lv``. Raises LvmError."""
+    """Parse ``vg/lv`` or ``/dev/vg/lv`` into the volume group and the volume name. Raises LvmError."""
     name, _, volume = text.removeprefix("/dev/").partition("/")
     group = get_group(context.sim, context.node, name)
     if volume and volume not in group.volumes:
@@ -468,7 +468,7 @@ def _remove_volume(context: MachineContext, group: VolumeGroup, name: str) -> No
 
 @_register_command("lvremove")
 def lvremove(context: MachineContext, arguments: list[str]) -> None:
-    """lvremove [-y] GROUP[/NAME]...: remove logical volumes; active ones only with -f or -y."""
+    """lvremove [-y] GROUP[/NAME]...: remove logical volumes. An active volume requires -f or -y."""
     parsed = _parse_options("lvremove", arguments, "")
     for operand in parsed.operands:
         group, volume = _parse_volume_name(context, operand)
@@ -482,7 +482,7 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvextend")
 def lvextend(context: MachineContext, arguments: list[str]) -> None:
-    """lvextend -L [+]SIZE|-l [+]EXTENTS GROUP/NAME: make a logical volume larger."""
+    """lvextend -L [+]SIZE|-l [+]EXTENTS GROUP/NAME: extend a logical volume."""
     parsed = _parse_options("lvextend", arguments, "L:l:r", ["size=", "extents=", "resizefs"])
     if not parsed.operands:
         raise _make_syntax_error("lvextend")

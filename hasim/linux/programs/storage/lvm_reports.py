@@ -1,4 +1,4 @@
-"""LVM's reports: pvs, vgs, lvs and the display and scan commands, in the form of LVM 2.03.16."""
+"""LVM reports (pvs, vgs, lvs, and the display and scan commands) in the format of LVM 2.03.16."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class ReportRow:
 
     @property
     def known(self) -> VolumeGroup:
-        """The group, of a line that has one."""
+        """The row's volume group, which must be set."""
         assert self.group is not None
         return self.group
 
@@ -42,7 +42,7 @@ class ReportColumn:
 
 
 def format_size(mib: int) -> str:
-    """A size as LVM prints it: ``452.00m``, or ``<10.00g`` for a little less than 10 GiB."""
+    """Format a size as LVM does, such as ``452.00m``, or ``<10.00g`` for slightly less than 10 GiB."""
     if not mib:
         return "0 "
     letter, unit = next((letter, unit) for letter, unit in UNITS if mib >= unit)
@@ -248,7 +248,7 @@ def _format_mib(mib: int) -> str:
 
 @command("vgdisplay")
 def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """vgdisplay [NAME...]: the groups that the machine may use, a line for each property."""
+    """vgdisplay [NAME...]: print the properties of the volume groups that the machine may use."""
     parsed = getopt("vgdisplay", arguments, "", idle="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "vgs", parsed))
@@ -278,7 +278,7 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lvdisplay")
 def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """lvdisplay [GROUP[/NAME]...]: the logical volumes, a line for each property."""
+    """lvdisplay [GROUP[/NAME]...]: print the properties of logical volumes."""
     parsed = getopt("lvdisplay", arguments, "", idle="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "lvs", parsed))
@@ -302,7 +302,7 @@ def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pvdisplay")
 def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """pvdisplay [DEVICE...]: the physical volumes, a line for each property."""
+    """pvdisplay [DEVICE...]: print the properties of physical volumes."""
     for row in _list_rows(context, "pvs", getopt("pvdisplay", arguments, "", idle="foreign v", status=3)):
         pairs = {
             "PV Name": row.device,

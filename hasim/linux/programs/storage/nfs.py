@@ -1,4 +1,4 @@
-"""exportfs and showmount: what NFS servers export."""
+"""The programs exportfs and showmount, which manage and list NFS exports."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _DEFAULTS = ("sync", "wdelay", "hide", "no_subtree_check")
 
 
 def _add_default_options(parsed: str) -> str:
-    """The options as ``exportfs -v`` shows them: the given ones with the defaults of exports(5)."""
+    """Add the defaults of exports(5) to the given options, as ``exportfs -v`` does."""
     words = [word for word in parsed.split(",") if word]
     fsid = [word for word in words if word.startswith("fsid=")]
     mode = "rw" if "rw" in words else "ro"
@@ -73,7 +73,7 @@ def _change(context: MachineContext, operand: str, options: str, away: bool, cha
 
 @command("showmount")
 def showmount(context: MachineContext, arguments: list[str]) -> int:
-    """showmount -e [HOST]: what a server exports."""
+    """showmount -e [HOST]: list a server's exports."""
     parsed = getopt("showmount", arguments, "e", ("exports",), idle="no-headers", refused="a d all directories")
     host = parsed.operands[0] if parsed.operands else "localhost"
     address = resolve(context.sim, context.node, host)

@@ -1,4 +1,4 @@
-"""Partitioning with parted, fdisk and their relatives. Partitions are primary and aligned to 1 MiB."""
+"""Partitioning with parted, fdisk and related programs. Partitions are primary and aligned to 1 MiB."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def report_local_disk(context: MachineContext, disk: str) -> None:
 
 
 def claim_device(context: MachineContext, device: str) -> None:
-    """Note that this machine initializes a device, and report if its disk becomes local as a result."""
+    """Record that this machine is initializing a device, and report if its disk becomes local as a result."""
     path = resolve_device(context.machine, device)
     if is_block_device(context.machine, path) and claim_disk(context.sim, context.node, path):
         report_local_disk(context, get_parent_disk(path))
@@ -203,7 +203,7 @@ def _has_input(context: MachineContext) -> bool:
 
 
 def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
-    """Stand in for a dialog that cannot take place by giving a blank disk one partition."""
+    """Create one partition on a blank disk, as a substitute for an interactive dialog."""
     context = editor.context
     editor.prepare()
     if editor.table.partitions or read_volume(context.sim, context.node, editor.disk).fstype:
@@ -255,7 +255,7 @@ def _is_lvm_type(code: str | None) -> bool:
 
 
 def _confirm(editor: TableEditor, ask: Ask) -> bool:
-    """Ask the question with which gdisk, unlike fdisk, guards a destructive command."""
+    """Ask for the confirmation that gdisk, unlike fdisk, requires for a destructive command."""
     return editor.program != "gdisk" or (ask("Do you want to proceed? (Y/N): ") or "").lower().startswith("y")
 
 
@@ -353,7 +353,7 @@ def run_gdisk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("cfdisk")
 def run_cfdisk(context: MachineContext, arguments: list[str]) -> int:
-    """cfdisk DISK: gives a blank disk one partition, without the full-screen dialog."""
+    """cfdisk DISK: create one partition on a blank disk, without the full-screen dialog."""
     return _partition_whole_disk(_open_disk(context, "cfdisk", getopt("cfdisk", arguments, "").operands))
 
 

@@ -111,7 +111,7 @@ def _change_setting(
 
 
 def _query(context: MachineContext, settings: ZoneSettings, zone: str, name: str, value: str) -> str | None:
-    """Return the answer to an option that only reads, or None for any other option."""
+    """Return the output of a read-only option, or None for any other option."""
     machine = context.machine
 
     def list_values(zone: str, kind: str) -> list[str]:

@@ -13,7 +13,7 @@ from hasim.linux.services.httpd import HttpResponse
 
 _URL = re.compile(r"(?:(\w+)://)?([^/:?#]+)(?::(\d{1,9}))?([/?][^#]*)?")
 _AGENT_URL = re.compile(r"https?://[\w.]*github[\w.]*/\S+/haproxy")
-"""Where tutorials download the HAProxy agent, which resource-agents does not have."""
+"""The URL from which tutorials download the HAProxy agent, which is not part of resource-agents."""
 _NO_ROUTE_SECONDS = 3.0
 
 

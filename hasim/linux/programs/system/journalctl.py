@@ -111,7 +111,7 @@ def _parse_time(context: MachineContext, text: str) -> float | None:
 
 
 def filter_unit_lines(context: MachineContext, unit: UnitFile) -> list[str]:
-    """The lines of the journal that concern a unit: those of its programs, and systemd's messages about it."""
+    """Return the journal lines from a unit's programs, and systemd's messages about the unit."""
     stem = unit.name.rpartition(".")[0]
     programs = {stem, *(exec_start.path.rpartition("/")[2] for exec_start in unit.get_commands("ExecStart"))}
     if stem == "pacemaker":

@@ -7,7 +7,7 @@ from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 
 _UNRELATED = ("br_netfilter", "dm_", "ip_", "ipmi_", "iscsi_", "nf_", "overlay", "sctp", "target_core", "xt_")
-"""The name prefixes of modules that exist but do not matter here."""
+"""The name prefixes of real modules that have no effect on the simulation."""
 
 
 @command("modprobe")

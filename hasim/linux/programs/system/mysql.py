@@ -33,7 +33,8 @@ def _get_version(context: MachineContext, node: str) -> str:
 
 
 def _parse_client_options(name: str, arguments: list[str], short: str, long: Sequence[str]) -> ParsedOptions:
-    words = [word for word in arguments if not word.startswith("-p")]  # The password is attached, or asked for.
+    # The password is either attached to the option or prompted for.
+    words = [word for word in arguments if not word.startswith("-p")]
     return getopt(name, words, f"h:P:S:V{short}", (*_CONNECTION_OPTIONS, *long), idle=_ACCOUNT_OPTIONS)
 
 
@@ -209,7 +210,7 @@ def run_secure_installation(context: MachineContext, arguments: list[str]) -> in
 
 @command("mysqld", "mariadbd", "mysqld_safe", "mariadbd-safe")
 def run_mysqld(context: MachineContext, arguments: list[str]) -> int:
-    """mysqld [--version] [--initialize] [--OPTION=VALUE...]: starts the server in the background."""
+    """mysqld [--version] [--initialize] [--OPTION=VALUE...]: start the server in the background."""
     if {"-V", "--version"} & set(arguments):
         context.out(f"mysqld  Ver {_get_version(context, context.node)} for Linux on x86_64\n")
         return 0
@@ -224,7 +225,7 @@ def run_mysqld(context: MachineContext, arguments: list[str]) -> int:
 
 @command("galera_new_cluster")
 def run_galera_new_cluster(context: MachineContext, arguments: list[str]) -> int:
-    """galera_new_cluster: starts MariaDB as a single server."""
+    """galera_new_cluster: start MariaDB as a single server."""
     if arguments:
         raise Unsupported(f"galera_new_cluster {arguments[0]}")
     return context.execute(["systemctl", "start", "mariadb"], "")

@@ -1,4 +1,4 @@
-"""The programs ip, ifconfig, netplan and ping: addresses, interfaces, routes, neighbours and reachability."""
+"""The programs ip, ifconfig, netplan and ping: addresses, interfaces, routes, neighbors and reachability."""
 
 from __future__ import annotations
 
@@ -157,7 +157,7 @@ def _flags(context: MachineContext, interface: NetworkInterface) -> tuple[str, s
 
 
 def _format_addresses(context: MachineContext, index: int, interface: NetworkInterface, parsed: set[str]) -> str:
-    """The output of ``ip address`` for an interface.
+    """Format the output of ``ip address`` for an interface.
 
     With ``-4`` the line with the hardware address is left out; with ``-o`` each address is on one line with the
     interface's name.
@@ -281,11 +281,11 @@ def run_netplan(context: MachineContext, arguments: list[str]) -> int:
 
 
 _PACKET = 50
-"""The steps of the budget that a packet costs."""
+"""The budget cost in steps of each packet."""
 _HEADERS = 28
 """The size of a packet's headers in bytes."""
 _SCREEN = 4
-"""The number of packets that ping sends without ``-c``; the real one would not stop."""
+"""The number of packets that ping sends without ``-c``. The real program would run indefinitely."""
 
 
 @command("ping")
@@ -373,7 +373,7 @@ def _format_round_trip(context: MachineContext, address: str) -> str:
 
 
 def _is_silently_dropped(context: MachineContext, address: str) -> bool:
-    """Whether packets are lost without an error message; a host that is down is reported as unreachable instead."""
+    """Return whether packets are dropped without an error. A host that is down is reported as unreachable instead."""
     network = context.sim.network
     return (context.node, address) in network.unreachable or not passes_firewalls(
         context.sim, context.node, address, "icmp"

@@ -1,7 +1,7 @@
 """The programs nmcli, ifup and ifdown, for NetworkManager's connections, each of which is named after its interface.
 
 Deactivating a connection removes all addresses from its interface, including those that the cluster has added.
-Activating it brings back only the interface's permanent addresses.
+Activating it restores only the interface's permanent addresses.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ def _modify(context: MachineContext, name: str, settings: dict[str, str]) -> int
 
 
 def _uuid(interface: NetworkInterface) -> str:
-    """The UUID of an interface's connection, which depends only on the interface's name."""
+    """Return the UUID of an interface's connection, which depends only on the interface name."""
     digits = md5(interface.name.encode(), usedforsecurity=False).hexdigest()
     return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
 

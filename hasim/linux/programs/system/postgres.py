@@ -16,7 +16,7 @@ from hasim.linux.services import postgres
 
 
 def _find_data_directory(context: MachineContext, parsed: str) -> str:
-    """The data directory: the option, $PGDATA, or the first in the home directory that has one."""
+    """Return the data directory from the option or $PGDATA, or else the first one found in the home directory."""
     if parsed or context.environment.get("PGDATA"):
         return normalize_path(parsed or context.environment["PGDATA"], context.cwd)
     is_debian = context.machine.os.family == "debian"
@@ -47,7 +47,7 @@ def _create(context: MachineContext, data: str) -> bool:
 
 @command("postgresql-setup", *POSTGRES_SETUP_PROGRAMS.values())
 def setup(context: MachineContext, arguments: list[str]) -> int:
-    """postgresql-setup --initdb: make a database in the directory of the service."""
+    """postgresql-setup --initdb: initialize the service's data directory."""
     if not {"initdb", "--initdb"} & set(arguments):
         raise Unsupported(f"postgresql-setup {' '.join(arguments)}".strip())
     data = _find_data_directory(context, "")
@@ -59,7 +59,7 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
 
 @command("initdb")
 def initdb(context: MachineContext, arguments: list[str]) -> int:
-    """initdb [-D DIRECTORY]: make a database."""
+    """initdb [-D DIRECTORY]: initialize a data directory."""
     parsed = getopt(
         "initdb", arguments, "D:", ("pgdata=",), idle="E= k data-checksums encoding= locale= U= A= X= no-locale"
     )
@@ -138,7 +138,7 @@ def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pg_controldata")
 def controldata(context: MachineContext, arguments: list[str]) -> int:
-    """pg_controldata [-D] DIRECTORY: the state in which a data directory was left."""
+    """pg_controldata [-D] DIRECTORY: print the state of a data directory."""
     parsed = getopt("pg_controldata", arguments, "D:", ("pgdata=",))
     state, history = postgres.read_control(
         context.machine, _find_data_directory(context, parsed.get("D") or "".join(parsed.operands[:1]))

@@ -29,7 +29,7 @@ _HEADINGS = {
 
 
 _COMM = 15
-"""The length to which the kernel cuts the name of a process."""
+"""The length to which the kernel truncates a process name."""
 
 
 @command("ps")
@@ -67,7 +67,7 @@ def ps(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _arrange_as_tree(processes: list[Process]) -> list[Process]:
-    """Return the processes with children after their parents and branches in front of their commands."""
+    """Order processes so that children follow their parents, and prefix their commands with tree branches."""
 
     def visit(siblings: list[Process], indent: str | None) -> Iterator[Process]:
         for process in siblings:
@@ -98,7 +98,7 @@ def _parse_ps_options(arguments: Sequence[str]) -> tuple[str, list[str], list[st
 
 
 def _comm(process: Process) -> str:
-    """The name of a process, cut to the length that the kernel stores."""
+    """Return a process name truncated to the length that the kernel stores."""
     return process.name[:_COMM]
 
 
@@ -129,7 +129,7 @@ def _print_full_format(context: MachineContext, chosen: list[Process]) -> None:
 
 
 def _format_user(process: Process) -> str:
-    """The name of a process's user as ps shows it: a name of more than eight characters is cut and ends in ``+``."""
+    """Format a process's user name as ps does, truncating a name over eight characters and appending ``+``."""
     return process.user if len(process.user) <= 8 else process.user[:7] + "+"
 
 
@@ -162,7 +162,7 @@ def _format_cell(context: MachineContext, process: Process, name: str) -> str:
 
 @command("pidof")
 def pidof(context: MachineContext, arguments: list[str]) -> int:
-    """pidof [-s] NAME...; lists the newest process first."""
+    """pidof [-s] NAME...: list process IDs, newest first."""
     parsed = getopt("pidof", arguments, "so:", idle="x c")
     names = {operand.rpartition("/")[2] for operand in parsed.operands}
     pids = [str(process.pid) for process in reversed(_list_processes(context)) if process.name in names]
@@ -230,8 +230,9 @@ def pgrep(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _extract_signal(arguments: Sequence[str]) -> tuple[list[str], int | None]:
-    """Extract a signal option such as ``-9`` or ``-s KILL``. Returns the other arguments and the signal, or None if
-    unknown.
+    """Extract a signal option such as ``-9`` or ``-s KILL``.
+
+    Return the other arguments and the signal, which is None if it is unknown.
     """
     words, signal, rest = list(arguments), TERM, []
     while words:
@@ -318,7 +319,7 @@ def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
 
 
 _PATIENCE = 600.0
-"""The number of seconds for which ``killall -w`` waits; the real one would wait for ever."""
+"""The number of seconds that ``killall -w`` waits. The real program would wait indefinitely."""
 _KILL_USAGE = "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]"
 
 

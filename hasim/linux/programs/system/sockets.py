@@ -29,7 +29,7 @@ class _Socket(NamedTuple):
 
 
 def _list_sockets(context: MachineContext, node: str = "") -> list[_Socket]:
-    """Return each listening socket of a node, by default the local one, with the oldest process that has it."""
+    """Return each listening socket of a node (by default the local node) with the oldest process that holds it."""
     node = node or context.node
     owners: dict[tuple[str, str], Process] = {}
     for _, process in sorted(context.sim.machines[node].processes.by_pid.items()):

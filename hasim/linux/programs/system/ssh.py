@@ -46,7 +46,7 @@ def connect_to_host(context: MachineContext, host: str) -> LoginRequest:
 
 @command("ssh")
 def ssh(context: MachineContext, arguments: list[str]) -> int:
-    """ssh [OPTION...] [USER@]HOST [COMMAND...]: runs the command in a new shell on that machine, or logs in."""
+    """ssh [OPTION...] [USER@]HOST [COMMAND...]: run a command in a new shell on the host, or log in."""
     parsed = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
     if not parsed.operands:
         raise CommandUsageError("usage: ssh [user@]host [command]", 255)
@@ -79,7 +79,7 @@ def scp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("rsync")
 def rsync(context: MachineContext, arguments: list[str]) -> int:
-    """rsync [-arp] SOURCE... TARGET. A source that ends with a slash stands for the contents of the directory."""
+    """rsync [-arp] SOURCE... TARGET. A source that ends with a slash refers to the contents of the directory."""
     idle = "v verbose z compress h P progress q A X H l t o g e= rsh="
     parsed = getopt("rsync", arguments, "arp", ("archive",), idle=idle, refused="delete exclude= n dry-run u")
     if len(parsed.operands) < 2:
@@ -121,7 +121,7 @@ def _expand_pattern(tree: FileSystem, path: str) -> list[str]:
 
 
 def _resolve_location(context: MachineContext, operand: str) -> tuple[str, str]:
-    """The machine and absolute path that an operand names; a relative remote path starts in root's home directory."""
+    """Return the machine and absolute path of an operand. A remote path is relative to root's home directory."""
     host, colon, path = operand.partition(":")
     if not colon or "/" in host:
         return context.node, normalize_path(operand, context.cwd)

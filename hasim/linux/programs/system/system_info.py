@@ -1,4 +1,4 @@
-"""Programs that show properties of the machine and the time: date, hostname, uname, uptime ...; and logger."""
+"""Programs that print system information and the time, such as date, hostname, uname, and uptime, plus logger."""
 
 from __future__ import annotations
 
@@ -177,9 +177,9 @@ def free(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _format_bytes(size: int, unit: str, dialect: Dialect) -> str:
-    """A number of bytes in a unit, rounded down.
+    """Format a byte count in the given unit, rounded down.
 
-    The unit "h" stands for the largest one in which the number is at least 1.
+    The unit "h" selects the largest unit in which the number is at least 1.
     """
     if unit != "h":
         return str(size // _UNITS[unit])

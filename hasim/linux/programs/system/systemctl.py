@@ -23,14 +23,14 @@ from hasim.linux.services.servers.lifecycle import describe_placeholder
 from hasim.linux.shell.globbing import is_match
 
 _NO_PERMISSION = 4
-"""The exit status for a request that a unit's own file forbids."""
+"""The exit status for a request that the unit file forbids."""
 _BOTH_REFUSALS = ("RefuseManualStart", "RefuseManualStop")
 _ALIASES = {"ssh.service": "sshd.service", "chrony.service": "chronyd.service", "cron.service": "crond.service"}
 _UNRELATED_UNITS = """
     apparmor auditd cockpit ip6tables iptables irqbalance kdump multipathd network networking nftables ntp ntpd ntpdate
     ntpsec postfix rsyslog systemd-networkd systemd-resolved systemd-timesyncd tuned ufw unattended-upgrades
 """
-"""Units that servers often have and that do not matter here. Commands on them succeed even without a unit file."""
+"""Common units that have no effect on the simulation. Commands on them succeed even without a unit file."""
 _AUXILIARY_UNITS = {
     "apache2": "apache-htcacheclean",
     "corosync": "corosync-notifyd",
@@ -40,7 +40,7 @@ _AUXILIARY_UNITS = {
     "pacemaker": "crm_mon",
     "pcsd": "pcsd-ruby",
 }
-"""Further units that the real package of a service ships. They count as unrelated once the service is installed."""
+"""Additional units in a service's real package, which are treated as unrelated once the service is installed."""
 _NETWORK_UNITS = {"network.service", "networking.service", "systemd-networkd.service"}
 _STARTING_VERBS = ("start", "restart", "reload", "reload-or-restart")
 _NO_EFFECT_VERBS = ("set-default", "daemon-reexec")
@@ -112,7 +112,7 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _resolve_alias(context: MachineContext, name: str) -> str:
-    """Return the name of the unit that a symbolic link or a distribution's alias stands for."""
+    """Resolve a symbolic link or a distribution's alias to a unit name."""
     unit = unitfile.read_unit(context.tree, name)
     if unit is None:
         return name if context.machine.os.family == "rhel" else _ALIASES.get(name, name)
@@ -201,7 +201,7 @@ def _format_reload_hint(context: MachineContext, name: str) -> str:
 
 
 def _report(context: MachineContext, name: str) -> int:
-    """Print an error message if the last job of a unit did not succeed; returns the exit status."""
+    """Print an error if a unit's last job did not succeed, and return the exit status."""
     outcome = systemd.get_state(context.machine, name).outcome
     if outcome == "done":
         return 0

@@ -1,4 +1,4 @@
-"""The output of ``systemctl status`` for one unit, in the format of the installed generation."""
+"""The output of ``systemctl status`` for one unit, in the format of the installed systemd version."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def print_status(context: MachineContext, name: str, journal_lines: int = 10) ->
 
 
 def format_not_found(name: str) -> str:
-    """The error message for a unit without a file."""
+    """Format the error message for a unit that has no file."""
     return f"Unit {name} could not be found.\n"
 
 
@@ -74,7 +74,7 @@ def _format_active_state(context: MachineContext, state: UnitState) -> str:
 
 
 def _format_time_span(seconds: int) -> str:
-    """A time span as systemd shows it, in its two largest units."""
+    """Format a time span as systemd does, using its two largest units."""
     days, hours, minutes = seconds // 86400, seconds // 3600 % 24, seconds // 60 % 60
     if days:
         return f"{days} day{'s' if days > 1 else ''} {hours}h" if hours else f"{days} day{'s' if days > 1 else ''}"

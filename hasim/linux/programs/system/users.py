@@ -1,4 +1,4 @@
-"""The programs for accounts: passwd, useradd, id, getent, sudo, su and their relatives.
+"""The programs for accounts: passwd, useradd, id, getent, sudo, su and related programs.
 
 File permissions are not enforced, so a command that is run as another user only sees a different name and home.
 """
@@ -50,7 +50,7 @@ def _read_new_password(context: MachineContext, *, once: bool) -> str | None:
 
 @command("chpasswd")
 def chpasswd(context: MachineContext, arguments: list[str]) -> int:
-    """chpasswd: read USER:PASSWORD lines from standard input, and change nothing if one is wrong."""
+    """chpasswd: read USER:PASSWORD lines from standard input. Nothing is changed if any line is invalid."""
     getopt("chpasswd", arguments, "", idle="c= crypt-method= m md5", refused="e encrypted")
     machine = context.machine
     for number, line in enumerate(split_lines(context.read_stdin()), 1):

@@ -1,4 +1,4 @@
-"""virsh: the virtual machines of a host."""
+"""The program virsh, which manages the virtual machines of a host."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def virsh(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _get_domain(context: MachineContext, rest: Sequence[str]) -> str:
-    """The domain in the first operand. Raises DomainError if there is none of that name."""
+    """Return the domain named by the first operand, or raise DomainError if it does not exist."""
     if not rest:
         raise DomainError("command requires <domain> option")
     if not get_definition(context.machine, rest[0]) and find_process(context.machine, rest[0]) is None:

@@ -1,4 +1,4 @@
-"""The program awk: reads its input and runs the rules of the awk program on each record."""
+"""The program awk, which runs the rules of an awk program on each input record."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ class _Interpreter:
         self.inside: set[int] = set()
 
     def go(self, operands: list[str]) -> int:
-        """Run the BEGIN rules, the rules for records, and the END rules; returns the exit status.
+        """Run the BEGIN, record, and END rules, and return the exit status.
 
-        After an ``exit`` in one of the first two, the END rules are run.
+        The END rules also run after an ``exit`` in a BEGIN or record rule.
         """
         status = 0
         try:

@@ -1,4 +1,4 @@
-"""Parser for awk's expressions, by recursive descent; each becomes a function of the state of the running program."""
+"""A recursive-descent parser that compiles awk expressions to functions of the runtime state."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _UNKNOWN = frozenset(
 
 
 class AwkExpressionParser(AwkTokenReader):
-    """Parses expressions.
+    """A parser for awk expressions.
 
     While ``no_greater`` is set, ``>`` is not a comparison but a redirection, as in print.
     """
@@ -216,7 +216,7 @@ class AwkExpressionParser(AwkTokenReader):
         return self._expression()
 
     def _changing(self, name: str) -> Expression:
-        """Parse a call of split, sub or gsub, which change one of their arguments."""
+        """Parse a call to split, sub, or gsub, each of which modifies an argument."""
         if name == "split":
             return self._split()
         pattern = self._argument()

@@ -18,7 +18,7 @@ from hasim.linux.programs.text.awk_values import (
 from hasim.util.execution_budget import spend
 
 _STATEMENT = 2
-"""The steps of the budget that a statement costs."""
+"""The budget cost in steps of each statement."""
 
 Expression = Callable[[AwkRuntime], Value]
 Statement = Callable[[AwkRuntime], None]
@@ -40,17 +40,17 @@ def discard(value: object) -> None:
 
 
 def print_record(run: AwkRuntime) -> None:
-    """The statement ``print`` without arguments."""
+    """Execute ``print`` without arguments."""
     run.out(to_string(run.get(0)) + to_string(run.variables["ORS"]))
 
 
 def format_output(run: AwkRuntime, parts: list[str]) -> str:
-    """The line that print writes for these texts."""
+    """Format the line that ``print`` writes for the given strings."""
     return to_string(run.variables["OFS"]).join(parts) + to_string(run.variables["ORS"])
 
 
 def build_sequence(body: list[Statement]) -> Statement:
-    """A statement that runs the statements in order."""
+    """Build a statement that runs statements in order."""
 
     def statement(run: AwkRuntime) -> None:
         for statement in body:
@@ -61,7 +61,7 @@ def build_sequence(body: list[Statement]) -> Statement:
 
 
 def build_jump(make: Callable[[AwkRuntime], Exception]) -> Statement:
-    """A statement that raises an exception, for next, exit, break and continue."""
+    """Build a statement that raises an exception, to implement next, exit, break, and continue."""
 
     def statement(run: AwkRuntime) -> None:
         raise make(run)
@@ -72,9 +72,9 @@ def build_jump(make: Callable[[AwkRuntime], Exception]) -> Statement:
 def build_loop(
     condition: Expression, body: Statement, step: Statement | None = None, *, body_first: bool = False
 ) -> Statement:
-    """A loop that runs while a condition is true, with ``step`` after each pass.
+    """Build a loop that runs while a condition is true and evaluates ``step`` after each iteration.
 
-    With ``body_first`` the condition is first looked at after the first pass, as in ``do``.
+    With ``body_first``, the condition is not tested until after the first iteration, as in ``do``.
     """
 
     def statement(run: AwkRuntime) -> None:
@@ -94,7 +94,7 @@ def build_loop(
 
 
 def build_for_in(name: str, array: str, body: Statement) -> Statement:
-    """The loop ``for (name in array)``."""
+    """Build a ``for (name in array)`` loop."""
 
     def statement(run: AwkRuntime) -> None:
         for key in list(run.get_array(array)):
@@ -110,7 +110,7 @@ def build_for_in(name: str, array: str, body: Statement) -> Statement:
 
 
 def calculate(operator: str, left: float, right: float) -> float:
-    """The result of an arithmetic operator for two numbers."""
+    """Apply an arithmetic operator to two numbers."""
     if operator in ("/", "%") and right == 0:
         raise AwkError("fatal: division by zero attempted")
     if operator == "/":
@@ -123,12 +123,12 @@ def calculate(operator: str, left: float, right: float) -> float:
 
 
 def build_arithmetic(operator: str, left: Expression, right: Expression) -> Expression:
-    """An arithmetic operator between two expressions."""
+    """Build an arithmetic operation on two expressions."""
     return lambda run: calculate(operator, to_number(left(run)), to_number(right(run)))
 
 
 def build_assignment(place: AssignmentTarget, operator: str, right: Expression) -> Expression:
-    """An assignment: ``=`` for an empty ``operator``, otherwise ``+=`` and the like."""
+    """Build an assignment, which is ``=`` if ``operator`` is empty and otherwise a compound form such as ``+=``."""
 
     def assign(run: AwkRuntime) -> Value:
         value = right(run)
@@ -141,7 +141,7 @@ def build_assignment(place: AssignmentTarget, operator: str, right: Expression) 
 
 
 def build_increment(place: Expression, change: int, *, before: bool) -> Expression:
-    """``++`` or ``--``, before or after a variable."""
+    """Build a prefix or postfix ``++`` or ``--`` operation."""
 
     if not isinstance(place, AssignmentTarget):
         raise AwkError("syntax error at source line 1: ++ and -- need a variable")
@@ -155,22 +155,22 @@ def build_increment(place: Expression, change: int, *, before: bool) -> Expressi
 
 
 def build_logical(left: Expression, right: Expression, either: bool) -> Expression:
-    """``left && right`` or, with ``either``, ``left || right``."""
+    """Build ``left && right``, or ``left || right`` if ``either`` is true."""
     return lambda run: float(is_true(right(run)) if is_true(left(run)) != either else either)
 
 
 def build_membership(key: Expression, name: str) -> Expression:
-    """The test ``key in name``."""
+    """Build the test ``key in name``."""
     return lambda run: float(to_string(key(run)) in run.get_array(name))
 
 
 def build_match(left: Expression, pattern: Expression, negated: bool) -> Expression:
-    """The operator ``~`` or, with ``negated``, ``!~``."""
+    """Build a ``~`` match, or a ``!~`` match if ``negated`` is true."""
     return lambda run: float(run.compile_regex(to_string(pattern(run))).is_found_in(to_string(left(run))) != negated)
 
 
 def build_comparison(operator: str, left: Expression, right: Expression) -> Expression:
-    """A comparison of two values."""
+    """Build a comparison of two expressions."""
 
     def holds(run: AwkRuntime) -> Value:
         order = compare(left(run), right(run))
@@ -188,7 +188,7 @@ def build_comparison(operator: str, left: Expression, right: Expression) -> Expr
 
 
 def join(left: Expression, right: Expression) -> Expression:
-    """The concatenation of two texts."""
+    """Build the concatenation of two expressions."""
 
     def both(run: AwkRuntime) -> Value:
         first, second = to_string(left(run)), to_string(right(run))
@@ -201,7 +201,7 @@ def join(left: Expression, right: Expression) -> Expression:
 def build_substitution(
     pattern: Expression, replacement: Expression, target: AssignmentTarget, everywhere: bool
 ) -> Expression:
-    """A call of sub or, with ``everywhere``, gsub."""
+    """Build a call to sub, or to gsub if ``everywhere`` is true."""
 
     def change(run: AwkRuntime) -> Value:
         new, count = substitute(

@@ -1,4 +1,4 @@
-"""Parser for awk programs: rules and statements become functions of the state of the running program."""
+"""A parser that compiles awk rules and statements to functions of the runtime state."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ class AwkRule:
 
 
 def parse_program(source: str) -> list[AwkRule]:
-    """The rules of a program; raises AwkFault."""
+    """Parse an awk program into its rules. Raises AwkError."""
     return _Parser(tokenize(source)).rules()
 
 
 class _Parser(AwkExpressionParser):
-    """``loops`` is the number of loops around the current statement; ``kind`` is the kind of the current rule."""
+    """An awk parser. ``loops`` is the current loop nesting depth, and ``kind`` is the kind of the current rule."""
 
     loops = 0
     kind = ""

@@ -1,4 +1,4 @@
-"""The state of a running awk program: the record and its fields, variables and arrays; and the built-in functions."""
+"""The runtime state of an awk program (record, fields, variables, and arrays) and its built-in functions."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from hasim.util.posix_regex import AWK, PatternError, PosixRegex, RegexMatch, co
 
 
 class NextRecord(Exception):
-    """``next`` ends the rules for the current record."""
+    """Raised by ``next`` to skip the remaining rules for the current record."""
 
 
 class LoopExit(Exception):
-    """``break`` or, with ``again``, ``continue`` in a loop."""
+    """Raised by ``break``, or by ``continue`` if ``again`` is true."""
 
     def __init__(self, again: bool) -> None:
         super().__init__(again)
@@ -24,7 +24,7 @@ class LoopExit(Exception):
 
 
 class ProgramExit(Exception):
-    """``exit`` ends the program with this status."""
+    """Raised by ``exit`` to terminate the program with a status."""
 
     def __init__(self, status: int) -> None:
         super().__init__(status)
@@ -33,9 +33,9 @@ class ProgramExit(Exception):
 
 @dataclass
 class AwkRuntime:
-    """The state of a running program; ``out`` is called with what it prints.
+    """The state of a running program. ``out`` receives its output.
 
-    ``stale`` means that a field was changed, so that ``record`` has to be put together again.
+    ``stale`` means that a field was changed, so ``record`` must be rebuilt.
     """
 
     out: Callable[[str], None]
@@ -54,9 +54,9 @@ class AwkRuntime:
         self.variables["NF"] = float(len(self.fields))
 
     def split(self, line: str, separator: str) -> list[str]:
-        """Split a text at a separator.
+        """Split a string at a separator.
 
-        That is whitespace for " ", one other character literally, and a regular expression for anything longer.
+        A space matches any whitespace, another single character is literal, and a longer separator is a regex.
         """
         if separator == " ":
             return line.split()
@@ -72,14 +72,14 @@ class AwkRuntime:
         return [*parts, line[position:]]
 
     def compile_regex(self, source: str) -> PosixRegex:
-        """A compiled regular expression; raises AwkFault if it is invalid."""
+        """Compile a regular expression, or raise AwkError if it is invalid."""
         try:
             return compile_regex(source, AWK)
         except PatternError as fault:
             raise awk_values.AwkError(f"fatal: {fault}: /{source}/") from None
 
     def get(self, index: int) -> awk_values.Value:
-        """The value of a field; field 0 is the whole record."""
+        """Return the value of a field. Field 0 is the whole record."""
         if index < 0:
             raise awk_values.AwkError(f"fatal: attempt to access field {index}")
         if index == 0:
@@ -100,12 +100,12 @@ class AwkRuntime:
         self.stale = True
 
     def get_array(self, name: str) -> dict[str, awk_values.Value]:
-        """The array of that name, which is created if it is missing."""
+        """Return the named array, creating it if necessary."""
         return self.arrays.setdefault(name, {})
 
 
 def substitute(run: AwkRuntime, pattern: str, replacement: str, value: str, everywhere: bool) -> tuple[str, int]:
-    """Replace matches as sub and gsub do; returns the new text and the number of replacements.
+    """Replace matches as sub and gsub do, and return the new text and the number of replacements.
 
     ``&`` in the replacement is the text that was matched.
     """

@@ -61,7 +61,7 @@ def tokenize(source: str) -> list[AwkToken]:
 
 
 class AwkTokenReader:
-    """Reads tokens with one token of look-ahead."""
+    """A tokenizer with one token of lookahead."""
 
     def __init__(self, tokens: list[AwkToken]) -> None:
         self.tokens = tokens
@@ -71,7 +71,7 @@ class AwkTokenReader:
 
     @property
     def _text(self) -> str:
-        """The text of the current token if it is an operator or a reserved word, else ""."""
+        """Return the text of the current token if it is an operator or a reserved word, or else ""."""
         token = self._token
         return token.text if token.kind == "mark" or token.text in WORDS else ""
 

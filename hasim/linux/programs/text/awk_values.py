@@ -1,4 +1,4 @@
-"""awk's values: numbers, texts, and texts from the input, which count as numbers if they look like one."""
+"""awk values, which are numbers, strings, or input strings that are treated as numbers if they look numeric."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _NUMBER = re.compile(r"\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?")
 
 
 class InputText(str):
-    """A field or other text from the input: it is compared as a number if it looks like one."""
+    """A field or other input string, which is compared as a number if it looks numeric."""
 
     __slots__ = ()
 
@@ -28,7 +28,7 @@ class AwkError(Exception):
 
 
 def to_number(value: Value) -> float:
-    """A value as a number; for a text, the number at its beginning, or 0."""
+    """Convert a value to a number. A string yields its numeric prefix, or 0."""
     if isinstance(value, str):
         match = _NUMBER.match(value)
         return float(match.group()) if match else 0.0
@@ -36,7 +36,7 @@ def to_number(value: Value) -> float:
 
 
 def to_string(value: Value) -> str:
-    """A value as a text: integers without a decimal point, other numbers with six digits (CONVFMT)."""
+    """Convert a value to a string, with no decimal point for integers and six digits otherwise (CONVFMT)."""
     if isinstance(value, str):
         return value
     if not math.isfinite(value):
@@ -45,12 +45,12 @@ def to_string(value: Value) -> str:
 
 
 def truncate(value: float) -> float:
-    """A number without its decimal places; infinity is returned as it is."""
+    """Truncate a number toward zero, leaving infinity unchanged."""
     return float(int(value)) if math.isfinite(value) else value
 
 
 def power(base: float, exponent: float) -> float:
-    """The operator ``^``, whose result is infinity if it is too large for a number."""
+    """Apply the ``^`` operator, returning infinity on overflow."""
     try:
         result = base**exponent
     except OverflowError:
@@ -61,7 +61,7 @@ def power(base: float, exponent: float) -> float:
 
 
 def is_true(value: Value) -> bool:
-    """Whether a value counts as true."""
+    """Return whether a value is true in a Boolean context."""
     if isinstance(value, InputText) and _looks_numeric(value):
         return to_number(value) != 0
     return value != "" if isinstance(value, str) else value != 0
@@ -73,9 +73,9 @@ def _looks_numeric(value: str) -> bool:
 
 
 def compare(left: Value, right: Value) -> int:
-    """A number below, equal to or above 0, as ``left`` is less than, equal to or greater than ``right``.
+    """Return a negative number, zero, or a positive number if ``left`` is less than, equal to, or above ``right``.
 
-    They are compared as numbers if both are numbers or input that looks like one, otherwise as texts.
+    The comparison is numeric if both values are numbers or numeric input strings, and lexical otherwise.
     """
     one: Value
     other: Value
@@ -91,7 +91,7 @@ def _is_numeric(value: Value) -> bool:
 
 
 def format_printf(form: str, values: list[Value]) -> str:
-    """The text that printf writes for a format and its values."""
+    """Format values as printf does."""
     rest = list(values)
 
     def one(match: re.Match[str]) -> str:

@@ -79,7 +79,7 @@ _Change = tuple[int, int, int, int]
 
 
 def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:
-    """The smallest set of changes, found by the longest common subsequence of lines."""
+    """Compute a minimal set of changes from the longest common subsequence of lines."""
     head = 0
     while head < min(len(old), len(new)) and old[head] == new[head]:
         head += 1

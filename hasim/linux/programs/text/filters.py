@@ -54,7 +54,7 @@ def cat(context: MachineContext, arguments: list[str]) -> int:
 
 @command("less", "more")
 def pager(context: MachineContext, arguments: list[str]) -> int:
-    """less or more: prints the whole text, since there is no terminal to scroll in."""
+    """less or more: print the whole text without paging."""
     texts, status = read_inputs(
         context, "less", [argument for argument in arguments if not argument.startswith(("-", "+"))]
     )
@@ -173,7 +173,7 @@ def _count_text(text: str) -> tuple[int, int, int, int]:
 
 
 _COMPARISON = 2
-"""The steps of the budget that comparing two lines costs."""
+"""The budget cost in steps of comparing two lines."""
 _BLANKS = r"[ \t\n]*[^ \t\n]+"
 
 
@@ -201,7 +201,7 @@ def sort(context: MachineContext, arguments: list[str]) -> int:
 
 @dataclass(frozen=True, slots=True)
 class _SortKey:
-    """A sort key: the fields from index ``first`` to before ``last`` (None: to the end), compared by ``flags``."""
+    """A sort key on the fields from ``first`` up to ``last`` (None for the end), compared according to ``flags``."""
 
     first: int
     last: int | None
@@ -231,7 +231,7 @@ class _Order:
         return -plain if "r" in self.flags else plain
 
     def by_keys(self, one: str, other: str) -> int:
-        """Compare two lines by the keys: the result is below, equal to or above 0."""
+        """Compare two lines by the sort keys, returning a negative number, zero, or a positive number."""
         for key in self.keys:
             left, right = self._value(one, key), self._value(other, key)
             if left != right:

@@ -157,7 +157,7 @@ class _Search:
                 self.context.err(f"grep: {operand}: {error.strerror}\n")
 
     def _is_wanted(self, name: str) -> bool:
-        """Whether a file found by a recursive search is to be searched, by --include and --exclude."""
+        """Return whether --include and --exclude select a file found by a recursive search."""
         included = self.parsed.get_all("include")
         if included and not any(globbing.is_match(pattern, name) for pattern in included):
             return False
@@ -237,5 +237,5 @@ class _Search:
 
 
 def _is_word(line: str, start: int, end: int) -> bool:
-    """Whether a match is a whole word: no letter, digit or underscore is directly before or after it."""
+    """Return whether a match is a whole word, with no adjacent letter, digit, or underscore."""
     return not re.match(r"\w", line[end : end + 1]) and not re.match(r"\w", line[:start][-1:])

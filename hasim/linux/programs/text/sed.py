@@ -87,7 +87,7 @@ def _edit_in_place(
 
 
 class _Output:
-    """What is written to one file. A line without its end gets one as soon as something follows it."""
+    """The buffered output for one file. A missing line ending is added as soon as more text follows."""
 
     def __init__(self, pieces: list[str] | None = None) -> None:
         self.pieces: list[str] = [] if pieces is None else pieces
@@ -95,28 +95,28 @@ class _Output:
 
     @property
     def text(self) -> str:
-        """All that was written."""
+        """The text written so far."""
         return "".join(self.pieces)
 
     def write(self, text: str, *, unended: bool = False) -> None:
-        """Add a text; ``unended`` says that the end of its last line is missing."""
+        """Append text. ``unended`` means that its last line has no line ending."""
         self.pieces.append("\n" * self.unended + text)
         self.unended = unended
 
 
 class _Files:
-    """The files that a script reads and writes. Those that it writes are empty at first, and are saved at the end."""
+    """The files that a script reads and writes. Output files start empty and are saved at the end."""
 
     def __init__(self, context: MachineContext) -> None:
         self.context = context
         self.written: dict[str, _Output] = {}
 
     def open(self, name: str) -> _Output:
-        """The output to a file."""
+        """Return the output buffer for a file."""
         return self.written.setdefault(resolve_operand(self.context, name), _Output())
 
     def read(self, name: str) -> str:
-        """The text of a file for the command r; a file that cannot be read counts as empty."""
+        """Read a file for the ``r`` command. An unreadable file is treated as empty."""
         path = resolve_operand(self.context, name)
         if path == "/dev/stdin":
             raise Unsupported("sed's command r with /dev/stdin")
@@ -126,7 +126,7 @@ class _Files:
         return text
 
     def save(self) -> None:
-        """Write to the files, /dev/stdout and /dev/stderr being the program's own streams."""
+        """Save the output files, mapping /dev/stdout and /dev/stderr to the program's streams."""
         for path, output in self.written.items():
             if path == "/dev/stdout":
                 self.context.out(output.text)
@@ -137,7 +137,7 @@ class _Files:
 
 
 def _walk_commands(commands: list[SedCommand]) -> Iterator[SedCommand]:
-    """The commands of a script, including those in braces."""
+    """Yield the commands of a script, including those nested in braces."""
     for instruction in commands:
         yield instruction
         yield from _walk_commands(instruction.body)
@@ -152,17 +152,17 @@ class _NextCycle(Exception):
 
 
 class _Restart(Exception):
-    """``D`` runs the script again on the rest of the pattern space, without reading a line."""
+    """Raised by ``D`` to rerun the script on the remaining pattern space without reading a line."""
 
 
 class _Jump(Exception):
-    """``b``, ``t`` or ``T`` jumps to the label in ``str()`` or, without a label, to the end of the script."""
+    """Raised by ``b``, ``t``, or ``T`` to jump to the label in ``str()``, or to the end if there is no label."""
 
 
 _ESCAPES = {ord(char): f"\\{name}" for char, name in zip("\a\b\f\n\r\t\v\\", "abfnrtv\\", strict=True)}
 _WIDTH = 70
 _COMMAND = 2
-"""The steps of the budget that a command costs."""
+"""The budget cost in steps of each command."""
 
 
 class _Editor:
@@ -181,7 +181,7 @@ class _Editor:
         self.last_pattern: PosixRegex | None = None
 
     def run(self, text: str) -> None:
-        """Edit a text."""
+        """Apply the script to a text."""
         self.lines = text.split("\n")
         self.unended = bool(self.lines[-1])
         if not self.unended:
@@ -196,7 +196,7 @@ class _Editor:
             pass
 
     def _begins_again(self) -> bool:
-        """Run the script once; returns whether to run it again without reading a line."""
+        """Run the script once, and return whether to rerun it without reading a line."""
         try:
             self._cycle()
         except _Restart:
@@ -230,7 +230,7 @@ class _Editor:
         self._flush()
 
     def _script(self) -> None:
-        """Run the whole script and, after each jump, the part from the label on."""
+        """Run the script, resuming at the target label after each jump."""
         start = 0
         while True:
             try:
@@ -252,7 +252,7 @@ class _Editor:
             self._emit(self.space)
 
     def _emit(self, text: str, name: str = "") -> None:
-        """Write a line, to the file of that name if there is one. The last has no line end if the input had none."""
+        """Write a line to the named file or the output. The last line has no line ending if the input had none."""
         unended = self._at_last and self.unended
         (self.files.open(name) if name else self.output).write(text + "\n" * (not unended), unended=unended)
 
@@ -417,7 +417,7 @@ class _Editor:
 
 
 def _format_unambiguously(text: str) -> str:
-    """A text as the command l shows it: printable ASCII and escapes, in lines of at most 70 characters."""
+    """Format text as the ``l`` command does, in printable ASCII with escapes and at most 70 characters per line."""
     lines, line = "", ""
     for byte in text.encode():
         shown = _ESCAPES.get(byte) or (chr(byte) if 32 <= byte < 127 else f"\\{byte:03o}")

@@ -18,9 +18,9 @@ class SedError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class SedAddress:
-    """An address: a line number, the last line, or a pattern (None: the last one that was used).
+    """A line number, the last line, or a pattern (None for the most recently used pattern).
 
-    With ``step``, every step-th line from ``line`` on.
+    With ``step``, the address matches every step-th line starting at ``line``.
     """
 
     line: int = 0
@@ -56,7 +56,7 @@ class SedCommand:
 
 
 def parse_script(text: str, extended: bool) -> list[SedCommand]:
-    """Parse a script; raises SedFault."""
+    """Parse a sed script. Raises SedError."""
     return _Reader(text, extended).block(False)
 
 
@@ -162,7 +162,7 @@ class _Reader:
             raise self.fault(str(fault)) from None
 
     def _until(self, delimiter: str, missing: str) -> str:
-        """Read the text up to a delimiter, which can be part of the text after a backslash."""
+        """Read up to the next unescaped delimiter."""
         result = ""
         while self.place < len(self.text):
             char = self.text[self.place]
@@ -208,7 +208,7 @@ class _Reader:
         self._end_of_command()
 
     def _file_name(self) -> str:
-        """Read the name of a file, which goes to the end of the line."""
+        """Read a file name, which extends to the end of the line."""
         self._skip(" \t")
         name, _, _ = self.text[self.place :].partition("\n")
         if not name:
@@ -302,9 +302,9 @@ class _Reader:
 
 
 def _parse_replacement(text: str) -> tuple[str | int, ...]:
-    r"""The replacement of ``s``, as texts and the numbers of groups (0 for ``&``).
+    r"""Parse the replacement of ``s`` into strings and group numbers (0 for ``&``).
 
-    The escapes \U, \L, \E, \u and \l are kept as texts of their own.
+    The escapes \U, \L, \E, \u and \l are kept as separate strings.
     """
     pieces: list[str | int] = []
     position, plain = 0, ""

@@ -1,4 +1,4 @@
-"""The configuration that every server has, and the ways in which a server handles a connection."""
+"""The base class of server configurations, and the possible outcomes of a connection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Endpoint = tuple[str, int]
 """A host and a TCP port. A listening socket with an empty host accepts all addresses."""
 MAX_INCLUDE_DEPTH = 4
 MAX_CONFIG_FILES = 256
-"""The most files that are read for one configuration, counting repetitions, because includes multiply."""
+"""The maximum number of files read for one configuration, including repeats, because nested includes multiply."""
 
 
 class ServerError(Exception):
@@ -57,7 +57,7 @@ class ServerConfig:
 
     @property
     def notice(self) -> str:
-        """A line that names the settings that matter to clients but are not simulated; empty if there are none."""
+        """A notice about unsimulated settings that affect clients, or "" if there are none."""
         return ""
 
     def route(self, machine: Machine, socket: Endpoint, request: HttpRequest | None) -> HttpResponse | Forward | None:

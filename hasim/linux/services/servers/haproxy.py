@@ -38,7 +38,7 @@ _UNAVAILABLE = HttpResponse(
 
 @dataclass(frozen=True, slots=True)
 class HaproxySection:
-    """A section with the words of its lines, which begin with those of the preceding ``defaults``."""
+    """A section with its tokenized lines, preceded by the lines of the previous ``defaults`` section."""
 
     kind: str
     name: str

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class ServerProgram:
-    """How a program reads its configuration, and how it words a failure to bind a socket."""
+    """A server's configuration reader and its error message for a socket that cannot be bound."""
 
     read_config: Callable[[Machine, list[str]], ServerConfig]
     user: str = "root"
@@ -34,7 +34,7 @@ class ServerProgram:
     title: str = "{command}"
     """The command line that ps shows."""
     placeholder_port: int = 0
-    """The port of a program that does nothing but listen on it; 0 for the others."""
+    """The listening port of a placeholder program, or 0 for a simulated server."""
 
 
 def _listen_on(port: int, user: str = "root") -> ServerProgram:
@@ -163,7 +163,7 @@ def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> No
 
 
 def find_placeholder_port(machine: Machine, unit: str) -> int:
-    """Return the port of a unit, named with its suffix, whose program only listens; 0 for any other unit."""
+    """Return the port of a placeholder service, given its full unit name, or 0 for any other unit."""
     unit_file = read_unit(machine.files, unit)
     path = unit_file.get("Service", "ExecStart").partition(" ")[0] if unit_file else ""
     is_model = path in SERVER_PROGRAMS and machine.files.is_file(path) and not machine.files.read(path)
@@ -171,7 +171,7 @@ def find_placeholder_port(machine: Machine, unit: str) -> int:
 
 
 def describe_placeholder(machine: Machine, unit: str) -> str:
-    """Return the line to print when a unit whose program only listens is started; "" for any other unit."""
+    """Return the notice to print when a placeholder service starts, or "" for any other unit."""
     port = find_placeholder_port(machine, unit)
     return f"hasim: {unit} is a placeholder that listens on port {port} but does not answer requests\n" if port else ""
 

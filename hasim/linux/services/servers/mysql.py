@@ -40,7 +40,7 @@ class MysqlConfig(ServerConfig):
 
     @property
     def notice(self) -> str:
-        """A line that says that nothing is replicated, if the settings ask for replication."""
+        """A notice that replication is not simulated, if the settings enable it."""
         text = "hasim: replication is not simulated; the database servers run but do not share their data\n"
         return text if self.is_replicated else ""
 
