@@ -1,9 +1,9 @@
-"""The Board without a browser: processor time of a click, size of the messages to the page, and cost of a new lesson.
+"""Measure the Board without a browser: CPU time per click, message size, and startup cost.
 
 python benchmarks/board.py [CLICKS]
 
-Each time in milliseconds is also printed as a ratio to that of a comparison task in the same run: matplotlib writes two
-figures of the same moment as SVG. The ratio depends less on the machine and on what else it is doing.
+Each time is also reported relative to a baseline from the same run, in which matplotlib renders two figures of the same
+session as SVG. This ratio depends less on the machine and its load.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from hasim.plotting.rendering import render_plot
 CLICKS = 20
 WARM_UP = 4
 RUNS = 5
-"""The number of new processes that are measured; the median is printed."""
+"""The number of new processes over which the median startup cost is taken."""
 FRESH = """\
 import re, sys, time
 import ipykernel.kernelapp, ipywidgets
@@ -50,7 +50,7 @@ print(before[0], after[0], 1000 * (after[1] - before[1]), sum(name.startswith('h
 
 
 def main() -> None:
-    """Measure and print everything."""
+    """Run all measurements and print the results."""
     clicks = int(sys.argv[1]) if len(sys.argv) > 1 else CLICKS
     sent: list[int] = []
     made: Any = widget.Widget
@@ -71,7 +71,7 @@ def main() -> None:
 
 
 def acts(board: Board) -> dict[str, Callable[[], Any]]:
-    """The clicks to measure, by name."""
+    """Return the actions to measure, by name."""
     return {
         "kill": lambda: board.kill("httpd", "node1"),
         "standby": lambda: board.standby("node1"),
@@ -81,7 +81,7 @@ def acts(board: Board) -> dict[str, Callable[[], Any]]:
 
 
 def timed(board: Board, act: Callable[[], Any], clicks: int) -> tuple[float, float]:
-    """The medians, in milliseconds, of a click and of its undo."""
+    """Return the median CPU times of an action and of its undo, in milliseconds."""
     taken: list[float] = []
     back: list[float] = []
     for _ in range(WARM_UP + clicks):
@@ -91,32 +91,32 @@ def timed(board: Board, act: Callable[[], Any], clicks: int) -> tuple[float, flo
 
 
 def middle(act: Callable[[], Any], times: int) -> float:
-    """The median, in milliseconds, of several calls."""
+    """Return the median CPU time of several calls, in milliseconds."""
     return statistics.median([once(act) for _ in range(times)])
 
 
 def once(act: Callable[[], Any]) -> float:
-    """The processor time, in milliseconds, that one call takes in this process."""
+    """Return the CPU time of one call, in milliseconds."""
     begin = time.process_time()
     act()
     return (time.process_time() - begin) * 1000
 
 
 def peers(session: Session) -> None:
-    """Draw two figures with matplotlib, as the task for comparison."""
+    """Render the two matplotlib figures that serve as the baseline."""
     for kind in ("placement", "failcounts"):
         render_plot(kind, session, lang="en", file_format="svg")
 
 
 def measure_cell_figure(board: Board, times: int) -> None:
-    """Measure the figure of a cell that kills the web server."""
+    """Measure the figure that is shown below a cell that kills the web server."""
     board.kill("httpd", "node1")
     taken = middle(lambda: render_overview(board.session, "en"), times)
     print(f"cell figure: {taken:.1f} ms, {len(render_overview(board.session, 'en').data) / 1024:.1f} KiB")
 
 
 def fresh() -> None:
-    """Measure what the first Board adds to a new process that has already loaded the parts of a kernel."""
+    """Measure the cost of the first Board in a new process that has already imported the kernel's modules."""
     found = []
     for _ in range(RUNS):
         done = subprocess.run([sys.executable, "-c", FRESH], capture_output=True, text=True, check=True)

@@ -1,11 +1,13 @@
-"""The Board in JupyterLab in Chromium: milliseconds from a click to the first changed frame, and typing echo.
+"""Measure click latency and typing latency of the Board in JupyterLab, using Chromium.
 
 python benchmarks/click_latency.py [--clicks N] [--memory N]
 
-Each action is timed on the tutorial and on 16 nodes with 100 resources, and undone afterwards. The time is split into
-the parts before the step starts in the kernel, until the kernel sends the first frame, and until the page draws it.
-The peer is a plain ipywidgets button that changes a label: the cost of any round trip to the kernel.
-Typing in the terminal is timed from the key press to the next rendering, and must send no message to the kernel.
+Each action is timed on the tutorial cluster and on 16 nodes with 100 resources, and then undone. The time from the
+click to the first changed frame is split into three phases: until the step starts in the kernel, until the kernel sends
+the first frame, and until the page draws it. The baseline is a plain ipywidgets button that changes its label, which
+measures one round trip to the kernel.
+
+Typing in the terminal is timed from the key press to the next render, and must not send messages to the kernel.
 """
 
 from __future__ import annotations
@@ -59,7 +61,7 @@ def measure_memory():
 board.controller.run_step = trace_step
 board.view.cluster_widget._send = trace_send
 """
-"""Records when the kernel starts each step and sends its frames, in milliseconds since the epoch."""
+"""Kernel code that records when each step starts and sends its frames, in milliseconds since the epoch."""
 WATCH_ECHO = """(screen) => {
   const kernel = window.jupyterapp.shell.currentWidget.sessionContext.session.kernel;
   const echo = window.echo = { times: [], messages: 0 };
@@ -71,7 +73,7 @@ WATCH_ECHO = """(screen) => {
   });
   kernel.anyMessage.connect((_, { direction }) => { if (direction === 'send') echo.messages++; });
 }"""
-"""Records the time from each key press to the next rendering of the terminal, and counts messages to the kernel."""
+"""JavaScript that records the delay from each key press to the next render, and counts messages to the kernel."""
 PEER = """\
 import ipywidgets
 
@@ -86,7 +88,7 @@ CLICK_PEER = """(button) => new Promise((resolve) => {
   requestAnimationFrame(look);
 })"""
 REACTION_TIME = 250
-"""Milliseconds before each click, as a person needs them. The page is still painting the previous change meanwhile."""
+"""The pause before each click, which mimics a user. The page may still be painting the previous change."""
 CYCLES = """async ([buttons, times]) => {
   const film = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
   const until = (made) => new Promise((resolve) => {
@@ -101,12 +103,12 @@ CYCLES = """async ([buttons, times]) => {
     await until(() => film() !== before);
   }
 }"""
-"""Clicks the buttons in turn, each as soon as the page shows the result of the click before."""
+"""JavaScript that clicks the buttons in turn, each as soon as the result of the previous click is shown."""
 CHUNK = 50
 
 
 def main() -> None:
-    """Start JupyterLab and a browser, and measure each cluster in a notebook of its own."""
+    """Start JupyterLab and a browser, and measure each cluster in a separate notebook."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clicks", type=int, default=12, help="clicks per action; a third as many on 16 nodes")
     parser.add_argument("--memory", type=int, default=0, help="further clicks, to measure the growth of memory")
@@ -172,7 +174,7 @@ def time_action(page: Any, action: str, clicks: int, peer: float) -> list[float]
 
 
 def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]], peer: float) -> None:
-    """Print the median, the maximum, the ratio to the peer and the medians of the three parts."""
+    """Print the median, the maximum, the ratio to the baseline, and the medians of the three phases."""
     rows = [
         (click["ms"], start - click["at"], sent - start, click["at"] + click["ms"] - sent)
         for click, (start, sent) in zip(clicks, steps, strict=True)
@@ -203,7 +205,7 @@ def time_echo(page: Any) -> None:
 
 
 def measure_growth(page: Any, clicks: int) -> None:
-    """Click many times, and print how much memory, widgets and elements of the page have grown."""
+    """Click repeatedly, and print the growth in memory, widgets, and DOM elements."""
     before = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
     for _ in range(clicks // (2 * CHUNK)):
         page.evaluate(CYCLES, [[".hasim-act-kill", UNDO], CHUNK])

@@ -1,4 +1,4 @@
-"""Generated clusters of any size, with what large clusters typically have: groups and constraints."""
+"""Generate clusters of any size, with the groups and constraints that are typical of large clusters."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from hasim.cib import Cib, Element
 
 
 def cluster(nodes: int, resources: int) -> Cib:
-    """A CIB with so many nodes, and primitives in groups of four, half of which already run, spread over the nodes."""
+    """Build a CIB with primitives in groups of four. Half of the groups are already running, spread over the nodes."""
     cib = Cib.empty()
     groups = [_group(index) for index in range(resources // 4)]
     for section in (
@@ -53,7 +53,7 @@ def _constraints(groups: int, nodes: int) -> list[Element]:
 
 
 def _state(number: int, nodes: int, groups: list[Element]) -> Element:
-    """The status of a node that has probed every resource and runs its share of the first half of the groups."""
+    """Build the status of a node that has probed every resource and runs its share of the active groups."""
     histories = []
     for index, group in enumerate(groups):
         runs = index < len(groups) // 2 and index % nodes + 1 == number

@@ -1,12 +1,13 @@
-"""A class on one JupyterHub: learners log in at once, start a server and run lesson 1 through the proxy.
+"""Load test in which a class logs in to one JupyterHub and runs lesson 1 concurrently.
 
 python benchmarks/hub.py [--learners 20] [--clicks 10] [--pace 5] [--first-part] [--proxy COMMAND] [--keep FOLDER]
 
-One learner alone is measured first, then the class. This needs the extra `hub` (`pip install -e ".[hub]"`) and the
-hub's usual proxy, `npm install configurable-http-proxy`; --proxy names its command if it is not on the PATH. A real hub
-is started on the loopback interface, with `binder/hub/jupyterhub_config.py`. The hub and everything that it has started
-end with this program, and after half an hour at the latest. The results are printed as tables in Markdown. Linux only:
-the memory is read from /proc.
+A single learner is measured first, and then the whole class. The results are printed as Markdown tables.
+
+The benchmark requires Linux, the `hub` extra (`pip install -e ".[hub]"`), and the default JupyterHub proxy (`npm
+install configurable-http-proxy`). Use --proxy if the proxy is not on the PATH. A real hub is started on the loopback
+interface with `binder/hub/jupyterhub_config.py`. The hub and its child processes are terminated when this program
+exits, or after 30 minutes at the latest.
 """
 
 from __future__ import annotations
@@ -38,14 +39,14 @@ from scripts.browser import find_free_port
 
 ROOT = Path(__file__).resolve().parents[1]
 LIMIT = 1800
-"""The number of seconds after which everything is ended."""
+"""The time after which the hub and all servers are terminated."""
 ACCOUNTS = Path("/proc/self/smaps_rollup")
 
 
 def main(argv: Sequence[str] | None = None) -> int:
-    """Measure and print the tables; returns 1 if anything failed for a learner, 2 if something is not installed."""
+    """Run the benchmark and print the tables. Return 1 if a learner had an error, or 2 if a requirement is missing."""
     options = _options(argv)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the hub is ended in this case too
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # Run the cleanup handlers on SIGTERM too.
     if reason := missing(options.proxy):
         print(f"hub: {reason}", file=sys.stderr)
         return 2
@@ -69,7 +70,7 @@ def _options(argv: Sequence[str] | None) -> LoadOptions:
 
 
 def missing(proxy: str = "configurable-http-proxy") -> str:
-    """Why the benchmark cannot run here; "" if it can."""
+    """Return the reason why the benchmark cannot run on this machine, or "" if it can."""
     if not ACCOUNTS.exists():
         return "this needs Linux"
     try:
@@ -80,25 +81,25 @@ def missing(proxy: str = "configurable-http-proxy") -> str:
 
 
 def _which(program: str) -> str | None:
-    """The path of a program, which may be in the environment of this Python even if that is not activated."""
+    """Return the path of a program, searching the PATH and then the directory of this Python interpreter."""
     return shutil.which(program) or shutil.which(program, path=str(Path(sys.executable).parent))
 
 
 def measure(options: LoadOptions) -> LoadReport:
-    """Run a hub and the learners; returns what was measured."""
+    """Start a hub, run the learners, and return the measurements."""
     with tempfile.TemporaryDirectory() as name, hub(Path(options.keep or name), options.proxy) as (address, process):
         return asyncio.run(_measure(address, process, options))
 
 
 @contextmanager
 def hub(place: Path, proxy: str) -> Iterator[tuple[str, int]]:
-    """Run a JupyterHub with its proxy on the loopback interface; yields its address and its process id.
+    """Run a JupyterHub and its proxy on the loopback interface, and yield the hub's URL and process ID.
 
-    Everything that it has started is ended afterwards.
+    All child processes are terminated on exit.
     """
     place.mkdir(parents=True, exist_ok=True)
     ports = [str(find_free_port()) for _ in range(3)]
-    names = {"PLACE": str(place), "PORTS": ",".join(ports), "PROXY": _which(proxy) or proxy, "SECONDS": str(LIMIT)}
+    names = {"DIR": str(place), "PORTS": ",".join(ports), "PROXY": _which(proxy) or proxy, "SECONDS": str(LIMIT)}
     environment = {key: value for key, value in os.environ.items() if not key.startswith(("JUPYTER", "HASIM_"))}
     environment |= {f"HASIM_HUB_{name}": value for name, value in names.items()}
     path = [str(ROOT), *filter(None, [environment.get("PYTHONPATH")])]
@@ -149,7 +150,7 @@ async def _measure(address: str, process: int, options: LoadOptions) -> LoadRepo
 
 
 def _seconds(process: int) -> float:
-    """The processor time, in seconds, of the hub, all servers and kernels, and this program."""
+    """Return the total CPU time of the hub, all servers and kernels, and this program, in seconds."""
     now = hub_resource_usage.costs(process)
     learners = sum((each.seconds for each in (*now.servers.values(), *now.kernels.values())), 0.0)
     return now.hub.seconds + learners + time.process_time()
@@ -166,7 +167,7 @@ async def _course(address: str, process: int, names: list[str]) -> AsyncIterator
 
 
 async def _lesson(course: LoadMeasurements, options: LoadOptions) -> None:
-    """Do everything that the learners do, part by part."""
+    """Run the lesson for all learners, one phase at a time."""
     await course.together("enter", _enter)
     await course.together("kernel", SimulatedLearner.start_kernel)
     await course.together("board", lambda learner: learner.run_cells(learner.cells[:1]))
@@ -184,7 +185,7 @@ async def _enter(learner: SimulatedLearner) -> None:
 
 
 async def _paced(course: LoadMeasurements, learner: SimulatedLearner, options: LoadOptions) -> None:
-    """Click with pauses, as people do: random ones with a fixed seed, from none to twice the pace."""
+    """Click with seeded random pauses of between zero and twice the pace."""
     chance = random.Random(learner.name)
     for _ in range(options.clicks):
         for way, mark in (("paced kill", "hasim-act-kill"), ("paced undo", "hasim-act-undo")):
@@ -193,7 +194,7 @@ async def _paced(course: LoadMeasurements, learner: SimulatedLearner, options: L
 
 
 async def _rush(course: LoadMeasurements, clicks: int) -> None:
-    """Let all learners click at the same moment."""
+    """Make all learners click simultaneously."""
     for _ in range(clicks):
         await course.together("rush", lambda learner: course.click(learner, "rush kill", "hasim-act-kill"))
         await course.together("rush", lambda learner: course.click(learner, "rush undo", "hasim-act-undo"))

@@ -1,7 +1,7 @@
-"""A learner's browser, simulated: it logs in to a JupyterHub, opens a lesson, runs its cells and clicks buttons.
+"""A simulated browser that logs in to a JupyterHub, opens a lesson, runs its cells, and clicks buttons.
 
-All requests go to the hub's public address, as those of JupyterLab do: the log-in form, the page that waits for the
-server, JupyterLab's page and scripts, the REST calls, and the kernel's websocket.
+As in JupyterLab, all requests go to the hub's public URL: the login form, the spawn page, JupyterLab's page and
+scripts, the REST calls, and the kernel's WebSocket.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from tornado.httpclient import HTTPRequest
 from tornado.websocket import WebSocketClientConnection, websocket_connect
 
 PATIENCE = 240.0
-"""The number of seconds after which a missing answer counts as a failure."""
+"""The time after which a request counts as failed."""
 PROTOCOL = "v1.kernel.websocket.jupyter.org"
 LARGEST = 64 * 2**20
 NAVIGATE = {"Sec-Fetch-Mode": "navigate", "Sec-Fetch-Site": "same-origin"}
@@ -30,12 +30,12 @@ LESSON = "hasim-lessons/en/01-failover.ipynb"
 
 
 class LearnerError(Exception):
-    """A failure that a learner would have seen."""
+    """An error that would be visible to a learner."""
 
 
 @dataclass(frozen=True, slots=True)
 class KernelMessage:
-    """A message from the kernel: its type and content, and when it arrived (`time.perf_counter`)."""
+    """A kernel message with its type, content, and arrival time (`time.perf_counter`)."""
 
     kind: str
     content: dict[str, Any]
@@ -44,7 +44,7 @@ class KernelMessage:
 
 @dataclass(slots=True)
 class KernelConnection:
-    """The connection to one kernel, and the widgets that it has made: {comm: the widget's state}, oldest first."""
+    """A connection to one kernel. `widgets` maps comm IDs to widget states, oldest first."""
 
     socket: WebSocketClientConnection
     session: str
@@ -75,9 +75,9 @@ class KernelConnection:
     async def ask(
         self, kind: str, content: dict[str, Any], *, metadata: dict[str, Any], answer: str
     ) -> list[KernelMessage]:
-        """Send a message on the shell channel; returns all messages that result from it, until the kernel is idle.
+        """Send a request on the shell channel, and return all resulting messages up to the idle status.
 
-        `answer` is the type of a reply that has to arrive too; "" for none.
+        If `reply_type` is not empty, also wait for a message of that type.
         """
         if self.closed:
             raise LearnerError("the connection to the kernel was closed")
@@ -100,7 +100,7 @@ class KernelConnection:
         return found
 
     async def run(self, code: str, cell: str) -> list[KernelMessage]:
-        """Run a cell; raises Failed if it ends in an error."""
+        """Run a cell, and raise LearnerError if it fails."""
         content = {"code": code, "silent": False, "store_history": True, "user_expressions": {}, "allow_stdin": False}
         found = await self.ask("execute_request", content, metadata={"cellId": cell}, answer="execute_reply")
         for message in found:
@@ -109,14 +109,14 @@ class KernelConnection:
         return found
 
     def button(self, mark: str) -> str:
-        """The comm of the newest button that has this CSS class and is enabled."""
+        """Return the comm ID of the newest enabled button that has the given CSS class."""
         for comm, state in reversed(self.widgets.items()):
             if mark in state.get("_dom_classes", ()) and not state.get("disabled"):
                 return comm
         raise LearnerError(f"no button {mark} can be pressed")
 
     async def click(self, mark: str) -> float:
-        """Click a button; returns the seconds until the last changed picture arrived."""
+        """Click a button, and return the number of seconds until the last view update arrives."""
         content = {"comm_id": self.button(mark), "data": {"method": "custom", "content": {"event": "click"}}}
         began = time.perf_counter()
         found = await self.ask("comm_msg", content, metadata={}, answer="")
@@ -131,17 +131,17 @@ class KernelConnection:
 
 
 class SimulatedLearner:
-    """One learner at a hub. Each method is something that a learner waits for."""
+    """One learner on a hub. Each method is a step whose latency is measured."""
 
     def __init__(self, address: str, name: str) -> None:
         self.name = name
         self._address = address
-        limits = httpx.Limits(max_connections=6)  # as many as a browser opens to one host
+        limits = httpx.Limits(max_connections=6)  # The per-host limit of a browser.
         self._http = httpx.AsyncClient(base_url=address, follow_redirects=True, timeout=PATIENCE, limits=limits)
         self._listening: asyncio.Task[None] | None = None
         self.kernel: KernelConnection
         self.cells: list[tuple[str, str]] = []
-        """The code cells of the lesson: (id, source)."""
+        """The ID and source of each code cell in the lesson."""
 
     @property
     def _own(self) -> str:
@@ -180,7 +180,7 @@ class SimulatedLearner:
         self.cells = [(cell["id"], cell["source"]) for cell in cells]
 
     async def start_kernel(self) -> None:
-        """Start the lesson's kernel and wait for its first answer."""
+        """Start the lesson's kernel and wait for its first reply."""
         wanted = {"path": LESSON, "name": LESSON, "type": "notebook", "kernel": {"name": "python3"}}
         started = (await self._call("POST", "sessions", json=wanted)).json()["kernel"]["id"]
         own = uuid4().hex
@@ -194,12 +194,12 @@ class SimulatedLearner:
         await self.kernel.ask("kernel_info_request", {}, metadata={}, answer="kernel_info_reply")
 
     async def run_cells(self, cells: list[tuple[str, str]]) -> None:
-        """Run cells one after the other, without pauses."""
+        """Run cells in order, without pauses."""
         for cell, source in cells:
             await self.kernel.run(source, cell)
 
     async def stop_server(self) -> None:
-        """Stop the server, as the control panel of the hub does, and wait until it is gone."""
+        """Stop the server as the hub's control panel does, and wait until it has exited."""
         path, headers = f"/hub/api/users/{self.name}", FETCH | {"X-XSRFToken": self._token("/hub/")}
         (await self._http.delete(f"{path}/server", headers=headers)).raise_for_status()
         while (await self._http.get(path, headers=headers)).json()["servers"]:
@@ -224,6 +224,6 @@ class SimulatedLearner:
         return answer
 
     def _token(self, path: str) -> str:
-        """The token against cross-site request forgery that the server has set for pages below this path."""
+        """Return the XSRF token that the server has set for the given cookie path."""
         found = [cookie.value for cookie in self._http.cookies.jar if (cookie.name, cookie.path) == ("_xsrf", path)]
         return found[-1] or "" if found else ""

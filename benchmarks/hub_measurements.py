@@ -1,4 +1,4 @@
-"""The measurements of a class: how long each learner waited for what, and what each learner cost."""
+"""Latency and resource usage measurements for a class of learners."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ WRONG = (LearnerError, httpx.HTTPError, OSError, TimeoutError, WebSocketError, L
 
 @dataclass(frozen=True, slots=True)
 class LoadOptions:
-    """The size of the class and what it does: `clicks` kills, each with its undo, with pauses and again without."""
+    """The options of a load test. Each learner runs `clicks` kill and undo pairs, first paced and then in bursts."""
 
     learners: int = 20
     clicks: int = 10
@@ -33,7 +33,7 @@ class LoadOptions:
 
 @dataclass(slots=True)
 class LoadMeasurements:
-    """The measurements of some learners: the seconds that each waited, by part, and the costs after each part."""
+    """The latencies of a group of learners in seconds, and their resource usage, for each phase."""
 
     learners: list[SimulatedLearner]
     hub: int
@@ -43,11 +43,11 @@ class LoadMeasurements:
 
     @property
     def names(self) -> list[str]:
-        """The names of the learners for whom nothing has failed."""
+        """The names of the learners who have had no errors."""
         return [learner.name for learner in self.learners]
 
     async def together(self, part: str, do: Callable[[SimulatedLearner], Awaitable[None]]) -> None:
-        """Let all learners do something at once, and return when the last one has finished."""
+        """Run an action for all learners concurrently, and wait for all of them to finish."""
         self.waits.setdefault(part, [])
         await asyncio.gather(*(self._one(part, learner, do) for learner in list(self.learners)))
         self.after[part] = hub_resource_usage.costs(self.hub)
@@ -64,20 +64,20 @@ class LoadMeasurements:
             self.learners.remove(learner)
 
     async def click(self, learner: SimulatedLearner, way: str, mark: str) -> None:
-        """Make a click and record its time under the name ``way``."""
+        """Click a button and record the latency under the name `metric`."""
         self.waits.setdefault(way, []).append(await learner.kernel.click(mark))
 
     def seconds(self, part: str, since: str = "") -> float:
-        """A learner's average processor time in seconds, up to the end of a part.
+        """Return the mean CPU time per learner up to the end of a phase, in seconds.
 
-        With `since`, only the time from the end of that part on counts.
+        If `since` is given, count only the time after the end of that phase.
         """
         found = [self.after[part].learner(name).seconds for name in self.names]
         before = [self.after[since].learner(name).seconds for name in self.names] if since else [0.0]
         return statistics.fmean(found) - statistics.fmean(before) if found else 0.0
 
     def cost(self, part: str, of: Callable[[HubUsage, str], ProcessUsage]) -> ProcessUsage:
-        """The average cost of a learner after a part; `peak` is the largest of all learners."""
+        """Return the mean usage per learner after a phase, except for `peak`, which is the maximum."""
         found = [of(self.after[part], name) for name in self.names]
         total = sum(found, ProcessUsage())
         number = max(len(found), 1)
@@ -87,7 +87,7 @@ class LoadMeasurements:
 
 @dataclass(frozen=True, slots=True)
 class LoadReport:
-    """The measurements of one learner alone and of the class, and how many processors other programs used meanwhile."""
+    """The measurements for a single learner and for the class, and the number of CPUs used by other programs."""
 
     alone: LoadMeasurements
     together: LoadMeasurements
@@ -101,6 +101,6 @@ class LoadReport:
 
 
 def middle(learner: SimulatedLearner) -> int:
-    """The index of the first cell after the one that shows the Board: nothing has been broken yet."""
+    """Return the index of the first cell after the Board is shown, when the cluster is still healthy."""
     boards = [number for number, (_, source) in enumerate(learner.cells) if "start_lesson(" in source]
     return boards[0] + 1

@@ -1,4 +1,4 @@
-"""The measurements of a class as tables in Markdown."""
+"""Format load test results as Markdown tables."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ WAITS = {
     "rush undo": "its undo, everybody at the same moment",
     "rest": "the other cells of the lesson, without a pause",
 }
-"""What a learner waits for, in the order of the table."""
+"""The label of each latency metric, in table order."""
 
 
 def table(report: LoadReport, options: LoadOptions) -> list[str]:
-    """The report in Markdown."""
+    """Return the lines of the Markdown report."""
     courses = (report.alone, report.together)
     lines = ["| seconds, median (95th percentile) | alone | " + f"{options.learners} at once |", "|---|--:|--:|"]
     for way, title in WAITS.items():
@@ -44,7 +44,7 @@ def table(report: LoadReport, options: LoadOptions) -> list[str]:
 
 
 def _first_cells(report: LoadReport) -> int:
-    """The number of cells in the first part, without the one that makes the Board."""
+    """Return the number of cells in the first part, excluding the cell that creates the Board."""
     learners = report.together.learners or report.alone.learners
     return middle(learners[0]) - 1 if learners else 0
 

@@ -1,4 +1,4 @@
-"""The memory and processor time of processes, for each learner and for the hub itself (Linux only)."""
+"""Measure the memory and CPU time of each learner's processes and of the hub (Linux only)."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ MIB = 2**20
 
 @dataclass(frozen=True, slots=True)
 class ProcessUsage:
-    """The memory in MiB and the processor time in seconds of some processes.
+    """The memory usage in MiB and the CPU time in seconds of a set of processes.
 
-    `pss` divides memory that several processes share among them; `private` is only what would be free if they ended.
-    `peak` is the largest resident size so far: what a container for these processes alone would have needed.
+    `pss` is the proportional set size, and `private` is the memory that would be freed if the processes exited. `peak`
+    is the maximum resident set size, which a dedicated container would have to provide.
     """
 
     pss: float = 0.0
@@ -36,19 +36,19 @@ class ProcessUsage:
 
 @dataclass(frozen=True, slots=True)
 class HubUsage:
-    """The costs of each learner's server and kernels, and of the hub with its proxy."""
+    """The resource usage of each learner's server and kernels, and of the hub with its proxy."""
 
     servers: dict[str, ProcessUsage]
     kernels: dict[str, ProcessUsage]
     hub: ProcessUsage
 
     def learner(self, name: str) -> ProcessUsage:
-        """The costs of all processes of a learner."""
+        """Return the total usage of a learner's processes."""
         return self.servers.get(name, ProcessUsage()) + self.kernels.get(name, ProcessUsage())
 
 
 def costs(hub: int) -> HubUsage:
-    """The current costs of the hub with that process id and of all processes that it has started."""
+    """Return the current usage of the hub with the given process ID and of its descendants."""
     servers: dict[str, ProcessUsage] = {}
     kernels: dict[str, ProcessUsage] = {}
     own = cost(psutil.Process(hub))
@@ -68,7 +68,7 @@ def costs(hub: int) -> HubUsage:
 
 
 def cost(process: psutil.Process) -> ProcessUsage:
-    """The current cost of one process; raises psutil.NoSuchProcess if it has ended."""
+    """Return the current usage of one process. Raise psutil.NoSuchProcess if it has exited."""
     memory, times = process.memory_full_info(), process.cpu_times()
     return ProcessUsage(memory.pss / MIB, memory.uss / MIB, _peak(process.pid), times.user + times.system)
 
@@ -83,13 +83,13 @@ def _peak(pid: int) -> float:
 
 
 def busy() -> float:
-    """The time, in seconds, for which this machine's processors have worked since its start, for any process."""
+    """Return the CPU time used by all processes since boot, in seconds."""
     times = psutil.cpu_times()
     return sum(times) - times.idle - getattr(times, "iowait", 0.0) - times.guest - times.guest_nice
 
 
 def end(processes: Iterable[psutil.Process]) -> None:
-    """End the processes that still run."""
+    """Terminate the processes, and kill those that are still running after a timeout."""
     left = list(processes)
     for process in left:
         try:

@@ -1,10 +1,10 @@
-"""What a lesson on the site fetches, and how long it takes to the first picture, on the first visit and on the next.
+"""Measure the download size and load time of a JupyterLite lesson, with a cold and a warm browser cache.
 
 python benchmarks/jupyterlite.py SITE
 
-SITE is what `docs/build.py --live` made. It is served on loopback, so the seconds are those of the browser alone, and
-what the network takes comes on top. The megabytes are counted twice: as they are and, in brackets, as a server sends
-them that compresses texts. The processor's seconds, of all processes of the browser, depend less on what else runs.
+SITE is the output of `docs/build.py --live`. It is served on the loopback interface, so the times exclude network
+delays. Sizes are reported uncompressed and, in parentheses, with gzip applied to text files. The CPU time covers all
+browser processes and depends less on the load of the machine than the elapsed time does.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ PACKED = (".packed", ".whl", ".zip", ".woff2", ".png")
 
 
 def main() -> None:
-    """Open lesson 1 twice with the same browser and print a line for each visit."""
+    """Open lesson 1 twice with the same browser profile and print the results of each visit."""
     folder = Path(sys.argv[1])
     with tempfile.TemporaryDirectory() as profile, jupyterlite.serve_site(folder) as site:
         for visit in ("first visit", "next visit"):
@@ -44,12 +44,12 @@ def main() -> None:
 
 
 def chromium() -> list[psutil.Process]:
-    """All processes of the browser."""
+    """Return all browser processes."""
     return [each for each in psutil.Process().children(recursive=True) if "chrom" in each.name()]
 
 
 def compressed(path: Path) -> int:
-    """The size of a file as a server sends it that compresses texts."""
+    """Return the transfer size of a file, assuming that the server compresses text files."""
     data = path.read_bytes()
     return len(data) if path.name.endswith(PACKED) else len(gzip.compress(data, 6))
 

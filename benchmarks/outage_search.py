@@ -1,12 +1,11 @@
 """Measure the throughput of the outage search.
 
     python benchmarks/outage_search.py [SECONDS [FILE...]]
-    python benchmarks/outage_search.py workers [WORLDS [FILE]]
+    python benchmarks/outage_search.py workers [INJECTIONS [FILE]]
     python benchmarks/outage_search.py large [NODES [RESOURCES]]
 
-The first form reports injected events ("worlds") per CPU second, by default for the tutorial cluster. Repeated resource
-failures are expensive, so the rate is also given for power, cable, link and standby events alone.
-
+The first form reports injected events per CPU second, by default for the tutorial cluster. Repeated resource failures
+are expensive, so the rate is also given for power, cable, link and standby events alone.
 The second compares the wall-clock time of one and two processes. The third times ``hasim check`` on a large cluster.
 """
 
@@ -74,7 +73,7 @@ def large(nodes: int = 16, resources: int = 100) -> None:
 def main() -> None:
     """Print the throughput for each cluster."""
     seconds = float(sys.argv[1]) if len(sys.argv) > 1 else 10
-    gc.set_threshold(*GC_THRESHOLDS)  # as the command does
+    gc.set_threshold(*GC_THRESHOLDS)  # Match the settings of `hasim check`.
     for name in sys.argv[2:] or [""]:
         start = time.process_time()
         search = OutageSearch(session(name))

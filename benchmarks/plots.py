@@ -33,7 +33,7 @@ PANEL = {"width": 600, "height": 240, "dark": False, "ratio": 1}
 
 
 def take_step(target: Session | Board, number: int) -> None:
-    """Clean up, kill the web server four times, and so on."""
+    """Kill the web server, or clean it up on every fifth step."""
     (target.cleanup if number % 5 == 1 else target.kill)("httpd")
 
 

@@ -1,4 +1,4 @@
-"""The real scheduler, timed by its own clock, for comparison with hasim's."""
+"""Time the real scheduler with its built-in profiler, for comparison with hasim."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ _LINE = re.compile(r"Testing (\S+) \.\.\. (\d+\.\d+) secs")
 
 
 def real_milliseconds(folder: Path, repeats: int) -> dict[str, float]:
-    """Milliseconds of processor time for one decision on each XML file of a folder.
+    """Return the CPU time of one scheduler run for each XML file in a folder, in milliseconds.
 
-    {} if crm_simulate is not installed.
+    The result is empty if crm_simulate is not installed.
     """
     program = shutil.which("crm_simulate")
     if program is None:

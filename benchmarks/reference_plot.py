@@ -19,7 +19,7 @@ def thresholds(session):
 
 
 def placement_graph(session) -> nx.DiGraph:
-    """("resource", id) -> ("node", name); an edge's kind is "runs", or "barred" by failures."""
+    """Build a graph from resources to nodes. An edge's kind is "runs", or "barred" at the migration threshold."""
     view, limits, graph = session.view(), thresholds(session), nx.DiGraph()
     for name in session.nodes:
         state = view.nodes.get(name, "offline") if view else "offline"
@@ -34,7 +34,7 @@ def placement_graph(session) -> nx.DiGraph:
 
 
 def failcount_steps(session):
-    """A column for each (resource, node), a row for each change, from the start until now."""
+    """Return the fail counts with a column for each (resource, node) pair and a row for each change."""
     wide = session.failcounts().pivot_table("fail_count", "time", ["resource", "node"], aggfunc="last")
     return wide.reindex(wide.index.union(sorted({0.0, session.time}))).ffill().fillna(0)
 
@@ -101,7 +101,7 @@ def plot_placement(session, *, ax=None):
 
 
 def plot_failcounts(session, *, ax=None):
-    """Fail counts as steps, the thresholds, and the time in which visitors got no page."""
+    """Plot the fail counts as steps, together with the migration thresholds and the downtime."""
     ax, wide, limits = ax or plt.gca(), failcount_steps(session), thresholds(session)
     shown = {limits.get(name) for name in ({name for name, _ in wide.columns} or limits)} - {None}
     top = int(max([1, *shown, *(count for count in wide.to_numpy().flat if count < INFINITY)]))
@@ -145,7 +145,7 @@ def _titled(ax, title):
 
 
 def plot_step(session):
-    """Both side by side, with fixed margins: a layout engine would draw everything twice."""
+    """Draw both plots side by side. Margins are fixed because a layout engine would draw everything twice."""
     margins = {"left": 0.02, "right": 0.98, "top": 0.88, "bottom": 0.2, "wspace": 0.12}
     figure, (left, right) = plt.subplots(1, 2, figsize=(10, 3.2), width_ratios=(4, 5), gridspec_kw=margins)
     plot_placement(session, ax=left)

@@ -1,10 +1,9 @@
-"""The speed of `schedule()`, compared with the real scheduler's own timings.
+"""Compare the speed of `schedule()` with that of the real scheduler.
 
     python benchmarks/scheduler.py [FOLDER]
 
-Measured are the tutorial's CIB, generated clusters of 32 nodes with 250 to 2000 resources and, if a FOLDER of CIBs is
-given, all of them together, without those that hasim refuses. Both sides measure processor time, so that other work on
-the machine does not count.
+The inputs are the tutorial's CIB, generated clusters of 32 nodes with 250 to 2000 resources, and all supported CIBs in
+FOLDER, if given. Both schedulers are measured in CPU time, so other load on the machine has little effect.
 """
 
 from __future__ import annotations
@@ -24,7 +23,7 @@ from hasim.session import Session
 
 
 def hasim_milliseconds(cib: Cib, now: int, runs: int) -> float:
-    """The median time, in milliseconds, of `runs` decisions, after one that is not counted."""
+    """Return the median CPU time of `runs` scheduler runs after a warm-up run, in milliseconds."""
     schedule(cib, now)
     times = []
     for _ in range(runs):
@@ -35,7 +34,7 @@ def hasim_milliseconds(cib: Cib, now: int, runs: int) -> float:
 
 
 def show(name: str, ours: float, real: float | None) -> None:
-    """Print one row: both times and their ratio."""
+    """Print a row with both times and their ratio."""
     peer = f"{real:10.2f} ms   {ours / real:6.1f} x" if real else "   (no crm_simulate here)"
     print(f"{name:<34} {ours:10.2f} ms {peer}")
 
@@ -48,7 +47,7 @@ def one(name: str, cib: Cib, now: int, runs: int, repeats: int) -> None:
 
 
 def whole_folder(folder: Path) -> None:
-    """Measure all CIBs of a folder that hasim does not refuse."""
+    """Measure all supported CIBs in a folder."""
     real = real_milliseconds(folder, 3)
     ours = theirs = 0.0
     count = 0
@@ -64,7 +63,7 @@ def whole_folder(folder: Path) -> None:
 
 
 def main() -> None:
-    """Measure everything and print the table."""
+    """Run all measurements and print the table."""
     print(f"{'':<34} {'hasim':>13} {'real':>13} {'ratio':>10}")
     session = Session("tutorial")
     session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")

@@ -1,12 +1,11 @@
-"""The size of a new environment, and the time until JupyterLab answers and the first picture is there.
+"""Measure the size of a new environment and the startup times of JupyterLab and the Board.
 
 python benchmarks/startup.py [FOLDER]
 
-A virtual environment is made in FOLDER (a temporary one by default) from the pinned packages of the Binder image and
-this project, as Binder does. Then two times are measured, each in a new process: until JupyterLab answers, and until a
-kernel has the first picture of the first lesson's Board. Each is measured twice: before anything was imported (as on a
-machine that has just been started, except for the system's own caches) and after. The time that Binder needs to fetch
-the image and start the machine is not included.
+The pinned packages of the Binder image and this project are installed into a virtual environment in FOLDER (by default,
+a temporary directory). Two times are then measured, each in a new process: until JupyterLab responds, and until the
+first lesson's Board has its first frame. Each is measured twice, before and after bytecode has been cached. The time
+that Binder needs to pull the image and start the container is not included.
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ print(time.perf_counter() - begun)
 
 
 def main() -> None:
-    """Measure everything and print one line for each number."""
+    """Run all measurements and print one line for each."""
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(temporary)
         began = time.perf_counter()
@@ -50,7 +49,7 @@ def main() -> None:
 
 
 def install(environment: Path) -> str:
-    """Make the environment; returns the path of its Python."""
+    """Create the environment and return the path of its Python interpreter."""
     venv.create(environment, with_pip=True, clear=True)
     python = str(environment / ("Scripts" if sys.platform == "win32" else "bin") / "python")
     pip = [python, "-m", "pip", "install", "-q", "--no-compile"]
@@ -60,14 +59,14 @@ def install(environment: Path) -> str:
 
 
 def until_picture(python: str) -> float:
-    """Seconds from the start of a Python process to the first picture of a Board."""
+    """Return the number of seconds from the start of a Python process to the Board's first frame."""
     began = time.perf_counter()
     subprocess.run([python, "-c", PICTURE], check=True, stdout=subprocess.DEVNULL, cwd=ROOT.anchor)
     return time.perf_counter() - began
 
 
 def until_lab_answers(python: str, folder: Path) -> float:
-    """Seconds from the start of JupyterLab to its first answer."""
+    """Return the number of seconds from the start of JupyterLab to its first response."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
         port = listener.getsockname()[1]

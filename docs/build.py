@@ -77,7 +77,7 @@ def _add_figures(text: str, page: Path) -> str:
 
 
 def build(target: Path, chosen: list[str], live: bool) -> int:
-    """Build the site in `target`; returns the exit status of Sphinx. With `live`, lessons link to JupyterLite."""
+    """Build the site in `target` and return Sphinx's exit status. With `live`, lessons link to JupyterLite."""
     with tempfile.TemporaryDirectory() as folder:
         source = Path(folder) / "source"
         source.mkdir()

@@ -1,4 +1,4 @@
-"""The configuration of Sphinx. docs/build.py copies it to the folder from which the site is built."""
+"""Sphinx configuration, which docs/build.py copies to the build directory."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ html_favicon = "_static/hasim.svg"
 myst_heading_anchors = 4
 myst_enable_extensions = ["colon_fence"]
 
-default_role = "literal"  # in docstrings, `name` is code
+default_role = "literal"  # Render `name` in docstrings as code.
 autodoc_member_order = "bysource"
 autodoc_typehints = "description"
 autodoc_typehints_description_target = "documented"

@@ -1,7 +1,7 @@
-"""The lessons as pages to read: each notebook is run, and the output of its cells is kept.
+"""Execute the lesson notebooks and convert them to static pages.
 
-Below each cell that changed the cluster are its caption and its figure. Buttons and questions need a
-kernel: the text of a question is kept, and the top of the page says how to open the lesson live.
+Each cell that changes the cluster is followed by its caption and figure. Widgets require a kernel, so only the text of
+each question is included, and a note at the top of the page explains how to run the lesson.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ LANGUAGES = {"en": "Lessons", "ja": "レッスン"}
 PROCESSES = 2
 """The number of kernels that run at the same time."""
 TIMEOUT = 300
-"""The longest time, in seconds, that a cell may take."""
+"""The time limit of one cell, in seconds."""
 LIVE = {
     "en": "This is a read-only copy of the lesson. To use the Board, make predictions, and solve the exercises, "
     "run `hasim lab {name}`.",
@@ -37,14 +37,14 @@ PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコー�
 
 
 def names(lang: str = "en") -> list[str]:
-    """The names of the lessons, in order."""
+    """Return the names of the lessons in order."""
     return sorted(path.stem for path in (NOTEBOOKS / lang).glob("*.ipynb"))
 
 
 def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
-    """Run the lessons in each language, and write their pages, pictures and a list of them below `folder`.
+    """Run the lessons in each language, and write their pages, images, and index to `folder`.
 
-    `live`: each page has a button that opens the lesson to play.
+    If `live` is true, each page has a button that opens the lesson in JupyterLite.
     """
     chosen = list(lessons)
     for lang, title in LANGUAGES.items():
@@ -60,7 +60,7 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
 
 @dataclass
 class Lesson:
-    """A lesson in one language, which is run and written as a page to `folder`. `chosen` lists all such pages."""
+    """A lesson in one language, to be written as a page to `folder`. `chosen` lists all lessons in the build."""
 
     folder: Path
     lang: str
@@ -82,7 +82,7 @@ class Lesson:
 
     def _run(self, notebook: Any) -> None:
         with tempfile.TemporaryDirectory() as folder:
-            place = Path(folder, self.lang)  # a lesson uses the language of its folder
+            place = Path(folder, self.lang)  # The folder name determines the lesson's language.
             place.mkdir()
             client = NotebookClient(
                 notebook,
@@ -90,7 +90,8 @@ class Lesson:
                 kernel_name="python3",
                 resources={"metadata": {"path": str(place)}},
             )
-            client.execute(env=os.environ | {"HASIM_PREDICT": "off"})  # nobody can answer questions here
+            # Prediction questions cannot be answered in a batch run.
+            client.execute(env=os.environ | {"HASIM_PREDICT": "off"})
 
     def _page(self, notebook: Any) -> Iterator[str]:
         live = f"```{{note}}\n{LIVE[self.lang].format(name=self.name)}\n```"
@@ -124,7 +125,7 @@ class Lesson:
 
 
 def _code(source: str) -> str:
-    """A cell's code as a fenced block; text that is typed on a machine is not Python."""
+    """Format a cell as a fenced block. Cell magics contain shell commands, so they are not highlighted."""
     return _fenced(source, "text" if source.startswith("%%") else "python")
 
 
@@ -138,7 +139,7 @@ def _raw(text: str) -> str:
 
 
 def _question(states: Any, model: str) -> str:
-    """The text of a question that is answered with buttons, and its options; "" for any other widget."""
+    """Return the text and choices of a multiple-choice widget, or "" for any other widget."""
     children = states.get(model, {}).get("state", {}).get("children", ())
     inner = [states.get(child.removeprefix("IPY_MODEL_"), {}).get("state", {}) for child in children]
     asked = next((str(each["value"]) for each in inner if str(each.get("value", "")).startswith("<b>")), "")

@@ -27,7 +27,7 @@ PATIENT = """{
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   AbortSignal.timeout = (ms) => timeout(Math.max(ms, 60000));
 }"""
-"""Extends the load timeout of widget scripts, as anywidget's two seconds are too short on a busy machine."""
+"""JavaScript that extends anywidget's two-second load timeout, which is too short on a busy machine."""
 FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -67,7 +67,7 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
 })"""
 
 PLOT = ".hasim-plot[aria-busy=false] img"
-"""Matches the figure in the Plots tab once it is up to date."""
+"""The selector of the figure in the Plots tab once it is up to date."""
 
 BOARD = """\
 from hasim import Session
@@ -81,14 +81,14 @@ board
 
 
 def find_chromium() -> str | None:
-    """Return the path of a Chromium, or None."""
+    """Return the path of the Chromium executable, or None if it is not installed."""
     return next(
         (path for name in ("chromium", "chromium-browser", "google-chrome") if (path := shutil.which(name))), None
     )
 
 
 def find_free_port() -> int:
-    """Return a TCP port on loopback that nobody listens on."""
+    """Return an unused TCP port on the loopback interface."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
         return int(listener.getsockname()[1])
@@ -220,7 +220,7 @@ def write_notebook(path: Path, *sources: str) -> None:
 
 
 def open_notebook(page: Any, server: NotebookServer, path: str) -> None:
-    """Open a notebook in a JupyterLab workspace of its own and wait until its kernel is connected and idle."""
+    """Open a notebook in a new JupyterLab workspace and wait until its kernel is connected and idle."""
     page.goto(f"{server.address}/lab/workspaces/w{secrets.token_hex(3)}/tree/{path}?token={server.token}")
     page.wait_for_selector(".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Notebook")
     page.wait_for_function(READY)

@@ -24,7 +24,7 @@ SOURCE = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
 NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
 """Cases that were added to Pacemaker after `COMMIT`."""
 KINDS = ("xml", "summary", "scores", "exp", "dot")
-"""Folders of the suite: the input, and what is expected as text, scores and transition."""
+"""The folders of the suite, which hold the inputs and the expected summaries, scores, and graphs."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
 """Matches a case with extra options in the script that runs the suite."""
 

@@ -1,4 +1,4 @@
-"""Fixtures that tests of every room share."""
+"""Shared pytest fixtures."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from tests.support import oracle_cache
 from tests.support.cib_strategies import MORE
 from tests.support.digest_file import DigestFile
 
-# No time limits: they would judge the machine and what else runs there. No memory of earlier runs on this machine.
-# Hypothesis would derandomize on CI, and so generate other cases there than from the seed.
+# Disable deadlines, which depend on machine load, and the example database, which depends on earlier runs. Also disable
+# derandomization, which would make Hypothesis ignore the seed on CI.
 settings.register_profile(
     "hasim", derandomize=False, deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("hasim")
 
-# Hypothesis also draws numbers and texts that it finds in the modules loaded so far. Those depend on what ran before in
-# the same process, and change with hasim; without them a seed always draws the same.
+# Hypothesis also draws constants from the imported modules, which vary with test order and source changes. Disable this
+# so that a seed always generates the same examples.
 providers.HypothesisProvider._local_constants = providers.Constants()  # type: ignore[assignment]
 
 
@@ -33,23 +33,23 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Our own generators draw from the seed that Hypothesis is given; pyproject.toml gives the usual one."""
+    """Seed the test data generators with the Hypothesis seed, whose default is set in pyproject.toml."""
     support.SEED = int(config.getoption("--hypothesis-seed"))
     cache = getattr(config, "cache", None)
-    if cache is not None and support.SEED == 1 and not MORE:  # other draws are not asked about a second time
-        with suppress(OSError, sqlite3.Error):  # where nothing can be written, nothing is remembered
+    if cache is not None and support.SEED == 1 and not MORE:  # Cases from other seeds are unlikely to recur.
+        with suppress(OSError, sqlite3.Error):  # Run without a cache if the directory is not writable.
             oracle_cache.memory = oracle_cache.OracleCache(cache.mkdir("real-programs") / "answers.sqlite")
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup() -> None:
-    """Which answers of real programs a test uses is known, so that a failure can have them asked for anew."""
+    """Track the cached program outputs that a test uses, so that they can be invalidated if it fails."""
     if oracle_cache.memory is not None:
         oracle_cache.memory.begin()
 
 
 def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
-    """See `tests/support/oracle_cache.py`."""
+    """Invalidate the cached program outputs that a failed test used."""
     failed = call.excinfo is not None and not call.excinfo.errisinstance(pytest.skip.Exception)
     if oracle_cache.memory is not None and failed:
         oracle_cache.memory.forget()
@@ -57,13 +57,13 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
 
 @pytest.fixture
 def shared() -> Callable[..., Path]:
-    """`support.shared`: a recorded file or folder, or a skip."""
+    """A function that returns the path of reference data, or skips the test if it is missing."""
     return support.require_shared
 
 
 @pytest.fixture
 def real_program() -> Callable[[str], str]:
-    """`support.real_program`: the path of a real program, or a skip."""
+    """A function that returns the path of a real program, or skips the test if it is not installed."""
     return support.require_program
 
 

@@ -1,8 +1,10 @@
-"""A JupyterHub on this machine alone, for `benchmarks/hub.py`: never for people.
+"""Insecure local JupyterHub configuration for `benchmarks/hub.py`. Do not use it for a real class.
 
-Anybody gets in, all learners are one system user, and it ends by itself. For a class see `tljh.yaml` and `values.yaml`.
-Environment: HASIM_HUB_PLACE (its folder), HASIM_HUB_PORTS (public, hub, proxy), HASIM_HUB_PROXY (the proxy's command)
-and HASIM_HUB_SECONDS (when to end).
+It accepts any login, runs all servers as one system user, and shuts down after a timeout. For a real class, see
+`tljh.yaml` and `values.yaml`.
+
+It reads HASIM_HUB_DIR (working directory), HASIM_HUB_PORTS (public, hub, and proxy ports), HASIM_HUB_PROXY (proxy
+command), and HASIM_HUB_SECONDS (timeout) from the environment.
 """
 
 import os
@@ -13,7 +15,7 @@ from pathlib import Path
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
-place = Path(os.environ["HASIM_HUB_PLACE"])
+place = Path(os.environ["HASIM_HUB_DIR"])
 public, hub, proxy = os.environ["HASIM_HUB_PORTS"].split(",")
 seconds = float(os.environ.get("HASIM_HUB_SECONDS", "1800"))
 
@@ -29,7 +31,7 @@ c.ConfigurableHTTPProxy.pid_file = str(place / "proxy.pid")
 c.JupyterHub.authenticator_class = "dummy"
 c.Authenticator.allow_all = True
 
-# A class starts at the same moment; on a small machine the last server waits for all others.
+# All servers start at the same time, so the last one can take minutes on a small machine.
 c.JupyterHub.spawner_class = "simple"
 c.JupyterHub.concurrent_spawn_limit = 100
 c.Spawner.start_timeout = c.Spawner.http_timeout = 300
@@ -39,7 +41,7 @@ c.Spawner.environment = {"JUPYTER_CONFIG_PATH": str(Path(__file__).parent)}
 c.Spawner.env_keep = ["PATH", "PYTHONPATH", "LANG", "LC_ALL"]
 c.SimpleLocalProcessSpawner.home_dir_template = str(place / "home" / "{username}")
 
-# A server that is left behind ends by itself.
+# Shut down orphaned servers automatically.
 c.Spawner.args = ["--ServerApp.ip=127.0.0.1", f"--ServerApp.shutdown_no_activity_timeout={seconds:.0f}"]
 if getattr(os, "geteuid", lambda: 1)() == 0:
     c.Spawner.args += ["--allow-root"]

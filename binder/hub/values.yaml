@@ -19,19 +19,19 @@ singleuser:
     hasim: # an exact copy of binder/hub/jupyter_server_config.py
       mountPath: /usr/local/etc/jupyter/jupyter_server_config.py
       stringData: |
-        """What each learner's Jupyter server does with hasim: the same file on every hub.
+        """Jupyter Server configuration for each learner's server, shared by all hub deployments.
 
-        The Littlest JupyterHub: /opt/tljh/user/etc/jupyter/jupyter_server_config.py. In a container: /usr/local/etc/jupyter/.
+        On The Littlest JupyterHub, install it in /opt/tljh/user/etc/jupyter/. In a container, use /usr/local/etc/jupyter/.
         """
 
         from hasim.course.notebooks import copy_lessons, get_learner_folder
 
         c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
-        # The learner's own copy of the lessons, in HASIM_LESSONS or ~/hasim-lessons. What is there already is left alone.
+        # Copy the lessons to HASIM_LESSONS or ~/hasim-lessons. Existing files are not overwritten.
         copy_lessons(get_learner_folder())
 
-        # A lesson that was closed gives its memory back. The session is in its file: the Board offers to resume.
+        # Cull the kernels of closed notebooks to free memory. The Board can resume the session from its autosave file.
         c.MappingKernelManager.cull_idle_timeout = 1200
         c.MappingKernelManager.cull_interval = 120
         c.MappingKernelManager.cull_connected = False

@@ -36,7 +36,7 @@ KERNEL = ("micropip", "packaging", "ipython", "traitlets", "typing-extensions")
 LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas", "pillow")
 """Requirements that the browser downloads from Pyodide's distribution."""
 FONT_PACKAGE = "matplotlib-fontja"
-"""Not in Pyodide's distribution, so the site serves it."""
+"""The Japanese font package, which the site serves because Pyodide's distribution lacks it."""
 NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
 """Requirements that are not loaded when the kernel starts."""
 OPTIONAL_EXTENSIONS = ("markupsafe",)

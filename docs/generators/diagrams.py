@@ -29,7 +29,7 @@ Traits = dict[str, Any]
 
 
 class Moment(NamedTuple):
-    """A lesson, the id of a cell, and a test for the frame of its animation. The last matching frame is used."""
+    """A lesson, a cell ID, and a predicate that selects an animation frame. The last matching frame is used."""
 
     lesson: str
     cell: str

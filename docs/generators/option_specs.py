@@ -36,7 +36,7 @@ def list_option_summaries() -> tuple[OptionSummary, ...]:
 
 
 def _tools() -> Iterator[OptionSummary]:
-    """Yield the cluster's tools, from their definitions."""
+    """Yield the summaries of the cluster tools."""
     for spec in list_tools():
         yield _spec(spec.name, spec.options)
 
@@ -79,7 +79,7 @@ def _in_module(tree: ast.Module) -> Iterator[OptionSummary]:
             read = [part for option in given for part in ast.walk(option)]
             names = {part.id for part in read if isinstance(part, ast.Name)}
             if names - constants.keys() or any(isinstance(part, ast.JoinedStr) for part in read):
-                continue  # one call for many programs, such as those of LVM
+                continue  # This call is shared by several programs, such as the LVM tools.
 
             def value(node: ast.expr) -> object:
                 return ast.literal_eval(constants[node.id] if isinstance(node, ast.Name) else node)

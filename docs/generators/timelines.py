@@ -36,7 +36,7 @@ HEAL: Data = {"fault": "heal", "between": ["node1", "node2"]}
 class TimelineEvent:
     """An observable event and its recorded time, in seconds since the trigger.
 
-    `least` and `most` bound its delay after the earlier event labelled `since`, or else after the trigger.
+    `least` and `most` bound its delay after the earlier event labeled `since`, or else after the trigger.
     """
 
     what: str
@@ -48,7 +48,7 @@ class TimelineEvent:
 
 @dataclass(frozen=True, slots=True)
 class IncidentTimeline:
-    """A recorded incident: its set-up, its trigger, and the observed events in order."""
+    """A recorded incident with its setup, its trigger, and the observed events in order."""
 
     step: str
     title: str

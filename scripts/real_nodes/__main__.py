@@ -1,7 +1,7 @@
-"""Play sessions on real nodes and compare them with the simulation.
+"""Record sessions on real nodes and compare them with the simulation.
 
     python -m scripts.real_nodes play --seeds 1-60 --at-once 4 FOLDER    record random sessions (as root, 2 min each)
-    python -m scripts.real_nodes play FOLDER --again FILE...             record written or recorded sessions
+    python -m scripts.real_nodes play FOLDER --again FILE...             record existing session files
     python -m scripts.real_nodes compare FOLDER                          compare every state, output and exit status
     python -m scripts.real_nodes keep FILE... FOLDER                     copy recordings for use as test data
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 Ask = Callable[[str, str], str]
-"""Runs a line on a node and returns what it printed."""
+"""A function that runs a command on a node and returns its standard output."""
 VIP = "192.168.0.203"
 ROLES = ("Started", "Promoted", "Unpromoted")
 LIMIT = 1_000_000

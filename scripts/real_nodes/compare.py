@@ -16,7 +16,7 @@ from scripts.real_nodes.cluster_state import read_cluster_state
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
-"""The number of replies that a cleanup is still waiting for, which is nondeterministic."""
+"""Matches cleanup output about pending replies, whose number is nondeterministic."""
 REMARKS = ("state", "answer", "time")
 OTHER_CHECKS = ("contains", "expect", "lines")
 """The checks in `tests/data/recorded-sessions`, which has its own format."""
@@ -51,7 +51,7 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
                     yield number, name, line["answer"][name], value
         if "state" in line:
             late = line.get("time", 0) - world.time / 1000
-            if late > 0:  # what expires has expired on both
+            if late > 0:  # Catch up with the recording so that the same timers have expired.
                 world = run_step(world, parse_input({"wait": late}, world.nodes)).world
             ours = read_state(world)
             for name in sorted({*ours, *line["state"]}):

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The fence agent for `switch.py`, installed under the names of agents with the same parameters.
 
-Pacemaker gives an action and parameters as lines NAME=VALUE on standard input.
+Pacemaker passes the action and the parameters as NAME=VALUE lines on standard input.
 """
 
 import os
@@ -65,7 +65,7 @@ def turn(given: dict[str, str], wanted: str) -> bool:
 
 
 def main() -> int:
-    """Exit status: 0 done, 1 failed, 2 (of `status`) the outlet is off."""
+    """Run the action. Return 0 on success, 1 on failure, or 2 if `status` finds the outlet off."""
     given = dict(line.strip().split("=", 1) for line in sys.stdin if "=" in line) if not sys.argv[1:] else {}
     action = given.get("action", sys.argv[-1].removeprefix("--action=").removeprefix("-o"))
     if action == "metadata":
@@ -75,7 +75,7 @@ def main() -> int:
         time.sleep(float(given.get("delay", 0)))
         done = turn(given, "off" if action == "reboot" else action)
         if done and action == "reboot":
-            turn(given, "on")  # the node was off: whether it comes back does not matter
+            turn(given, "on")  # Fencing has succeeded even if the node does not power on again.
         return 0 if done else 1
     reply = ask(given, "status" if action == "status" else "list")
     if action == "list":

@@ -1,7 +1,7 @@
 """Real cluster nodes on this machine, each a set of Linux namespaces with an overlay file system.
 
-Root only. The machine has the packages pacemaker, corosync, crmsh, pcs, resource-agents, apache2, iproute2 and
-iputils-ping installed. Hosts have the addresses, the corosync.conf and the names that the simulated ones have.
+This requires root and the packages pacemaker, corosync, crmsh, pcs, resource-agents, apache2, iproute2, and
+iputils-ping. The hosts use the same names, addresses, and corosync.conf as the simulated nodes.
 """
 
 from __future__ import annotations
@@ -31,10 +31,10 @@ ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.1
 FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
 """The host addresses in order of assignment; Pacemaker Remote nodes follow the cluster members."""
 REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
-"""The program of the package pacemaker-remote, which cannot be installed beside Pacemaker."""
+"""The daemon from the pacemaker-remote package, which cannot be installed together with Pacemaker."""
 FAULTS = ("power-off", "power-on", "unplug", "plug", "cut", "heal", "unreachable", "reachable", "host-down", "host-up")
 NO_ANSWER = "no answer in time\n"
-"""The standard error of a command that was killed because it did not end."""
+"""The standard error reported for a command that timed out."""
 NOBODY = "02:00:00:00:de:ad"
 """An unused MAC address; packets sent to it are silently dropped."""
 MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
@@ -80,7 +80,7 @@ COLOURS = re.compile(r"\x1b\[[0-9;]*m")
 SWITCHING = 1
 """The delay of the power switch, in seconds."""
 PRIORITY = -10
-"""The scheduling priority of hosts, regardless of this process's own: late responses count as failures."""
+"""The niceness of the hosts, regardless of that of this process. Slow responses would count as failures."""
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
@@ -119,14 +119,15 @@ class NamespaceHosts:
         self.remotes = tuple(remotes)
         self.names = (*self.members, *self.remotes)
         self.addresses = dict(zip(self.names, FREE, strict=False))
-        self._first: dict[str, int] = {}  # the first process of each host that is on, as this machine numbers it
+        self._first: dict[str, int] = {}  # The PID of each running host's init process, in this PID namespace.
         self._holders: dict[str, subprocess.Popen[bytes]] = {}
-        self._lost: set[tuple[str, str]] = set()  # (node, address) between which nothing arrives
+        self._lost: set[tuple[str, str]] = set()  # The (node, address) pairs whose traffic is dropped.
         self._unplugged: set[str] = set()
-        self._booting: dict[str, threading.Event] = {}  # has power again; the event says that it lost it once more
+        # The booting hosts, each with an event that is set if power is cut again.
+        self._booting: dict[str, threading.Event] = {}
         self._boots = ThreadPoolExecutor(
             len(self.names)
-        )  # a host ends with the thread that has started it, so these stay
+        )  # A host exits with the thread that started it, so these threads must persist.
 
     def __enter__(self) -> NamespaceHosts:
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -169,7 +170,7 @@ class NamespaceHosts:
         return bool(self._booting)
 
     def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> HostOutput:
-        """Run a line in a node's shell."""
+        """Run a shell command on a node."""
         first = self._first.get(name)
         if first is None:
             return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
@@ -177,7 +178,7 @@ class NamespaceHosts:
         return _call(*enter, "bash", "-c", line, timeout=timeout, given=given)
 
     def write(self, name: str, path: str, text: str) -> HostOutput:
-        """Save a file on a node."""
+        """Write a file on a node."""
         return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", given=text)
 
     def power_on(self, name: str) -> None:
@@ -210,7 +211,7 @@ class NamespaceHosts:
         if name in self._booting:
             self._booting.pop(name).set()
         if name in self._first:
-            if name != "gateway":  # first, or the kernel would still tell others that connections are closed
+            if name != "gateway":  # Remove the link first, or the kernel would notify peers of closed connections.
                 self._at_gateway(f"ip link del {name}")
             os.kill(self._first.pop(name), signal.SIGKILL)
             self._holders.pop(name).wait()
@@ -301,7 +302,7 @@ class NamespaceHosts:
         modules = "\n".join(
             f"LoadModule {module}_module /usr/lib/apache2/modules/mod_{module}.so" for module in MODULES
         )
-        # Multicast would pass where `cut` has taken the way between two addresses.
+        # Use unicast, because the `cut` fault does not block multicast.
         conf = format_corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
         files = {
             "/etc/hostname": f"{name}\n",

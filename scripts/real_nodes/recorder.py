@@ -21,7 +21,7 @@ QUIET = 7
 SEEN = 14
 """Seconds after the last input by which every 10-second monitor has run."""
 REACHED = 32
-"""The same when a ping must first time out or recover."""
+"""The corresponding delay for faults after which a ping must time out or recover."""
 LIMIT = 150
 BUSY = """\
 until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
@@ -35,13 +35,13 @@ pidof corosync >/dev/null && pidof pacemakerd >/dev/null || exit
 for daemon in based fenced execd attrd schedulerd controld; do
     pidof pacemaker-$daemon >/dev/null || echo pacemaker-$daemon
 done"""
-"""Lists the Pacemaker daemons that should be running but are not."""
+"""A shell script that lists the Pacemaker daemons that should be running but are not."""
 NOT_PROVIDED = (": command not found", "is not known here")
 """The errors for a program that is not installed, and for a request that `systemctl.sh` does not implement."""
 
 
 class NondeterministicRunError(Exception):
-    """The run hit a nondeterministic behaviour that the simulation does not model."""
+    """The run hit nondeterministic behavior that the simulation does not model."""
 
 
 def record(session: Path, recording: Path, folder: Path) -> None:
@@ -60,7 +60,7 @@ def _begin(hosts: NamespaceHosts, head: Line) -> None:
     """Set up the header's scenario. As in the simulation, all nodes start together and the first is DC."""
     first, *others = hosts.members
     hosts.start(*hosts.names)
-    # The controller that has used most processor time wins the election, so the first one gets something to do.
+    # The controller with the most CPU time wins the election, so put load on the first node.
     hosts.run(first, BUSY)
     online = dict.fromkeys(hosts.members, "online")
     _until(
@@ -95,7 +95,7 @@ def _order_states(hosts: NamespaceHosts) -> None:
 
 
 def _site(hosts: NamespaceHosts) -> list[str]:
-    """Return where the web server runs."""
+    """Return the nodes that run the web server."""
     return [name for name in hosts.names if hosts.run(name, WEB).stdout]
 
 
@@ -135,7 +135,7 @@ class SessionRecorder:
     def __init__(self, hosts: NamespaceHosts) -> None:
         self.hosts = hosts
         self._begun = time.monotonic()
-        self._seen_from = self._begun  # when every monitor will have run since the last input
+        self._seen_from = self._begun  # The time by which every monitor will have run since the last input.
 
     def play(self, line: Line) -> Line:
         """Apply one input and return it with its output or, for a settle input, the resulting state."""
@@ -174,7 +174,7 @@ class SessionRecorder:
                 raise NondeterministicRunError(f"{', '.join(missing)} was not started again on {name}")
 
     def _ask(self, at: str, line: str) -> str:
-        """Return a line's output, with a timeout because a disconnected Pacemaker Remote node blocks for minutes."""
+        """Return a command's output, skipping cluster queries on Pacemaker Remote nodes, where they can block."""
         about_cluster = line.startswith(("crm_mon", "cibadmin"))
         return "" if about_cluster and at in self.hosts.remotes else self.hosts.run(at, line).stdout
 

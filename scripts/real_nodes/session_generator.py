@@ -78,7 +78,7 @@ pcs resource delete d1
 pcs resource move d1 {node} | pcs resource clear d1
 pcs constraint location d1 prefers {node}={score}
 pcs constraint colocation add d1 with web INFINITY"""
-"""The same for a resource that the learner created."""
+"""Commands, and the commands that revert them, for a resource that the learner created."""
 MAKING = (
     "crm configure primitive d1 ocf:pacemaker:Dummy op monitor interval=10s",
     "pcs resource create d1 ocf:pacemaker:Dummy",
@@ -235,7 +235,7 @@ class SessionGenerator:
             kinds += [("power-off", "power-on", [{"node": node}])] * 3
         breaks, repairs, places = self.chance.choice(kinds)
         self.off |= {node} if breaks == "power-off" else set()
-        if breaks != "host-down":  # when the gateway is back, it is chance which node notices first and gets the site
+        if breaks != "host-down":  # It is nondeterministic which node first detects that the gateway has recovered.
             self.repairs.append([{"fault": repairs, **place} for place in places])
         return [{"fault": breaks, **place} for place in places]
 

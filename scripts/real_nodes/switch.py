@@ -26,13 +26,13 @@ class PowerOutlets:
     boards: Mapping[str, str]
     """The address of each machine's BMC."""
     on: Callable[[str], bool]
-    """Whether an outlet has power."""
+    """A function that returns whether a machine's outlet has power."""
     turn: Callable[[str, str], None]
-    """Switch a machine `off` or `on`."""
+    """A function that switches a machine `off` or `on`."""
 
 
 def listen_in_namespace(first: int) -> socket.socket:
-    """Return a socket that listens for fence agents in the network namespace of the process `first`."""
+    """Return a socket that listens for fence agents in the network namespace of the given process."""
     sockets: list[socket.socket] = []
 
     def open_it() -> None:
@@ -41,7 +41,7 @@ def listen_in_namespace(first: int) -> socket.socket:
             sockets.append(socket.create_server(("", PORT), backlog=16))
         os.close(network)
 
-    # A thread of its own enters the network, so that the others stay where they are.
+    # Enter the namespace in a separate thread so that the other threads are not affected.
     entering = threading.Thread(target=open_it)
     entering.start()
     entering.join()
@@ -83,7 +83,7 @@ class PowerSwitchServer:
                 answer = self._do(self._machine(plug, line.getsockname()[0]), command)
                 line.sendall(f"{answer}\n".encode())
             except OSError:
-                return  # who asked has lost its power, or the way to it is cut
+                return  # The client has lost power or network connectivity.
 
     def _machine(self, plug: str, address: str) -> str:
         """Return the machine for an outlet requested at this address, or "" if there is none."""

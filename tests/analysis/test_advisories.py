@@ -47,7 +47,7 @@ def collect_advisories(text: str) -> list[AvoidableInterruption]:
     return [item for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for item in some]
 
 
-def test_failback_without_stickiness() -> None:
+def test_failback_without_stickiness_is_reported() -> None:
     (advisory,) = collect_advisories(MOVED)
     assert (advisory.kind, advisory.service, advisory.nodes) == ("moves-back", "app", ("a",))
     assert [event.key for event in advisory.trace.events] == ["standby:a", "online:a"]
@@ -63,13 +63,13 @@ def test_unavoidable_failback_is_not_reported() -> None:
     assert not collect_advisories(MOVED.replace("50: a", "inf: a"))
 
 
-def test_clone_restart_without_interleave() -> None:
+def test_clone_restart_without_interleave_is_reported() -> None:
     (advisory,) = collect_advisories(CLONES)
     assert (advisory.kind, advisory.service, advisory.nodes) == ("restarts-everywhere", "c-high", ("a", "b"))
     assert not collect_advisories(CLONES.replace("clone c-high high", "clone c-high high meta interleave=true"))
 
 
-def test_address_leaves_promoted_instance() -> None:
+def test_address_leaving_promoted_instance_is_reported() -> None:
     (advisory,) = collect_advisories(WRITERS)
     address, clone = advisory.trace.outcomes
     assert (advisory.kind, advisory.service, clone.service) == ("astray", "vip", "ms-db")
@@ -78,7 +78,7 @@ def test_address_leaves_promoted_instance() -> None:
     assert not collect_advisories(WRITERS.replace("vip ms-db", "vip ms-db:Master"))
 
 
-def test_address_is_misplaced_initially() -> None:
+def test_initially_misplaced_address_is_reported() -> None:
     homes = "location home vip 200: a\nlocation main ms-db rule $role=Master 2000: #uname eq b\n"
     (advisory,) = collect_advisories(WRITERS + homes)
     assert not advisory.trace.events

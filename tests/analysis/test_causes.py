@@ -1,4 +1,4 @@
-"""The report names the setting that is wrong, not only its symptom."""
+"""Tests that the report names the incorrect setting as well as its symptom."""
 
 from __future__ import annotations
 
@@ -40,18 +40,18 @@ def check(monkeypatch: pytest.MonkeyPatch, text: str, *faults: Disturbance) -> s
     return " ".join(output.text.split())
 
 
-def test_fencing_level_with_unknown_device(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unknown_device_in_fencing_level_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, f"{BASE}{APP}fencing_topology a: power,pover b: power", POWER_LOSS)
     assert "is missing, disabled, or unable to fence it (devices: pover)" in report
 
 
-def test_lost_tie_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lost_tie_with_diskless_sbd_suggests_quorum_device(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, build_sbd_script("a b", "stonith-watchdog-timeout=10"), POWER_LOSS)
     assert "auto_tie_breaker favors the other half" in report
     assert "Prevention (tested): add a quorum device" in report
 
 
-def test_ignored_quorum_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ignored_quorum_with_diskless_sbd_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
     script = build_sbd_script("a b c", "stonith-watchdog-timeout=10 no-quorum-policy=ignore")
     assert "SBD does not reset a node that loses quorum" in check(monkeypatch, script, Disturbance("cut", "a", "b"))
 
@@ -62,13 +62,13 @@ def test_unset_watchdog_timeout_is_one_error(monkeypatch: pytest.MonkeyPatch) ->
     assert "pcmk_host_list" not in report
 
 
-def test_short_watchdog_timeout_is_a_known_reason(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_short_watchdog_timeout_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, build_sbd_script("a b c", "stonith-watchdog-timeout=2 --force"))
     assert "shorter than SBD_WATCHDOG_TIMEOUT" in report
     assert "reason is unknown" not in report
 
 
-def test_missing_ordering_is_the_cause(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_ordering_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, BASE + DRBD + GROUP + COLOCATION)
     assert "fs needs drbd, but no ordering constraint" in report
     assert "cleanup" not in report
@@ -96,7 +96,7 @@ def test_missing_constraints_are_listed(text: str, expected: list[str]) -> None:
 
 
 @pytest.mark.parametrize(("name", "count"), [("pingdd", 1), ("pingd", 0), ("ready", 0)])
-def test_misspelled_node_attribute(name: str, count: int) -> None:
+def test_misspelled_node_attribute_is_reported(name: str, count: int) -> None:
     ping = "primitive ping ocf:pacemaker:ping params host_list=10.0.0.1\nclone pings ping\n"
     config = parse_config(f"{BASE}{APP}{ping}location uplink app rule -inf: {name} lte 0")
     assert sum(f"{name} (pingd?)" in line for line in config.list_assumptions()) == count

@@ -62,7 +62,7 @@ def test_single_fault_fails_check_unless_in_baseline(
     assert suite.get("failures") == "1"
 
 
-def test_saved_findings_replay(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_saved_findings_can_be_replayed(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     folder = tmp_path / "found"
     assert main(["check", given, "--seconds", "0", "--save", str(folder), "--verbose"]) == 1
     printed = capsys.readouterr().out
@@ -202,7 +202,7 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
     assert any("skipped because the check timed out" in words for words in report.describe_limits("en"))
 
 
-def test_invalid_baseline_is_named(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_invalid_baseline_error_includes_path(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     baseline = tmp_path / "accepted.json"
     baseline.write_text("no JSON")
     assert main(["check", given, "--baseline", str(baseline)]) == 65

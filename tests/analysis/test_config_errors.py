@@ -1,4 +1,4 @@
-"""Mistakes that no simulated outage reveals still reach the verdict or the assumptions."""
+"""Tests that configuration errors are reported even if no simulated outage reveals them."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def only_power_losses(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
     ids=["correct", "host-map", "banned-device", "banned-service"],
 )
-def test_idle_node_must_be_usable(text: str, failures: tuple[str, ...]) -> None:
+def test_unusable_idle_node_fails_check(text: str, failures: tuple[str, ...]) -> None:
     search = OutageSearch(parse_config(text).create_session())
     list(search.run(lambda: False, max_depth=1))
     assert search.assess().failures == failures
@@ -81,7 +81,7 @@ def test_comparison_fails_for_new_error_only() -> None:
         (DRBD + "colocation together inf: app fs disks:Master", False),
     ],
 )
-def test_errors_that_need_no_simulation(text: str, is_error: bool) -> None:
+def test_static_config_errors_are_detected(text: str, is_error: bool) -> None:
     errors = find_config_errors(parse_config(BASE + text).cib, 0)
     assert len(errors) == is_error
     assert all(error.subject in error.describe(lang) for error in errors for lang in ("en", "ja"))
@@ -99,7 +99,7 @@ def test_errors_that_need_no_simulation(text: str, is_error: bool) -> None:
         ("ocf:acme:nginx2", ""),
     ],
 )
-def test_misspelled_agent_is_a_gap(agent: str, suggestion: str) -> None:
+def test_misspelled_agent_gets_suggestion(agent: str, suggestion: str) -> None:
     gaps = parse_config(f"{BASE}primitive other {agent}").list_gaps()
     assert [f"mean {suggestion}?" in gap for gap in gaps] == [True] * bool(suggestion)
 
@@ -122,7 +122,7 @@ def test_assumptions_name_suspicious_settings(text: str, expected: str) -> None:
     assert [expected in line for line in added] == [True]
 
 
-def test_correct_configuration_has_no_remarks() -> None:
+def test_valid_configuration_has_no_spelling_warnings() -> None:
     assert not any("misspelled" in line for line in parse_config(Session("tutorial").cib().text()).list_assumptions())
 
 
@@ -131,7 +131,7 @@ def test_report_names_initial_node() -> None:
     assert "Initial placement: app (b)." in output.text
 
 
-def test_disabled_fence_device_is_the_cause() -> None:
+def test_disabled_fence_device_is_reported_first() -> None:
     config = parse_config(BASE.replace("pcmk_delay_max=30", "meta target-role=Stopped"))
     output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     text = " ".join(output.text.split())
@@ -150,7 +150,7 @@ def test_disabled_fence_device_is_the_cause() -> None:
         (["fence_ipmilan params ip=h pcmk_host_list=a", "fence_ipmilan params ip=h ipport=6 pcmk_host_list=b"], 0),
     ],
 )
-def test_fence_device_must_not_target_another_node(devices: list[str], count: int) -> None:
+def test_fence_device_with_wrong_target_is_an_error(devices: list[str], count: int) -> None:
     text = BASE + "".join(f"primitive f{number} stonith:{device}\n" for number, device in enumerate(devices))
     assert len(find_config_errors(parse_config(text).cib, 0)) == count
 
@@ -159,7 +159,7 @@ def test_fence_device_must_not_target_another_node(devices: list[str], count: in
     ("setting", "expected"),
     [("10", "shorter than SBD_WATCHDOG_TIMEOUT (30 s)"), ("0", "watchdog-only SBD requires stonith-watchdog-timeout")],
 )
-def test_watchdog_timeout_is_the_cause(setting: str, expected: str) -> None:
+def test_invalid_watchdog_timeout_is_diagnosed(setting: str, expected: str) -> None:
     config = parse_config(
         "pcs cluster setup c b a c\npcs stonith sbd enable SBD_WATCHDOG_TIMEOUT=30\n"
         f"pcs property set stonith-watchdog-timeout={setting} --force\n"
@@ -169,7 +169,7 @@ def test_watchdog_timeout_is_the_cause(setting: str, expected: str) -> None:
     assert expected in " ".join(output.text.split())
 
 
-def test_disabling_a_service_is_worse() -> None:
+def test_disabling_service_fails_comparison() -> None:
     old, new = (parse_config(f"{BASE}primitive db Dummy meta target-role={role}") for role in ("Started", "Stopped"))
     output = run_comparison(old, new, CheckOptions(), lambda done, total: None)
     assert output.result.verdict is Verdict.FAIL
@@ -189,7 +189,7 @@ def test_duplicate_address_is_an_error() -> None:
     assert "exists even without a fault" in diagnosis.cause
 
 
-def test_offline_node_is_named() -> None:
+def test_offline_node_is_listed_in_assumptions() -> None:
     session = parse_config(BASE).create_session()
     session.run("a", "systemctl stop pacemaker")
     session.settle()

@@ -135,7 +135,7 @@ def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_pending_timer_is_not_a_livelock(world: World) -> None:
-    """For example, a resource is retried until its failure expires."""
+    """Transitions can repeat while a timer is pending, as when a resource is retried until its failure expires."""
     sim, detector = Simulation(world), LivelockDetector()
     sim.schedule(60_000, events.RecheckDue(), "node1")
     for _ in range(2 * WARMUP_TRANSITIONS):

@@ -37,7 +37,7 @@ PRIORITY_DELAY = f"{SWITCH}\nproperty priority-fencing-delay=15s\n"
         f"node 3: c\n{SWITCH}\nproperty no-quorum-policy=ignore",
     ],
 )
-def test_equal_delays_race(text: str) -> None:
+def test_equal_delays_cause_fence_race(text: str) -> None:
     assert find_fence_race(Session.from_config(CLUSTER + text).world) == ("a", "b")
 
 
@@ -55,7 +55,7 @@ def test_equal_delays_race(text: str) -> None:
         "primitive f stonith:meatware",
     ],
 )
-def test_no_race(text: str) -> None:
+def test_no_fence_race_is_detected_in_safe_configurations(text: str) -> None:
     assert find_fence_race(Session.from_config(CLUSTER + text).world) is None
 
 
@@ -95,14 +95,14 @@ def network_faults(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
     ids=["race", "race-and-failure", "delay", "qdevice", "two-links", "misspelled"],
 )
-def test_verdict(
+def test_verdict_depends_on_fencing_and_corosync_settings(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], text: str, conf: str, status: int, expected: str
 ) -> None:
     assert check(tmp_path, text, conf) == status
     assert expected in " ".join(capsys.readouterr().out.split())
 
 
-def test_second_link_and_qnetd_are_among_the_faults() -> None:
+def test_major_faults_include_second_link_and_qnetd() -> None:
     world = Session.from_config(CLUSTER + SWITCH, corosync_conf=format_conf(quorum=DEVICE, links=2)).world
     for fault in (
         Disturbance("unplug-second", "a"),

@@ -129,7 +129,7 @@ def test_cut_without_fencing_duplicates_address() -> None:
     ]
 
 
-def test_forgotten_move_then_power_failure() -> None:
+def test_leftover_move_constraint_causes_outage_on_power_loss() -> None:
     traces = create_search().run(2, lambda: True)
     trace = next(trace for trace in traces if list_keys(trace) == ["move:web", "power-off:node2"])
     assert [outcome.verdict for outcome in trace.outcomes] == [ServiceVerdict.DOWN]

@@ -1,4 +1,4 @@
-"""An incomplete analysis never passes, and findings name their real cause."""
+"""Tests that an incomplete analysis never passes and that findings report the root cause."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def test_safe_cluster_passes_with_assumptions_first(tmp_path: Path, capsys: pyte
 
 
 @pytest.mark.usefixtures("few_faults")
-def test_lost_command_is_inconclusive_in_every_format(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_failed_command_is_inconclusive_in_every_format(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert check(tmp_path, LOST) == 2
     assert capsys.readouterr().out.startswith("INCONCLUSIVE")
     assert check(tmp_path, LOST, options=("--format", "junit")) == 2
@@ -82,14 +82,14 @@ def test_lost_command_is_inconclusive_in_every_format(tmp_path: Path, capsys: py
 
 
 @pytest.mark.usefixtures("few_faults")
-def test_lost_command_is_remembered_by_a_saved_session() -> None:
+def test_failed_command_is_preserved_in_saved_session() -> None:
     with pytest.warns(UserWarning, match="failed"):
         session = Session.from_config(LOST)
     assert search_single_faults(Session.loads(session.dumps())).assess().verdict is Verdict.INCONCLUSIVE
     assert search_single_faults(Session.from_config(SAFE)).assess().verdict is Verdict.PASS
 
 
-def test_comparison_with_a_lost_line_is_inconclusive(tmp_path: Path) -> None:
+def test_comparison_with_unparsed_line_is_inconclusive(tmp_path: Path) -> None:
     single = "node a\nproperty stonith-enabled=false\n" + APP
     assert check(tmp_path, single, single + "colocaton typo inf: app other\n") == 2
 
@@ -114,7 +114,7 @@ def test_params_keyword_of_old_pcs_scripts_is_ignored(command: str) -> None:
     "text",
     ["[root@a ~]# crm configure show\n{}[root@a ~]# \n", "crm(live/a)configure# show\n{}crm(live/a)configure# quit\n"],
 )
-def test_prompts_in_a_transcript_are_no_loss(text: str) -> None:
+def test_shell_prompts_in_transcript_are_ignored(text: str) -> None:
     assert parse_config(text.format(UNFENCED + APP)).list_gaps() == []
 
 
@@ -153,12 +153,12 @@ def test_dead_worker_is_inconclusive_but_loses_no_results() -> None:
 
 
 @pytest.mark.usefixtures("few_faults")
-def test_resource_that_cannot_be_broken_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_untested_resource_failure_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [])
     assert ["app fails on" in gap for gap in search_single_faults(Session.from_config(SAFE)).assess().gaps] == [True]
 
 
-def test_instance_of_a_unique_clone_can_be_broken() -> None:
+def test_unique_clone_instance_failure_can_be_injected() -> None:
     search = OutageSearch(Session.from_config(f"{UNFENCED}{APP}clone apps app meta globally-unique=true\n"))
     assert not any("could not be simulated" in gap for gap in search.assess().gaps)
 
@@ -173,7 +173,7 @@ def test_clone_is_active_twice_in_an_unfenced_partition(meta: str, twice: bool) 
 
 
 @pytest.mark.parametrize("agent", ["ocf:pacemaker:Stateful", "ocf:linbit:drbd"])
-def test_other_winner_of_a_fence_race_keeps_its_promotion_score(agent: str) -> None:
+def test_either_fence_race_winner_keeps_promotion_score(agent: str) -> None:
     search = OutageSearch(
         Session.from_config(
             "node a\nnode b\nprimitive st stonith:fence_apc params ip=10.0.0.9 pcmk_delay_max=30\n"
@@ -193,7 +193,7 @@ def test_forecast_difference_is_inconclusive(monkeypatch: pytest.MonkeyPatch) ->
     assert "app: forecast a; simulated b" in OutageSearch(session).assess().gaps[0]
 
 
-def test_scheduler_alone_cannot_pass(tmp_path: Path) -> None:
+def test_scheduler_only_analysis_is_inconclusive(tmp_path: Path) -> None:
     assert check(tmp_path, UNFENCED + APP + "clone many app meta clone-max=101\n") == 2
 
 
@@ -235,7 +235,7 @@ def test_analysis_leaves_the_session_unchanged() -> None:
 
 
 @pytest.mark.parametrize("interval", [500, 3600, 86400])
-def test_slow_monitor_delays_recovery_and_is_named(interval: int) -> None:
+def test_slow_monitor_delays_recovery_and_is_reported(interval: int) -> None:
     slow = f"primitive addr IPaddr2 params ip=10.49.0.5 cidr_netmask=32 op monitor interval={interval}\n"
     text = f"{UNFENCED}primitive app Dummy op monitor interval=7200\n{slow}group all app addr\n"
     search = OutageSearch(parse_config(text).create_session())
@@ -263,7 +263,7 @@ def diagnose(text: str, event: Disturbance) -> Diagnosis:
     return diagnose_trace(space, (FaultTrace((event,), summary.outages, (summary.inputs,)), "en"))
 
 
-def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
+def test_missing_promoted_monitor_is_diagnosed() -> None:
     database = "primitive db ocf:acme:database op monitor interval=10s\nclone dbs db meta promotable=true\n"
     diagnosis = diagnose(
         f"{UNFENCED}{database}location first dbs role=Promoted 100: a\n", Disturbance("fails", "a", "db")
@@ -272,7 +272,7 @@ def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
     assert "db:Promoted" in diagnosis.prevention
 
 
-def test_unreachable_node_is_the_cause_rather_than_a_score() -> None:
+def test_diagnosis_blames_unreachable_node_instead_of_score() -> None:
     text = "node a\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=3000\n" + APP
     assert "clients cannot reach" in diagnose(text, Disturbance("unplug", "a")).cause
 

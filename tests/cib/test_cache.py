@@ -1,4 +1,4 @@
-"""What is remembered of an element belongs to that element alone."""
+"""Tests for the cache that is keyed by element identity."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from hasim.cib import Element
 from hasim.cib.identity_cache import cache_by_identity
 
 
-def test_each_element_is_asked_for_once() -> None:
+def test_result_is_computed_once_per_element() -> None:
     asked: list[str] = []
 
     @cache_by_identity(3)
@@ -17,6 +17,6 @@ def test_each_element_is_asked_for_once() -> None:
     kept = Element("a", {"id": "kept"})
     assert [name(kept), name(kept)] == ["kept", "kept"]
     assert asked == ["kept"]
-    # Most of these are gone at once, so that later ones are where they were in memory.
+    # Most of these elements are freed immediately, so their IDs are reused.
     assert [name(Element("a", {"id": str(number)})) for number in range(50)] == [str(number) for number in range(50)]
     assert name(kept) == "kept"

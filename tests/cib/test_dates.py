@@ -1,4 +1,4 @@
-"""Points in time and date specifications."""
+"""Tests for dates, periods, and date specifications."""
 
 from __future__ import annotations
 
@@ -22,33 +22,33 @@ from hasim.cib.dates import add_period, matches_date_spec, parse_date
         ("2005-01-20T24:00", "2005-01-21T00:00:00+00:00"),
     ],
 )
-def test_reading(text: str, expected: str) -> None:
+def test_parse_date_accepts_iso_8601_formats(text: str, expected: str) -> None:
     found = parse_date(text)
     assert found is not None
     assert found.isoformat() == expected
 
 
 @pytest.mark.parametrize("text", [None, "", "soon", "2005-13-01", "2005-02-30", "2005-01-20Tnoon", "2005-W60-1"])
-def test_what_is_no_date(text: str | None) -> None:
+def test_parse_date_returns_none_for_invalid_input(text: str | None) -> None:
     assert parse_date(text) is None
 
 
 @pytest.mark.parametrize(
     ("period", "expected"),
     [
-        ({"months": "1"}, "2004-02-29"),  # kept within the month
+        ({"months": "1"}, "2004-02-29"),  # Clamped to the end of the month.
         ({"years": "1", "months": "1"}, "2005-02-28"),
         ({"weeks": "1", "days": "1"}, "2004-02-08"),
         ({"hours": "24"}, "2004-02-01"),
     ],
 )
-def test_periods_are_added_from_years_to_seconds(period: dict[str, str], expected: str) -> None:
+def test_add_period_applies_largest_unit_first(period: dict[str, str], expected: str) -> None:
     moved = add_period(datetime(2004, 1, 31, tzinfo=UTC), Element("duration", period))
     assert moved is not None
     assert moved.date().isoformat() == expected
 
 
-def test_a_period_beyond_the_calendar_has_no_end() -> None:
+def test_add_period_returns_none_on_overflow() -> None:
     assert add_period(datetime(2004, 1, 31, tzinfo=UTC), Element("duration", {"years": "99999"})) is None
 
 
@@ -65,6 +65,6 @@ def test_a_period_beyond_the_calendar_has_no_end() -> None:
         ({"months": "x"}, False),
     ],
 )
-def test_a_date_specification_holds_if_all_its_fields_do(spec: dict[str, str], expected: bool) -> None:
+def test_date_spec_matches_only_if_all_fields_match(spec: dict[str, str], expected: bool) -> None:
     thursday = datetime(2005, 1, 20, 12, tzinfo=UTC)
     assert matches_date_spec(thursday, Element("date_spec", spec)) is expected

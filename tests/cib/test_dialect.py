@@ -1,4 +1,4 @@
-"""What a release is like is asked by the name of a fact, never by the number of the release."""
+"""Tests that version differences are expressed as named `Dialect` properties instead of version comparisons."""
 
 import ast
 from pathlib import Path
@@ -13,16 +13,16 @@ FACTS = [name for name, member in vars(Dialect).items() if isinstance(member, pr
 
 
 @pytest.mark.parametrize("fact", FACTS)
-def test_a_fact_tells_releases_apart(fact: str) -> None:
+def test_property_differs_between_dialects(fact: str) -> None:
     assert len({getattr(dialect, fact) for dialect in Dialect}) == 2
 
 
-def test_each_fact_is_asked_somewhere() -> None:
+def test_every_dialect_property_is_used() -> None:
     text = "".join(path.read_text(encoding="utf-8") for path in PACKAGE.rglob("*.py") if path.name != "dialect.py")
     assert [fact for fact in FACTS if f".{fact}" not in text] == []
 
 
-def test_no_code_compares_releases() -> None:
+def test_dialects_are_not_compared_directly() -> None:
     found = []
     for path in PACKAGE.rglob("*.py"):
         text = path.read_text(encoding="utf-8")

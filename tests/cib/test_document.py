@@ -1,4 +1,4 @@
-"""A CIB is changed by making another one."""
+"""Tests for the immutable CIB document."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from hasim.cib import Cib, Element
 NODE = Element("node", {"id": "1", "uname": "node1"})
 
 
-def test_a_section_is_replaced_and_the_rest_shared() -> None:
+def test_with_section_shares_unchanged_sections() -> None:
     old = Cib.empty()
     new = old.with_section(old.nodes.with_child(NODE))
     assert (NODE,) == new.nodes.children
@@ -17,13 +17,13 @@ def test_a_section_is_replaced_and_the_rest_shared() -> None:
     assert new.resources is old.resources
 
 
-def test_a_new_section_goes_last() -> None:
+def test_with_section_appends_new_section() -> None:
     cib = Cib.empty().with_section(Element("rsc_defaults"))
     names = ["crm_config", "nodes", "resources", "constraints", "rsc_defaults"]
     assert names == [child.tag for child in cib.configuration.children]
 
 
-def test_editing_finds_the_very_object() -> None:
+def test_edit_matches_element_by_identity() -> None:
     twin = Element("node", {"id": "1", "uname": "node1"})
     cib = Cib.empty().with_section(Element("nodes", {}, (NODE, twin)))
     changed = cib.edit(twin, twin.with_attributes({"uname": "node2"}))
@@ -33,13 +33,13 @@ def test_editing_finds_the_very_object() -> None:
         cib.edit(Element("node"), None)
 
 
-def test_versions_compare_as_numbers() -> None:
+def test_versions_compare_numerically() -> None:
     older = Cib.empty().with_root_attributes({"epoch": "9", "num_updates": "50"})
     newer = older.with_root_attributes({"epoch": "10", "num_updates": "0"})
     assert older.version < newer.version
 
 
-def test_an_id_names_the_first_element_that_has_it() -> None:
+def test_by_id_returns_element_or_none() -> None:
     cib = Cib.empty().with_section(Element("nodes", {}, (NODE,)))
     assert NODE is cib.by_id("1")
     assert cib.by_id("2") is None

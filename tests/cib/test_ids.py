@@ -1,4 +1,4 @@
-"""Which ids a schema takes, as the real crm_verify says."""
+"""Compare ID validation with the real crm_verify."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")
 
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", SCHEMAS)
-def test_the_real_schemas_take_and_refuse_the_same(tmp_path: Path, schema: str) -> None:
+def test_id_validation_matches_crm_verify(tmp_path: Path, schema: str) -> None:
     require_program("crm_verify")
     empty = Cib.parse(document(primitive("web"))).with_root_attributes({"validate-with": schema})
     (one,) = empty.resources.children
-    for name in (*NAMES, *(text for text in TEXTS if "\x1b" not in text)):  # that one is no letter of XML at all
+    for name in (*NAMES, *(text for text in TEXTS if "\x1b" not in text)):  # XML does not allow the escape character.
         cib = empty.edit(one, one.with_attributes({"id": name}))
         (tmp_path / "cib.xml").write_text(cib.text(), encoding="utf-8")
         refused = "Type ID doesn't allow" in run_real("crm_verify", ["-x", str(tmp_path / "cib.xml")]).stderr
@@ -31,6 +31,6 @@ def test_the_real_schemas_take_and_refuse_the_same(tmp_path: Path, schema: str) 
         assert any("Type ID doesn't allow" in line for line in find_schema_violations(cib)) is refused, name
 
 
-def test_ids_of_nodes_and_references_are_any_text() -> None:
+def test_node_ids_and_references_accept_any_text() -> None:
     text = document(primitive("a"), more='<tags><tag id="t"><obj_ref id="not this"/></tag></tags>')
     assert list(find_invalid_ids(Cib.parse(text).configuration)) == []

@@ -1,4 +1,4 @@
-"""Which of several sets gives a name its value."""
+"""Tests for the precedence of name-value sets."""
 
 from __future__ import annotations
 
@@ -18,33 +18,33 @@ def block(id: str, pairs: dict[str, str], extra: str = "", inner: str = "") -> s
     return f'<set id="{id}" {extra}>{inner}{text}</set>'
 
 
-def test_the_greater_score_wins() -> None:
+def test_set_with_higher_score_wins() -> None:
     assert values(block("a", {"n": "1"}, 'score="5"') + block("b", {"n": "2"}, 'score="9"')) == {"n": "2"}
 
 
-def test_of_equal_scores_the_later_wins() -> None:
+def test_later_set_wins_on_equal_scores() -> None:
     assert values(block("a", {"n": "1", "m": "1"}) + block("b", {"n": "2"})) == {"n": "2", "m": "1"}
 
 
-def test_one_set_may_be_named_to_go_first() -> None:
+def test_first_argument_overrides_scores() -> None:
     blocks = block("a", {"n": "1"}) + block("b", {"n": "2"}, 'score="INFINITY"')
     assert values(blocks, first="a") == {"n": "1"}
 
 
-def test_a_set_whose_rule_does_not_hold_is_left_out() -> None:
+def test_set_with_false_rule_is_ignored() -> None:
     never = '<rule id="r"><date_expression operation="lt" end="1960-01-01"/></rule>'
     assert values(block("a", {"n": "1"}) + block("b", {"n": "2"}, inner=never)) == {"n": "1"}
 
 
-def test_what_is_set_already_stays() -> None:
+def test_existing_values_are_not_overwritten() -> None:
     assert values(block("a", {"n": "1", "m": "2"}), n="0") == {"n": "0", "m": "2"}
 
 
-def test_default_takes_a_name_out() -> None:
+def test_default_keyword_removes_value() -> None:
     assert values(block("a", {"n": "1"}, 'score="2"') + block("b", {"n": "#default"}, 'score="1"')) == {}
 
 
-def test_sets_and_pairs_may_refer_to_others() -> None:
+def test_id_refs_are_resolved_for_sets_and_pairs() -> None:
     root = parse_xml(
         f'<x><all>{block("a", {"n": "1"})}</all><y><set id-ref="a"/><set id="c"><nvpair id-ref="a-n"/></set></y></x>'
     )

@@ -1,4 +1,4 @@
-"""Rules: what they are evaluated against, and what missing values mean."""
+"""Tests for rule evaluation."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ def expression(**attributes: str) -> str:
 @pytest.mark.parametrize(
     ("attribute", "operation", "value", "type_", "expected"),
     [
-        ("s", "eq", "web", None, True),  # letter case does not matter
+        ("s", "eq", "web", None, True),  # Case-insensitive.
         ("s", "ne", "web", None, False),
-        ("a", "gt", "9", None, True),  # as integers, unless there is a dot
+        ("a", "gt", "9", None, True),  # Compared as integers, unless a value contains a period.
         ("a", "gt", "9", "string", False),
         ("a", "lte", "10.0", None, True),
-        ("a", "lt", "nine", "integer", True),  # what is no number is compared as text
+        ("a", "lt", "nine", "integer", True),  # Non-numeric values are compared as strings.
         ("v", "gt", "1.9", "version", True),
         ("v", "gt", "1.9", "number", False),
         ("missing", "eq", "x", None, False),
@@ -40,25 +40,27 @@ def expression(**attributes: str) -> str:
         ("missing", "gte", "1", None, False),
     ],
 )
-def test_expressions(attribute: str, operation: str, value: str, type_: str | None, expected: bool) -> None:
+def test_attribute_expression_compares_by_type(
+    attribute: str, operation: str, value: str, type_: str | None, expected: bool
+) -> None:
     given = {"attribute": attribute, "operation": operation, "value": value} | ({"type": type_} if type_ else {})
     assert holds(expression(**given)) is expected
 
 
-def test_defined_takes_no_value() -> None:
+def test_defined_expression_rejects_value() -> None:
     assert holds(expression(attribute="a", operation="defined"))
     assert not holds(expression(attribute="a", operation="not_defined"))
     assert not holds(expression(attribute="a", operation="defined", value="10"))
 
 
-def test_a_value_may_come_from_parameters_or_meta_attributes() -> None:
+def test_value_source_reads_parameters_and_meta_attributes() -> None:
     context = replace(CONTEXT, parameters={"p": "10"}, meta={"m": "9"})
     assert holds(expression(attribute="a", operation="eq", value="p", value_source="param"), context)
     assert holds(expression(attribute="b", operation="eq", value="m", value_source="meta"), context)
     assert not holds(expression(attribute="a", operation="eq", value="nothing", value_source="param"), context)
 
 
-def test_conditions_are_joined() -> None:
+def test_boolean_op_combines_conditions() -> None:
     true, false = expression(attribute="a", operation="defined"), expression(attribute="x", operation="defined")
     assert (holds(true + false), holds(true + false, operator="or")) == (False, True)
     assert holds("")
@@ -78,17 +80,17 @@ def test_conditions_are_joined() -> None:
         ('operation="date_spec"', '<date_spec hours="12"/>', True),
     ],
 )
-def test_dates(attributes: str, inner: str, expected: bool) -> None:
+def test_date_expression_compares_with_current_time(attributes: str, inner: str, expected: bool) -> None:
     assert holds(f"<date_expression {attributes}>{inner}</date_expression>") is expected
 
 
-def test_dates_that_were_looked_at_are_noted() -> None:
+def test_date_expression_records_boundaries() -> None:
     context = RuleContext(NOON, ElementIdIndex(Element("cib")))
     holds('<date_expression start="2005-01-20T13:00" end="2005-01-20T14:00"/>', context.for_node({"a": "1"}))
     assert context.boundaries == [NOON + 3600, NOON + 7201]
 
 
-def test_conditions_on_agents_and_operations() -> None:
+def test_rsc_and_op_expressions_match_context() -> None:
     context = replace(CONTEXT, agent=("ocf", "heartbeat", "apache"), operation=("monitor", 10_000))
     assert holds('<rsc_expression class="ocf" type="apache"/>', context)
     assert not holds('<rsc_expression class="systemd"/>', context)
@@ -97,7 +99,7 @@ def test_conditions_on_agents_and_operations() -> None:
     assert not holds('<rsc_expression class="ocf"/>')
 
 
-def test_a_rule_may_refer_to_another_but_not_to_itself() -> None:
+def test_rule_reference_is_resolved_unless_circular() -> None:
     document = parse_xml(
         '<cib><rule id="one"><expression attribute="a" operation="defined"/></rule>'
         '<rule id="two"><rule id-ref="one"/></rule><rule id="loop"><rule id-ref="loop"/></rule></cib>'
@@ -108,18 +110,18 @@ def test_a_rule_may_refer_to_another_but_not_to_itself() -> None:
         evaluate_rule(document.children[2], context)
 
 
-def test_a_dangling_reference_does_not_hold() -> None:
+def test_dangling_rule_reference_is_false() -> None:
     assert not holds('<rule id-ref="nowhere"/>')
 
 
-def test_groups_of_a_pattern_go_into_names() -> None:
+def test_regex_groups_expand_in_attribute_names() -> None:
     context = replace(CONTEXT, groups=("web-a", "a"))
     assert holds(expression(attribute="%1", operation="eq", value="10"), context)
     assert expand_groups("ping-%0-%9", context.groups) == "ping-web-a-"
 
 
 @pytest.mark.parametrize("operation", ["not_defined", "ne"])
-def test_without_a_node_2_1_5_finds_no_condition_on_one_met(operation: str) -> None:
+def test_attribute_expression_is_false_without_node(operation: str) -> None:
     value = {} if operation == "not_defined" else {"value": "x"}
     condition = expression(attribute="#uname", operation=operation, **value)
     nowhere = replace(CONTEXT, attributes={})

@@ -1,4 +1,4 @@
-"""Scores are integers with two infinities, of which the negative one is the stronger."""
+"""Tests for score arithmetic and parsing."""
 
 from __future__ import annotations
 
@@ -12,23 +12,23 @@ scores = st.integers(-INFINITY, INFINITY) | st.sampled_from([-INFINITY, INFINITY
 
 
 @given(scores, scores)
-def test_addition_is_symmetric_and_stays_in_range(left: int, right: int) -> None:
+def test_addition_is_commutative_and_bounded(left: int, right: int) -> None:
     assert add(left, right) == add(right, left)
     assert -INFINITY <= add(left, right) <= INFINITY
 
 
 @given(scores)
-def test_negative_infinity_wins_against_everything(score: int) -> None:
+def test_negative_infinity_absorbs_any_score(score: int) -> None:
     assert add(-INFINITY, score) == -INFINITY
 
 
 @given(st.integers(1 - INFINITY, INFINITY))
-def test_infinity_wins_against_all_but_negative_infinity(score: int) -> None:
+def test_infinity_absorbs_any_score_except_negative_infinity(score: int) -> None:
     assert add(INFINITY, score) == INFINITY
 
 
 @given(scores)
-def test_what_is_printed_is_read_back(score: int) -> None:
+def test_format_and_parse_round_trip(score: int) -> None:
     assert parse_score(format_score(score)) == score
 
 
@@ -38,12 +38,12 @@ def test_what_is_printed_is_read_back(score: int) -> None:
         ("INFINITY", INFINITY),
         ("+INFINITY", INFINITY),
         ("-INFINITY", -INFINITY),
-        ("infinity", 7),  # the spelling is exact
+        ("infinity", 7),  # Case-sensitive.
         ("5000000", INFINITY),
         ("-12 and more", -12),
         ("", 7),
         (None, 7),
     ],
 )
-def test_reading(text: str | None, expected: int) -> None:
+def test_parse_score_clamps_or_returns_default(text: str | None, expected: int) -> None:
     assert parse_score(text, 7) == expected

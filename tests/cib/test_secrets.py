@@ -1,4 +1,4 @@
-"""Where passwords stand in a configuration, and what only looks as if it were one."""
+"""Tests for masking secrets in a configuration."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ PLAIN = {
 
 
 @pytest.mark.parametrize("name", PARAMETERS)
-def test_a_parameter_that_holds_a_secret(name: str) -> None:
+def test_secret_parameter_is_masked(name: str) -> None:
     cib, found = mask_cib(Cib.parse(document(primitive("f", "ocf:acme:thing", **{name: PARAMETERS[name]}))))
     assert found == (f"f-{name}",)
     assert not any(part in cib.text() for part in ("S3C", "RET", "53C2E7"))
@@ -65,7 +65,7 @@ def test_a_parameter_that_holds_a_secret(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", PLAIN)
-def test_a_parameter_that_holds_none(name: str) -> None:
+def test_non_secret_parameter_is_unchanged(name: str) -> None:
     given = Cib.parse(document(primitive("f", "ocf:acme:thing", **{name: PLAIN[name]})))
     assert mask_cib(given) == (given, ())
 
@@ -100,12 +100,12 @@ STATES = (
     [*map(document, ELSEWHERE.values()), document(more=ALERT), document(nodes=NODES), document(states=STATES)],
     ids=[*ELSEWHERE, "alert", "node", "status"],
 )
-def test_secrets_elsewhere(text: str) -> None:
+def test_secrets_outside_resource_parameters_are_masked(text: str) -> None:
     assert "S3CRET" in text
     assert "S3CRET" not in mask_cib(Cib.parse(text))[0].text()
 
 
-def test_what_decides_about_placement_stays() -> None:
+def test_values_that_affect_placement_are_not_masked() -> None:
     rule = '<rule id="r" score="5"><expression id="e" attribute="community" operation="eq" value="west"/></rule>'
     nodes = (
         '<node id="1" uname="n1"><instance_attributes id="i"><nvpair id="n" name="community" value="west"/>'
@@ -117,7 +117,7 @@ def test_what_decides_about_placement_stays() -> None:
     assert mask_cib(Cib.parse(text)) == (Cib.parse(text), ())
 
 
-def test_a_text_without_any_stays_as_it_is() -> None:
+def test_text_without_secrets_is_unchanged() -> None:
     text = "primitive a Dummy op monitor interval=10s # key: see the safe"
     assert mask_text("host=a,ro") == "host=a,ro"
     assert mask_text(text).startswith("primitive a Dummy op monitor interval=10s")

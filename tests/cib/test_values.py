@@ -1,4 +1,4 @@
-"""Booleans, integers and the order of node names."""
+"""Tests for parsing booleans and integers, and for sorting node names."""
 
 from __future__ import annotations
 
@@ -12,18 +12,18 @@ from hasim.cib.value_parsing import is_true, natural_key, parse_boolean, parse_i
 
 
 @pytest.mark.parametrize(("text", "expected"), [("TRUE", True), ("y", True), ("Off", False), ("0", False), ("2", None)])
-def test_booleans_in_any_letter_case(text: str, expected: bool | None) -> None:
+def test_parse_boolean_is_case_insensitive(text: str, expected: bool | None) -> None:
     assert parse_boolean(text) is expected
     assert is_true(text) is (expected is True)
 
 
 @pytest.mark.parametrize(("text", "expected"), [("7", 7), (" -7x", -7), ("+7", 7), ("x7", None), ("", None)])
-def test_integers_may_be_followed_by_anything(text: str, expected: int | None) -> None:
+def test_parse_integer_ignores_trailing_text(text: str, expected: int | None) -> None:
     assert parse_integer(text) == expected
 
 
 def _walk(left: str, right: str) -> int:
-    """The rule, followed literally: walk both names at once."""
+    """Compare two names character by character, as a reference implementation of natural order."""
     i = j = 0
     while i < len(left) and j < len(right):
         if left[i].isdigit() and right[j].isdigit():
@@ -48,5 +48,5 @@ def _walk(left: str, right: str) -> int:
 
 
 @given(st.lists(st.text("aB-0129.z", min_size=1, max_size=6)))
-def test_natural_order_is_that_of_walking_both_names(names: list[str]) -> None:
+def test_natural_key_matches_reference_comparison(names: list[str]) -> None:
     assert sorted(names, key=natural_key) == sorted(names, key=cmp_to_key(_walk))

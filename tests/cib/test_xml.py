@@ -1,4 +1,4 @@
-"""XML goes in and out without loss, and nothing hostile goes in."""
+"""Tests for XML parsing and serialization."""
 
 from __future__ import annotations
 
@@ -24,18 +24,18 @@ ELEMENTS = st.recursive(
 
 
 @given(ELEMENTS)
-def test_writing_and_reading_gives_the_same(element: Element) -> None:
+def test_write_and_parse_round_trip(element: Element) -> None:
     assert element == parse_xml(write_xml(element))
 
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("path", list_recordings("pacemaker-cts/xml", "*.xml")[::7], ids=lambda path: path.stem)
-def test_recorded_configurations_survive(path: Path) -> None:
+def test_regression_suite_cibs_round_trip(path: Path) -> None:
     cib = Cib.parse(path.read_bytes())
     assert cib == Cib.parse(cib.text())
 
 
-def test_comments_are_kept() -> None:
+def test_comments_are_preserved() -> None:
     element = parse_xml("<a><!-- why --><b/></a>")
     assert "<a>\n  <!-- why -->\n  <b/>\n</a>\n" == write_xml(element)
 
@@ -53,12 +53,12 @@ def test_comments_are_kept() -> None:
         (b'<?xml version="1.0" encoding="nonsense"?><a/>', "unknown encoding"),
     ],
 )
-def test_bad_input_is_named(text: str | bytes, reason: str) -> None:
+def test_invalid_xml_raises_with_reason(text: str | bytes, reason: str) -> None:
     with pytest.raises(CibError, match=reason):
         parse_xml(text)
 
 
-def test_another_document_is_no_cib() -> None:
+def test_wrong_root_element_is_rejected() -> None:
     with pytest.raises(CibError, match="root element is <html>"):
         Cib.parse("<html/>")
 
@@ -68,12 +68,12 @@ def test_another_document_is_no_cib() -> None:
     [
         ('it\'s <a & "b">', "it&apos;s &lt;a &amp; &quot;b&quot;&gt;", 'it\'s <a & "b">'),
         ("a\tb\nc\rd\x7f", "a    b\\nc\\rd\\177", "a    b\\nc\\rd\\177"),
-        ('"é"\n', '&quot;é"\n', '"é" '),  # from the first letter beyond ASCII on, nothing is escaped
+        ('"é"\n', '&quot;é"\n', '"é" '),  # Escaping stops at the first non-ASCII character.
     ],
 )
-def test_pacemakers_own_writer(value: str, written: str, told: str) -> None:
+def test_escaping_matches_pacemaker(value: str, written: str, told: str) -> None:
     assert (escape_like_pacemaker(value), round_trip_value(value)) == (written, told)
 
 
-def test_the_library_writes_references_for_what_is_not_ascii() -> None:
+def test_escape_non_ascii_writes_character_references() -> None:
     assert escape_non_ascii('<a b="é\U0001f600"/>') == '<a b="&#xE9;&#x1F600;"/>'

@@ -41,8 +41,8 @@ def test_report_does_not_depend_on_the_number_of_workers(
 
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: POSIX signals")
 @pytest.mark.parametrize("name", ["SIGTERM", "SIGKILL"])
-def test_workers_end_with_their_parent(name: str) -> None:
-    """The workers inherit standard output, so it reaches its end only when all of them have exited."""
+def test_workers_exit_with_parent(name: str) -> None:
+    """The workers inherit standard output, so it reaches EOF only after all of them have exited."""
     with subprocess.Popen([sys.executable, "-c", BUSY_PARENT], stdout=subprocess.PIPE, bufsize=0) as parent:
         assert parent.stdout is not None
         assert parent.stdout.readline() == b"ready\n"

@@ -1,4 +1,4 @@
-"""The subcommands in any time zone and output encoding, and with an unusable standard output."""
+"""Tests for the subcommands with different time zones and encodings, and with an unwritable standard output."""
 
 from __future__ import annotations
 
@@ -96,7 +96,7 @@ def test_redirected_data_is_utf8(line: str, monkeypatch: pytest.MonkeyPatch) -> 
     ],
     ids=lambda value: ascii(value[:20]),
 )
-def test_time_zone(
+def test_timestamps_use_tz_variable(
     zone: str, winter: str, summer: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("TZ", zone)
@@ -108,19 +108,19 @@ def test_time_zone(
 
 
 @pytest.mark.parametrize("zone", ["/dev/zero", "/etc/passwd", ":/nowhere", "/"])
-def test_time_zone_file_that_is_none(zone: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_invalid_time_zone_file_is_ignored(zone: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("TZ", zone)
     assert 0 == main(["crm_mon", "-1"])
 
 
-def test_time_zone_in_the_simulated_shell() -> None:
+def test_simulated_shell_uses_tz_variable() -> None:
     assert "09:00 JST\n" == Session("bare").run("node1", "TZ=JST-9 date -d @0 '+%H:%M %Z'").stdout
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows reports a closed pipe differently")
 @pytest.mark.parametrize("line", ["--help", "why cib.xml アプリ", "play s.jsonl", "crm_mon -1", "crm configure show"])
 @pytest.mark.parametrize("buffering", [1, 2**20])
-def test_closed_pipe(line: str, buffering: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_closed_pipe_exits_with_141(line: str, buffering: int, monkeypatch: pytest.MonkeyPatch) -> None:
     reader, writer = os.pipe()
     os.close(reader)
     with open(writer, "w", buffering, "utf-8") as pipe, monkeypatch.context() as patch:
@@ -129,7 +129,7 @@ def test_closed_pipe(line: str, buffering: int, monkeypatch: pytest.MonkeyPatch)
 
 
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="not applicable: there is no /dev/full")
-def test_process_in_the_c_locale_with_a_full_disk() -> None:
+def test_c_locale_and_full_disk_are_handled() -> None:
     environment = os.environ | {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
     command = [sys.executable, "-m", "hasim.cli", "crm_attribute", "--name", "x"]
     subprocess.run([*command, "--update", TEXT], env=environment, check=True)

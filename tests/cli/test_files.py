@@ -1,4 +1,4 @@
-"""How the subcommands read and write files."""
+"""Tests for file input and output in the subcommands."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def test_writing_follows_links_and_keeps_the_mode(writer: str) -> None:
 
 
 @pytest.mark.parametrize("writer", WRITERS)
-def test_writing_into_a_pipe(writer: str) -> None:
+def test_output_can_be_written_to_fifo(writer: str) -> None:
     WRITERS[writer]("file")
     os.mkfifo("pipe")
     with open("pipe", "r+b", buffering=0) as keep_open, open("pipe", "rb") as pipe, ThreadPoolExecutor() as pool:
@@ -95,12 +95,12 @@ def test_writing_into_a_pipe(writer: str) -> None:
     assert Path("pipe").is_fifo()
 
 
-def test_output_to_standard_output_is_only_the_file(capfd: pytest.CaptureFixture[str]) -> None:
+def test_output_to_dev_stdout_has_no_extra_text(capfd: pytest.CaptureFixture[str]) -> None:
     assert 0 == main(["film", "s.jsonl", "-o", "/dev/stdout"])
     assert capfd.readouterr().out.rstrip().endswith("</svg>")
 
 
-def test_failed_write_leaves_the_file(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_write_leaves_file_unchanged(monkeypatch: pytest.MonkeyPatch) -> None:
     def fail(descriptor: int) -> None:
         raise OSError(28, "No space left on device")
 
@@ -118,13 +118,13 @@ def test_compressed_cib_stays_compressed(module: object, command: list[str]) -> 
     assert b'name="x"' in module.decompress(Path("cib.xml").read_bytes())
 
 
-def test_new_file_is_compressed_by_its_name() -> None:
+def test_new_file_is_compressed_based_on_suffix() -> None:
     Session("bare").save("new.jsonl.gz")
     assert gzip.decompress(Path("new.jsonl.gz").read_bytes()).startswith(b'{"hasim"')
     assert "bare" == Session.load("new.jsonl.gz").scenario
 
 
-def test_tools_touch_only_the_files_that_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_tools_do_not_write_unspecified_host_files(monkeypatch: pytest.MonkeyPatch) -> None:
     written: list[str] = []
     monkeypatch.setattr(host_files, "write_text", lambda path, text: written.append(path))
     monkeypatch.setattr(os.path, "isdir", lambda path: path in ("/tmp", "/var/lib/pacemaker/cib"))
@@ -167,7 +167,7 @@ def test_every_command_reads_every_encoding(
         ("base64", "utf-8", "予備"),
     ],
 )
-def test_xml_declaration(declared: str, encoding: str, text: str) -> None:
+def test_xml_is_decoded_with_any_declared_encoding(declared: str, encoding: str, text: str) -> None:
     document = f'<?xml version="1.0" encoding="{declared}"?><cib description="{text}"/>'
     assert document == decode_bytes(document.encode(encoding))
 
@@ -198,7 +198,9 @@ def test_endless_input_is_rejected(command: str, name: str, monkeypatch: pytest.
     assert main([*command.split(), name]) not in (0, 70)
 
 
-def test_reading_from_a_pipe(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cib_from_pipe_is_readable_but_not_writable(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     def open_pipe() -> str:
         reader, writer = os.pipe()
         os.write(writer, CIB.encode())

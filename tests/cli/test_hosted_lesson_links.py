@@ -23,13 +23,13 @@ from tests.support import ROOT
 LESSON = "ja/05-scores.ipynb"
 
 
-def test_binder_opens_the_lesson_of_the_branch() -> None:
+def test_binder_link_includes_branch_and_lesson() -> None:
     link = urlsplit(build_launch_links("some-one", "hasim", "try/this", LESSON).binder)
     assert ["", "v2", "gh", "some-one", "hasim", "try/this"] == [unquote(part) for part in link.path.split("/")]
     assert {"urlpath": [f"lab/tree/notebooks/{LESSON}"]} == parse_qs(link.query)
 
 
-def test_a_hub_pulls_the_project_and_opens_the_lesson_below_its_folder() -> None:
+def test_hub_link_pulls_repository_and_opens_lesson() -> None:
     link = urlsplit(
         build_launch_links("some-one", "hasim", "try/this", LESSON, hub="https://hub.example.org/base/").hub
     )
@@ -40,7 +40,7 @@ def test_a_hub_pulls_the_project_and_opens_the_lesson_below_its_folder() -> None
     assert [f"lab/tree/hasim/notebooks/{LESSON}"] == asked["urlpath"]
 
 
-def test_lite_opens_the_lesson_on_the_projects_pages_or_on_another_site() -> None:
+def test_lite_link_uses_github_pages_or_custom_site() -> None:
     assert {"path": [LESSON]} == parse_qs(urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).query)
     assert urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).netloc.startswith("some-one.")
     there = build_launch_links("o", "n", "main", LESSON, site="http://127.0.0.1:8000/")
@@ -62,13 +62,13 @@ def test_lite_opens_the_lesson_on_the_projects_pages_or_on_another_site() -> Non
         {"site": "ftp://x"},
     ],
 )
-def test_what_cannot_be_part_of_a_link_is_refused(wrong: dict[str, str]) -> None:
+def test_invalid_link_component_is_rejected(wrong: dict[str, str]) -> None:
     given = {"owner": "o", "name": "n", "branch": "main", "hub": "", "site": ""} | wrong
     with pytest.raises(LaunchLinkError):
         build_launch_links(given["owner"], given["name"], given["branch"], LESSON, hub=given["hub"], site=given["site"])
 
 
-def test_badges_appear_only_when_the_repository_address_is_set(tmp_path: Path) -> None:
+def test_badges_require_repository_address(tmp_path: Path) -> None:
     for name in publisher.FILES:
         shutil.copy(ROOT / name, tmp_path)
     for given in (("Some-One", "my.hasim"), ("else", "my"), PLACEHOLDER):
@@ -83,7 +83,7 @@ def test_badges_appear_only_when_the_repository_address_is_set(tmp_path: Path) -
     assert PLACEHOLDER == find_repository("no link here")
 
 
-def test_the_command_prints_a_line_for_each_way(capsys: pytest.CaptureFixture[str]) -> None:
+def test_link_command_prints_one_line_per_service(capsys: pytest.CaptureFixture[str]) -> None:
     asked = ["link", "--owner", "o", "--name", "n", "--lesson", "5", "--lang", "ja", "--hub", "https://hub.example.org"]
     assert 0 == main(asked)
     meant = build_launch_links("o", "n", "main", LESSON, hub="https://hub.example.org")
@@ -93,14 +93,14 @@ def test_the_command_prints_a_line_for_each_way(capsys: pytest.CaptureFixture[st
 
 
 @pytest.mark.parametrize("wrong", [["--lesson", "99"], ["--owner", "a b"], ["--hub", "x"], ["--colour", "red"]])
-def test_the_command_says_what_is_wrong(wrong: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+def test_link_command_reports_invalid_argument(wrong: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["link", "--owner", "o", "--name", "n", *wrong])
     said = capsys.readouterr()
     assert "" == said.out
     assert wrong[-1] in said.err
 
 
-def test_without_an_owner_the_placeholder_is_named(
+def test_missing_owner_prints_placeholder_and_hint(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("hasim.cli.link.read_text", lambda path: "")  # A published clone has an owner.

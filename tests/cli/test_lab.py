@@ -1,4 +1,4 @@
-"""`hasim lab` works on a copy of the lessons and opens the one that was asked for."""
+"""Tests for ``hasim lab``."""
 
 import json
 import os
@@ -18,7 +18,7 @@ from scripts.browser import find_free_port
 
 @pytest.fixture
 def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, str]]:
-    """What would have been opened in JupyterLab."""
+    """The (folder, notebook) pairs passed to `open_lab`, which is replaced with a stub."""
     calls: list[tuple[Path, str]] = []
 
     def note(folder: Path, notebook: Path) -> None:
@@ -30,49 +30,49 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     return calls
 
 
-def test_it_opens_the_first_lesson_in_a_copy(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+def test_lab_opens_copy_of_first_lesson(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     assert main(["lab"]) == 0
     assert opened == [(tmp_path / "mine", "en/01-failover.ipynb")]
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
 @pytest.mark.parametrize("name", ["1", "01", "failover", "01-failover", "01-failover.ipynb"])
-def test_a_lesson_is_found_by_number_and_name(opened: list[tuple[Path, str]], name: str) -> None:
+def test_lesson_is_selected_by_number_or_name(opened: list[tuple[Path, str]], name: str) -> None:
     assert main(["lab", name, "--lang", "ja"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
-def test_the_systems_language_is_the_default(opened: list[tuple[Path, str]], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_language_defaults_to_system_locale(opened: list[tuple[Path, str]], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "ja_JP.UTF-8")
     assert main(["lab"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
-def test_an_existing_copy_is_kept(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+def test_existing_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     main(["lab"])
     own = tmp_path / "mine" / "en" / "01-failover.ipynb"
     own.write_text("my own notes")
     (tmp_path / "mine" / "ja" / "01-failover.ipynb").unlink()
     assert main(["lab"]) == 0
     assert own.read_text(encoding="utf-8") == "my own notes"
-    assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # what is missing is brought back
+    assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # Missing lessons are restored.
 
 
-def test_the_originals_are_left_alone(opened: list[tuple[Path, str]]) -> None:
+def test_packaged_lessons_are_not_modified(opened: list[tuple[Path, str]]) -> None:
     before = {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")}
     main(["lab"])
     Path(opened[0][0], opened[0][1]).write_text("changed")
     assert {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")} == before
 
 
-def test_an_unknown_lesson_is_named(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
+def test_unknown_lesson_error_lists_choices(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["lab", "knitting"]) == 64
     names = ", ".join(notebooks.list_lessons("en"))
     assert capsys.readouterr().err == f"hasim: There is no lesson 'knitting'. Choose from: {names}.\n"
     assert opened == []
 
 
-def test_ones_own_cib_gets_a_notebook_with_a_board(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+def test_cib_option_creates_import_notebook(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration/><status/></cib>")
     assert main(["lab", "--cib", str(cib)]) == 0
@@ -91,9 +91,7 @@ SECRETS = (
 )
 
 
-def test_the_copy_is_without_passwords_and_as_private_as_the_file(
-    opened: list[tuple[Path, str]], tmp_path: Path
-) -> None:
+def test_imported_copy_masks_secrets_and_keeps_mode(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     source = tmp_path / "shop.txt"
     source.write_text(SECRETS, encoding="utf-8")
     source.chmod(0o600)
@@ -103,12 +101,12 @@ def test_the_copy_is_without_passwords_and_as_private_as_the_file(
     assert "region=eu-de" in copy.read_text(encoding="utf-8")
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
     assert parse_config(copy.read_bytes()).cib.resources == parse_config(SECRETS).cib.resources
-    copy.chmod(0o644)  # as an older hasim left it
+    copy.chmod(0o644)  # The mode that earlier versions used.
     assert main(["lab", "--configure", str(source)]) == 0
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
 
 
-def test_a_copy_that_was_edited_stays(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+def test_edited_import_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration><resources/></configuration></cib>")
     assert main(["lab", "--lang", "en", "--cib", str(cib)]) == 0
@@ -123,7 +121,7 @@ def test_a_copy_that_was_edited_stays(opened: list[tuple[Path, str]], tmp_path: 
 
 
 @pytest.mark.parametrize(("text", "status"), [(None, 66), ("<html/>", 65)])
-def test_a_file_that_is_no_cib_is_refused(
+def test_missing_or_invalid_cib_is_rejected(
     opened: list[tuple[Path, str]], tmp_path: Path, capsys: pytest.CaptureFixture[str], text: str | None, status: int
 ) -> None:
     cib = tmp_path / "broken.xml"
@@ -135,7 +133,7 @@ def test_a_file_that_is_no_cib_is_refused(
 
 
 @pytest.mark.slow
-def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
+def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path) -> None:
     port = find_free_port()
     settings = {"open_browser": False, "port": port, "port_retries": 0}
     (tmp_path / "jupyter_server_config.json").write_text(
@@ -159,11 +157,12 @@ def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
             server.wait(30)
     assert answer.endswith("/lab/tree/ja/01-failover.ipynb"), (tmp_path / "log").read_text(encoding="utf-8")[-2000:]
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
-    assert '"disabledExtensions": ["@jupyterlab/apputils-extension:announcements"' in config  # nobody is offered news
+    # The news prompt is disabled.
+    assert '"disabledExtensions": ["@jupyterlab/apputils-extension:announcements"' in config
 
 
 def wait_for(address: str, server: "subprocess.Popen[bytes]") -> str:
-    """The address to which the server sends the browser, or "" where it does not come up."""
+    """Return the URL that the server redirects to, or "" if the server does not start."""
     end = time.monotonic() + 60
     while time.monotonic() < end and server.poll() is None:
         try:

@@ -31,7 +31,7 @@ def only_line(capsys: pytest.CaptureFixture[str]) -> str:
     return error
 
 
-def test_version(capsys: pytest.CaptureFixture[str]) -> None:
+def test_version_option_prints_version(capsys: pytest.CaptureFixture[str]) -> None:
     assert 0 == main(["--version"])
     assert f"hasim {__version__}\n" == capsys.readouterr().out
 
@@ -99,7 +99,7 @@ def test_terminal_shows_a_progress_bar(
     assert f"{tmp_path / 'session.html'}\n" == output.out
 
 
-def test_an_unknown_program_is_named(capsys: pytest.CaptureFixture[str]) -> None:
+def test_unknown_program_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["crm_nonsense"])
     assert "crm_nonsense" in only_line(capsys)
 
@@ -109,13 +109,13 @@ def test_misspelled_command_gets_a_suggestion(capsys: pytest.CaptureFixture[str]
     assert "did you mean check?" in only_line(capsys)
 
 
-def test_a_missing_cib_file_is_named(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_cib_file_is_reported(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CIB_file", "/nowhere/cib.xml")
     assert 66 == main(["crm_mon", "-1"])
     assert "/nowhere/cib.xml" in only_line(capsys)
 
 
-def test_a_broken_cib_file_is_named(
+def test_malformed_cib_file_is_reported(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     file = tmp_path / "cib.xml"
@@ -126,13 +126,15 @@ def test_a_broken_cib_file_is_named(
     assert "<cib><configuration>" == file.read_text(encoding="utf-8")
 
 
-def test_an_unknown_dialect_is_named(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unknown_dialect_error_lists_choices(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("HASIM_DIALECT", "9")
     assert 64 == main(["crm_mon", "-1"])
     assert "unknown dialect '9'; choose from: 1.1, 2.1, 3.0" in only_line(capsys)
 
 
-def test_what_is_not_modelled_is_refused_by_name(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_unsupported_feature_exits_with_3(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     empty = Cib.empty()
     cib = empty.with_section(empty.resources.with_child(BUNDLE)).text()
     file = tmp_path / "session.jsonl"
@@ -142,7 +144,7 @@ def test_what_is_not_modelled_is_refused_by_name(capsys: pytest.CaptureFixture[s
     assert "more than 24 instances of bundles" in error
 
 
-def test_a_file_that_is_no_text_is_named_once(
+def test_binary_file_is_reported_once(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = tmp_path / "image"
@@ -167,7 +169,7 @@ def test_a_file_that_is_no_text_is_named_once(
         ('{"hasim": 1, "scenario": "two-servers"}\n{"at": "node7", "run": "ls"}', "line 2"),
     ],
 )
-def test_a_bad_session_file_is_named(
+def test_invalid_session_file_is_reported(
     text: str, reason: str, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     file = tmp_path / "bad.jsonl"
@@ -188,7 +190,7 @@ def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str]
     assert {"node1": "online", "node2": "online"} == wait["nodes"]
 
 
-def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     task = get_exercise("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)
     (tmp_path / "class" / "hanako" / "one.jsonl").write_text(
@@ -209,7 +211,7 @@ def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no POSIX file modes")
-def test_what_is_written_is_as_private_as_what_it_comes_from(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_output_files_inherit_input_permissions(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cib, session = tmp_path / "cib.xml", tmp_path / "mine.jsonl"
     cib.write_text(Cib.empty().text(), encoding="utf-8")
     session.write_text('{"hasim": 1, "scenario": "bare"}\n')
@@ -222,7 +224,7 @@ def test_what_is_written_is_as_private_as_what_it_comes_from(tmp_path: Path, mon
     assert {path.stat().st_mode & 0o777 for path in tmp_path.iterdir()} == {0o600}
 
 
-def test_a_table_that_cannot_be_written_is_printed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_grade_prints_table_if_output_is_unwritable(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "class" / "hanako").mkdir(parents=True)
     assert main(["grade", str(tmp_path / "class"), "--exam", "7", "-o", str(tmp_path / "no" / "grades.csv")]) == 73
     rows = capsys.readouterr().out.removeprefix("\ufeff").splitlines()
@@ -230,7 +232,7 @@ def test_a_table_that_cannot_be_written_is_printed(tmp_path: Path, capsys: pytes
     assert rows[1] == "hanako,,,,,0,,,nothing submitted"
 
 
-def test_no_session_steers_the_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_play_escapes_terminal_control_sequences(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Escape sequences in an untrusted session are displayed, not interpreted."""
     file = tmp_path / "s.jsonl"
     lines = [
@@ -246,7 +248,7 @@ def test_no_session_steers_the_terminal(tmp_path: Path, capsys: pytest.CaptureFi
     assert "\x1b" not in done.out + done.err
 
 
-def test_an_incident_is_one_page(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_incident_writes_html_page(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     folder, target = tmp_path / "pengine", tmp_path / "incident.html"
     folder.mkdir()
     assert 66 == main(["incident", str(folder)])
@@ -257,7 +259,7 @@ def test_an_incident_is_one_page(tmp_path: Path, capsys: pytest.CaptureFixture[s
 
 
 @pytest.mark.parametrize("command", [["why"], ["lab", "--cib"]])
-def test_a_folder_in_place_of_a_file_leads_to_its_film(
+def test_directory_argument_suggests_incident_command(
     command: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "home"))

@@ -1,4 +1,4 @@
-"""The connection to the kernel, which holds no message back."""
+"""Tests for the kernel WebSocket connection that sets TCP_NODELAY."""
 
 from typing import Any
 
@@ -8,13 +8,13 @@ from jupyter_server.serverapp import ServerApp
 from hasim.cli import _nodelay
 
 
-def test_a_server_takes_the_option() -> None:
+def test_option_sets_websocket_connection_class() -> None:
     server = ServerApp()
     server.parse_command_line([_nodelay.OPTION])
     assert server.config.ServerApp.kernel_websocket_connection_class == f"{_nodelay.__name__}.NoDelayConnection"
 
 
-def test_small_messages_are_sent_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_nodelay_is_set_before_connecting(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[Any] = []
 
     class Handler:

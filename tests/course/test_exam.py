@@ -122,7 +122,7 @@ def test_generic_fencing_and_maintenance_are_incomplete(number: int) -> None:
     assert [text.split()[0] for text, met in result.goals if not met] == ["failures"]
 
 
-def test_no_answer_fits_many_exam_numbers() -> None:
+def test_answers_vary_across_exam_numbers() -> None:
     answers = [
         (
             (site := build_site.choose_site(number)).ip + site.home,
@@ -149,5 +149,5 @@ def test_indiscriminate_changes_are_rejected(line: str) -> None:
     assert not get_exercise("exam/find").evaluate(session).done
 
 
-def test_any_number_gives_four_tasks() -> None:
+def test_exam_has_four_tasks_for_any_number() -> None:
     assert all(len(build_exam(number)) == 4 for number in (0, -1, 10**12))

@@ -30,7 +30,7 @@ def solve(*topics: str) -> list[PracticeAttempt]:
 
 
 @EDITIONS
-def test_index_links_to_every_notebook_and_no_link_is_broken(edition: str) -> None:
+def test_index_lists_all_notebooks_and_links_are_valid(edition: str) -> None:
     names = {path.stem for path in (NOTEBOOKS / edition).glob("*.ipynb")}
     links = {name: set(LINK.findall("\n".join(read_cells(edition, name, "markdown")))) for name in names}
     assert links["00-index"] == names - {"00-index"}
@@ -46,7 +46,7 @@ def test_lesson_opens_with_its_title_and_objectives(lesson: Lesson, lang: str) -
 
 
 @EACH_LESSON
-def test_lesson_has_a_one_line_setup_a_plot_or_table_and_all_its_exercises(lesson: Lesson) -> None:
+def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     cells = read_cells("en", lesson.name, "code")
     code = "\n".join(cells)
     assert len(cells[0].splitlines()) == 1
@@ -64,7 +64,7 @@ def test_first_next_link_follows_the_core_path() -> None:
     assert [int(name[:2]) for name in path] == [1, 4, 5, 6, 7, 9, 10]
 
 
-def test_prerequisites_come_first_and_core_lessons_need_no_optional_one() -> None:
+def test_prerequisites_are_ordered_and_core_is_self_contained() -> None:
     for lesson in LESSONS[1:]:
         assert lesson.prerequisite is not None
         assert lesson.prerequisite < lesson.number
@@ -80,7 +80,7 @@ def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
     assert "Continue" not in format_progress(load_exercises(), solve(""), "en")
 
 
-def test_progress_counts_an_exercise_once_it_is_solved(
+def test_progress_counts_only_solved_exercises(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def read_progress() -> str:
@@ -99,6 +99,6 @@ def test_progress_counts_an_exercise_once_it_is_solved(
 
 
 @pytest.mark.parametrize(("number", "message"), [(0, "Give a number from 1 to"), (15, "no initial cluster")])
-def test_start_lesson_rejects_other_numbers(number: int, message: str) -> None:
+def test_start_lesson_rejects_invalid_number(number: int, message: str) -> None:
     with pytest.raises(ValueError, match=message):
         start_lesson(number)

@@ -45,7 +45,7 @@ def test_build_writes_one_notebook_per_language(folder: Path) -> None:
     assert build.check_notebooks(folder) == []
 
 
-def test_a_text_that_changed_makes_its_translation_stale(folder: Path) -> None:
+def test_changed_text_marks_translation_stale(folder: Path) -> None:
     put(folder, SOURCE.format(stamp=build.compute_stamp("Hello.")).replace("Hello.", "Hello, you."))
     assert ["01-x.md: hello: the 'ja' translation is out of date; update it, then run with --stamp"] == build.build(
         folder

@@ -45,7 +45,7 @@ def test_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.mark.parametrize(("value", "expected"), [("ja_JP.UTF-8", "ja"), ("de_DE.UTF-8", "en"), ("C", "en")])
-def test_other_languages_get_english(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
+def test_unsupported_locale_falls_back_to_english(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
     monkeypatch.setenv("LC_ALL", value)
     assert detect_system_language() == expected
 

@@ -87,7 +87,7 @@ def test_verify_reports_defects(predicate: Any, solution: str, message: str) -> 
         (lambda s: predicates.get_node_state(s, "alpha") == "offline", "alpha"),
     ],
 )
-def test_mistyped_name_is_an_error_for_the_author(predicate: Any, name: str) -> None:
+def test_mistyped_name_raises_exercise_error(predicate: Any, name: str) -> None:
     with pytest.raises(ExerciseError, match=f"mine/move.*moved.*'{name}'"):
         create_task(predicate).validate()
 
@@ -119,12 +119,12 @@ def test_correct_goal_is_met(predicate: Any) -> None:
     assert task.evaluate(Session("tutorial")).done
 
 
-def test_typo_is_reported_as_soon_as_the_goal_reaches_it() -> None:
+def test_typo_in_conditional_branch_is_reported_by_verify() -> None:
     with pytest.raises(ExerciseError, match="'htpd'"):
         create_task(lambda s: s.history and s.running()["htpd"]).verify(SOLUTION)
 
 
-def test_typo_in_removes_is_an_error_for_the_author() -> None:
+def test_typo_in_removes_raises_exercise_error() -> None:
     with pytest.raises(ExerciseError, match=r"removes.*'htpd'"):
         create_task(removes=["htpd"]).validate()
 
@@ -149,7 +149,7 @@ def test_missing_resource_or_cluster_only_fails_the_goal() -> None:
 
 
 @pytest.mark.parametrize("line", ["[1]", "null", '"settle"'])
-def test_submission_with_a_line_that_is_not_an_object_gets_a_remark(line: str) -> None:
+def test_non_object_line_in_submission_gets_remark(line: str) -> None:
     task = create_task()
     text = f"{task.setup.create_session(name=task.name).dumps()}{line}\n"
     assert "line 2: an input must be an object" in grade_session("a", text, exercises=[task]).remark
@@ -219,7 +219,7 @@ def write_notebook(path: Path, *sources: str) -> None:
     path.write_text(json.dumps({"cells": cells}), encoding="utf-8")
 
 
-def test_only_the_defining_cells_of_a_notebook_run(tmp_path: Path) -> None:
+def test_only_exercise_cells_of_notebook_are_executed(tmp_path: Path) -> None:
     path, first = tmp_path / "course.ipynb", FILE.format(MOVED)
     write_notebook(path, "1 / 0", first, "%%writefile other.py\n" + first, first.replace("授業/", "other/"))
     assert [task.name for task in load_exercise_file(path)] == ["授業/移動", "other/移動"]
@@ -252,7 +252,7 @@ def test_grade_rejects_a_broken_file(
     assert (output.out, name in output.err, message in output.err) == ("", True, True)
 
 
-def test_goal_that_raises_for_one_learner_spares_the_others(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_goal_exception_affects_only_one_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path, folder = tmp_path / "mine.py", tmp_path / "class"
     path.write_text(FILE.format('not s.downtime().empty and 1 / len(s.running()["httpd"])'), encoding="utf-8")
     (task,) = load_exercise_file(path)

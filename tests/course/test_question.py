@@ -48,7 +48,7 @@ def observe(before: Session, change: Callable[[Session], object]) -> Callable[..
     return ask
 
 
-def test_partition() -> None:
+def test_questions_are_answered_after_partition() -> None:
     ask = observe(create_cluster(DB), lambda session: session.fault("unplug", node="node1"))
     assert ask("quorum") == ("node2 and node3", "node2 and node3 have quorum")
     assert ask("dc")[0] == "several nodes"
@@ -56,7 +56,7 @@ def test_partition() -> None:
     assert ask("restarted") == ("db", "db was stopped or restarted")
 
 
-def test_large_cluster_is_asked_for_the_number_of_nodes() -> None:
+def test_large_cluster_choices_are_node_counts() -> None:
     ask = observe(create_cluster(DB, 5), lambda session: session.power("node5", False))
     assert ask("quorum")[0] == ask("online", "", "node1")[0] == "4 nodes"
     assert list_subset_answers(("b", "a")) == ["nowhere", "a", "b", "a,b"]
@@ -84,7 +84,7 @@ def test_fencing_is_reported_once() -> None:
         (("-inf", "-inf"), "none (all -INFINITY)", "-INFINITY"),
     ],
 )
-def test_scores(scores: tuple[object, object], highest: str, on_node1: str) -> None:
+def test_score_questions_return_node_and_range(scores: tuple[object, object], highest: str, on_node1: str) -> None:
     constraints = "".join(f"location l{n} db {score}: node{n}\n" for n, score in enumerate(scores, 1))
     ask = observe(create_cluster(DB + constraints, 2), lambda _: None)
     assert (ask("highest_score", "db")[0], ask("score", "db", "node1")[0]) == (highest, on_node1)
@@ -99,7 +99,7 @@ def test_promotion_is_not_a_restart() -> None:
     assert ask("restarted")[0] == "none"
 
 
-def test_downtime_states_the_seconds() -> None:
+def test_downtime_answer_includes_seconds() -> None:
     session = Session("tutorial")
     session.kill("httpd")
     before = session.fork("")

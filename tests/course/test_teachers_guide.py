@@ -13,7 +13,7 @@ LANGUAGES = pytest.mark.parametrize("lang", GUIDES)
 
 @LANGUAGES
 def test_tables_are_up_to_date(lang: str) -> None:
-    """Regenerate with ``python -m docs.update``."""
+    """If this test fails, regenerate the tables with ``python -m docs.update``."""
     text = GUIDES[lang].read_text(encoding="utf-8")
     assert render_guide(text, lang) == text
 

@@ -1,7 +1,7 @@
-"""Drawn clusters: hasim and the real ``crm_simulate`` say the same, but for the differences that have a name.
+"""Compare hasim with the real ``crm_simulate`` on generated clusters, allowing only known differences.
 
-`HASIM_EXAMPLES=2000` draws that many clusters with another seed each time; without it the clusters are always the
-same few hundred.
+By default, the same few hundred clusters are generated on every run. Set `HASIM_EXAMPLES=2000` to generate that many
+with a new seed.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ KINDS = {
 
 @pytest.fixture(scope="module")
 def simulator() -> str:
-    """The real program, of the generation whose differences have names."""
+    """The path of crm_simulate 2.1.5, the only version whose differences are cataloged."""
     program = require_program("crm_simulate")
     version = get_real_version(program)
     if not version.startswith("2.1.5"):
@@ -43,7 +43,7 @@ def simulator() -> str:
 
 
 def check(program: str, cib: Cib, path: Path) -> None:
-    """Both say the same about `cib`, which is written to `path`."""
+    """Write `cib` to `path` and assert that both programs produce the same results."""
     path.write_text(cib.text(), encoding="utf-8")
     theirs = query_real(program, path)
     if theirs is not None:
@@ -52,7 +52,7 @@ def check(program: str, cib: Cib, path: Path) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("kind", KINDS)
-def test_the_real_program_says_the_same(kind: str, simulator: str, tmp_path: Path) -> None:
+def test_generated_clusters_match_real_program(kind: str, simulator: str, tmp_path: Path) -> None:
     @make_settings(100)
     @given(clusters(KINDS[kind]))
     def compare(cib: Cib) -> None:
@@ -61,14 +61,14 @@ def test_the_real_program_says_the_same(kind: str, simulator: str, tmp_path: Pat
     compare()
 
 
-def test_every_difference_has_a_name_and_a_reason() -> None:
+def test_known_differences_have_name_and_docstring() -> None:
     for difference in DIFFERENCES:
         assert difference.name == difference.shows.__name__.replace("_", "-")
         assert difference.shows.__doc__
 
 
 class LivingCluster(RuleBasedStateMachine):
-    """A cluster that is changed, scheduled and played on, again and again, from what the real program wrote."""
+    """A state machine that repeatedly changes a cluster and continues from the CIB that the real program writes."""
 
     program = ""
     folder = Path()
@@ -94,26 +94,26 @@ class LivingCluster(RuleBasedStateMachine):
 
     @rule(number=st.integers(0, 3), value=st.sampled_from(("on", "off")))
     def standby(self, number: int, value: str) -> None:
-        """A node's standby attribute is set."""
+        """Set a node's standby attribute."""
         node = self.cib.nodes.children[number % len(self._nodes)]
         values = name_value_set("instance_attributes", f"nodes-{node.id}", {"standby": value})
         self.cib = self.cib.edit(node, node.with_children(values))
 
     @rule(number=st.integers(0, 3), option=st.sampled_from(("-u", "-d", "-f")))
     def node_changes(self, number: int, option: str) -> None:
-        """A node comes, goes or fails."""
+        """Bring a node up, take it down, or fail it."""
         self.injections += [option, self._nodes[number % len(self._nodes)]]
 
     @rule(number=st.integers(0, 5), where=st.integers(0, 3), rc=st.sampled_from((1, 7)))
     def monitor_fails(self, number: int, where: int, rc: int) -> None:
-        """A recurring monitor gives another result."""
+        """Inject a failure of a recurring monitor."""
         resource = self._primitives[number % len(self._primitives)]
         node = self._nodes[where % len(self._nodes)]
         self.injections += ["-i", f"{resource}_monitor_10000@{node}={rc}"]
 
     @rule(number=st.integers(0, 5), role=st.sampled_from(("Started", "Stopped")))
     def target_role(self, number: int, role: str) -> None:
-        """Somebody asks for a resource to be started or stopped."""
+        """Set a resource's target role to Started or Stopped."""
         primitive = self.cib.by_id(self._primitives[number % len(self._primitives)])
         assert primitive is not None
         kept = [child for child in primitive.children if child.tag != "meta_attributes"]
@@ -122,7 +122,7 @@ class LivingCluster(RuleBasedStateMachine):
 
     @rule(number=st.integers(0, 5), where=st.integers(0, 3), score=st.sampled_from(("INFINITY", "-INFINITY", "50")))
     def move(self, number: int, where: int, score: str) -> None:
-        """A location constraint is added."""
+        """Add a location constraint."""
         id = f"move-{len(self.cib.constraints.children)}"
         resource = self.cib.resources.children[number % len(self.cib.resources.children)].id
         attributes = {"id": id, "rsc": resource, "node": self._nodes[where % len(self._nodes)], "score": score}
@@ -131,7 +131,7 @@ class LivingCluster(RuleBasedStateMachine):
 
     @rule()
     def time_goes_on(self) -> None:
-        """An hour later."""
+        """Advance the clock by one hour."""
         now = int(self.cib.root.get("execution-date") or NOW)
         self.cib = self.cib.with_root_attributes({"execution-date": str(now + 3600)})
 
@@ -150,11 +150,12 @@ class LivingCluster(RuleBasedStateMachine):
         check(self.program, self.cib, path)
         after = self.folder / "after.xml"
         played = run_real(self.program, ["-x", str(path), "-S", "-O", str(after)])
-        if played.exit == 0 and " cancel=" not in played.stdout:  # what a cancel leaves behind is read in two ways
+        # The two programs interpret the history of a canceled operation differently.
+        if played.exit == 0 and " cancel=" not in played.stdout:
             self.cib = self._read(after)
 
     def _read(self, path: Path) -> Cib:
-        """What the real program wrote, with the host's time of day replaced by the cluster's."""
+        """Read a CIB written by the real program, replacing wall-clock timestamps with the cluster's time."""
         cib = Cib.parse(path.read_text(encoding="utf-8"))
         now = cib.root.get("execution-date") or str(NOW)
         wall_clock = re.compile(r'(last-rc-change|value)="(\d{10})"')
@@ -163,7 +164,7 @@ class LivingCluster(RuleBasedStateMachine):
 
 
 @pytest.mark.differential
-def test_a_living_cluster(simulator: str, tmp_path: Path) -> None:
+def test_evolving_cluster_matches_real_program(simulator: str, tmp_path: Path) -> None:
     LivingCluster.program, LivingCluster.folder = simulator, tmp_path
     machine = LivingCluster.TestCase
     machine.settings = settings(make_settings(15), stateful_step_count=6, phases=(Phase.explicit, Phase.generate))
@@ -171,7 +172,7 @@ def test_a_living_cluster(simulator: str, tmp_path: Path) -> None:
 
 
 def read_stored_cibs() -> Iterator[tuple[str, bytes]]:
-    """Yield 30 samples of each of `KINDS`. They are stored because other versions of Hypothesis draw other ones."""
+    """Yield 30 samples of each of `KINDS`. They are stored because generation varies between Hypothesis versions."""
     with tarfile.open(DATA / "generated-cibs.tar.xz") as archive:
         for member in archive:
             yield member.name, archive.extractfile(member).read()

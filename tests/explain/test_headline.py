@@ -49,7 +49,9 @@ FAILED = build_history("d", ("monitor", 7))
         ),
     ],
 )
-def test_planned_action_and_cause(resources: str, histories: dict[str, str], about: str, cause: str) -> None:
+def test_headline_states_planned_action_and_cause(
+    resources: str, histories: dict[str, str], about: str, cause: str
+) -> None:
     assert explain_resource(build_cluster(resources, histories), NOW, about).cause == cause
 
 
@@ -60,7 +62,7 @@ def test_move_is_explained_by_ban_on_old_node() -> None:
     assert explain_resource(cib, NOW, "d").cause == cause
 
 
-def test_planned_promotion() -> None:
+def test_planned_promotion_is_explained() -> None:
     clone = CLONE.replace("<primitive", f"{PROMOTABLE}<primitive")
     cib = build_cluster(
         clone, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "master-d"): "10"}
@@ -71,14 +73,14 @@ def test_planned_promotion() -> None:
     )
 
 
-def test_planned_stop_of_clone_instance() -> None:
+def test_planned_stop_of_clone_instance_is_explained() -> None:
     cib = build_cluster(
         CLONE, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "standby"): "on"}
     )
     assert explain_resource(cib, NOW, "d:1").cause == "d will be stopped on n2: n2 is in standby."
 
 
-def test_failed_stop_of_other_member_is_named() -> None:
+def test_failed_stop_of_other_member_is_reported() -> None:
     stuck = build_history("d") + build_history("e", ("stop", 1))
     explanation = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
     assert "the stop operation of e failed on n1" in explanation.cause

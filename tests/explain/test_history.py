@@ -1,9 +1,9 @@
-"""Tests for the part of an explanation that says why a resource was started on its node."""
+"""Tests for explanations of why a resource was started on its current node."""
 
 from hasim.session import Session
 
 
-def test_start_is_attributed_to_the_partition_that_decided_it() -> None:
+def test_start_is_attributed_to_deciding_partition() -> None:
     configuration = "property stonith-enabled=true\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     for line in (

@@ -1,4 +1,4 @@
-"""Constraints that name a role which their resource can never have."""
+"""Tests for constraints that refer to a role that their resource cannot have."""
 
 import pytest
 
@@ -38,7 +38,7 @@ tag plain ip webs
         ("rsc_ticket c site: dbs:Promoted", []),
     ],
 )
-def test_roles_are_checked(constraint: str, expected: list[tuple[str, str]]) -> None:
+def test_impossible_roles_are_detected(constraint: str, expected: list[tuple[str, str]]) -> None:
     roles = find_impossible_roles(unpack_cluster(parse_config(RESOURCES + constraint).cib, 0))
     assert [
         (role.resource, role.setting.replace("Master", "Promoted").replace("Slave", "Unpromoted")) for role in roles

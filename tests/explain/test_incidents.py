@@ -118,9 +118,9 @@ class IncidentReplay:
 
 
 @pytest.mark.parametrize("path", sorted((DATA / "incidents").glob("*.expect")), ids=lambda path: path.stem)
-def test_incident(path: Path) -> None:
+def test_incident_matches_expectations(path: Path) -> None:
     incident = IncidentReplay(path)
     for line in path.read_text(encoding="utf-8").splitlines():
         if line and not line.startswith("#"):
-            print(line)  # shows the failing step in the report
+            print(line)  # Show the failing step in the test report.
             incident.run_step(line)

@@ -39,7 +39,7 @@ def test_healthy_node_has_the_attribute(agent: str, name: str, value: str) -> No
     assert config.create_session().running()["app"]
 
 
-def test_attribute_follows_the_link_and_the_resource() -> None:
+def test_attribute_tracks_link_and_resource_state() -> None:
     text = configure("ocf:heartbeat:ethmonitor params interface=eth0 name=link", "-inf: link ne 1")
     session = Session.from_config(text)
     session.fault("unplug", node="node2")

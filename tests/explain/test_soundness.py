@@ -20,7 +20,7 @@ from tests.support import list_recordings, require_program
 from tests.support.cib_strategies import NOW, clusters, make_settings
 
 STRIDE = int(os.environ.get("HASIM_SHARE") or "20")
-"""Test every nth recorded CIB."""
+"""The stride at which recorded CIBs are sampled."""
 MAX_RESOURCES = 6
 """The number of resources to explain per CIB."""
 MAX_BYTES = 150_000
@@ -50,14 +50,14 @@ def compute_proven_share(verifier: ExplanationVerifier) -> float:
 
 
 @pytest.mark.conformance
-def test_recorded_clusters() -> None:
+def test_explanations_are_sound_on_regression_cases() -> None:
     documents = list_recordings("pacemaker-cts", "xml/*.xml")[::STRIDE]
     verifier = ExplanationVerifier()
     for path in documents:
         try:
             cib = Cib.parse(path.read_bytes())
             verify_sample(verifier, path.stem, cib, read_timestamp(cib))
-        except CibError:  # unsupported feature
+        except CibError:  # The CIB uses an unsupported feature.
             continue
     assert verifier.wrong == []
     assert compute_proven_share(verifier) > MIN_PROVEN_SHARE
@@ -82,7 +82,7 @@ def test_nearly_all_problems_have_a_cause() -> None:
 
 
 @pytest.mark.slow
-def test_generated_clusters() -> None:
+def test_explanations_are_sound_on_generated_clusters() -> None:
     verifier = ExplanationVerifier()
 
     @make_settings(25)
@@ -96,7 +96,7 @@ def test_generated_clusters() -> None:
 
 
 @pytest.mark.differential
-def test_real_crm_simulate_agrees(tmp_path: Path) -> None:
+def test_explanations_are_confirmed_by_crm_simulate(tmp_path: Path) -> None:
     require_program("crm_simulate")
     documents = list_recordings("pacemaker-cts", "xml/*.xml")[:: STRIDE * 3]
     verifier = ExplanationVerifier()

@@ -19,7 +19,7 @@ WITH = "primitive ip ocf:pacemaker:Dummy\ncolocation both inf: ip db\n"
         ("location never db -inf: node2\n", "db", set()),
         (PAIR, "db", {"node2"}),
         (WITH, "ip", {"node2"}),
-        (f"{OTHER}location there other inf: node2\n", "db", set()),  # node1 has less to do
+        (f"{OTHER}location there other inf: node2\n", "db", set()),  # node1 runs fewer resources.
     ],
 )
 def test_only_nodes_that_lose_by_name_are_tied(more: str, resource: str, equal: set[str]) -> None:
@@ -32,4 +32,4 @@ def test_only_nodes_that_lose_by_name_are_tied(more: str, resource: str, equal: 
     session.settle()
     assert session.running()[resource] == ["node1"]
     assert find_tied_nodes(session, resource, before) == equal
-    assert find_tied_nodes(session, resource, session.time) == set()  # it has stayed since
+    assert find_tied_nodes(session, resource, session.time) == set()  # The resource has not moved since then.

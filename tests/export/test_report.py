@@ -107,8 +107,8 @@ def test_placement_is_plotted_only_after_changes(session: Session) -> None:
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
     changed = [int(number) for number, mark, _ in articles if mark]
     assert all(("<img" in body) == bool(mark) for _, mark, body in articles)
-    assert {2, 4, 6, 10} <= set(changed)  # settled after each kill, and the cut
-    assert not {7, 8, 9, 12} & set(changed)  # echo, a file, crm_mon, false
+    assert {2, 4, 6, 10} <= set(changed)  # The settle step after each kill, and the network cut.
+    assert not {7, 8, 9, 12} & set(changed)  # The echo, write, crm_mon, and false steps.
 
 
 def test_user_input_is_escaped(session: Session) -> None:
@@ -146,7 +146,7 @@ def test_report_is_deterministic(session: Session) -> None:
 
 
 @pytest.mark.parametrize("scenario", ["bare", "two-servers"])
-def test_empty_session(scenario: str) -> None:
+def test_empty_session_renders_valid_html(scenario: str) -> None:
     PageOutline(render_report(Session(scenario)))
 
 

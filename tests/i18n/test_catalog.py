@@ -79,7 +79,7 @@ def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
     assert english.keys() == read_entries("ja").keys()
 
 
-def test_japanese_is_japanese() -> None:
+def test_japanese_messages_contain_japanese_text() -> None:
     same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join", "sentence.pair"}
     same |= {"fact.clone-max", "fact.clone-node-max", "fact.on-fail", "fact.node", "fact.unmanaged"}
     same |= {"panel.travel.first", "command.tool.crm", "command.tool.pcs", "command.tool.python"}
@@ -114,12 +114,12 @@ def test_inline_message_falls_back_to_english() -> None:
     assert "only English on node1" == Message("only English on {node}", node="node1").render("ja")
 
 
-def test_format_list() -> None:
+def test_format_list_uses_locale_separators() -> None:
     lists = ([], ["a"], ["a", "b"], ["a", "b", "c"])
     assert ["", "a", "a and b", "a, b, and c"] == [format_list(items, "en") for items in lists]
     assert "a、b、c" == format_list(["a", "b", "c"], "ja")
 
 
-def test_join_sentences() -> None:
+def test_join_sentences_uses_locale_spacing() -> None:
     assert "A. B." == join_sentences(["A.", "", "B."], "en")
     assert "あ。い。" == join_sentences(["あ。", "い。"], "ja")

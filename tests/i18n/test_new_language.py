@@ -122,7 +122,7 @@ def test_compiled_catalog_loads_without_babel(po_file: Path, monkeypatch: pytest
     assert "Cofnij" == translate("board.undo", "pl")
 
 
-def test_read_only_installation(po_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_catalog_loads_from_read_only_installation(po_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object) -> None:
         raise PermissionError
 
@@ -130,7 +130,7 @@ def test_read_only_installation(po_file: Path, monkeypatch: pytest.MonkeyPatch) 
     assert "Cofnij" == translate("board.undo", "pl")
 
 
-def test_session_board_plots_and_command_line(tmp_path: Path) -> None:
+def test_new_language_works_in_board_plots_and_cli(tmp_path: Path) -> None:
     package = Path(hasim.__file__).parent
     shutil.copytree(package, tmp_path / "hasim")
     shutil.copytree(package.parent / "notebooks" / "en", tmp_path / "notebooks" / "en")

@@ -63,7 +63,7 @@ def list_findings(session: Session, name: str = "") -> list[str]:
     return parse_config(session.run("node1", "cibadmin -Q").stdout).create_explainer().format_lines(name)
 
 
-def test_healthy_cluster_is_all_well() -> None:
+def test_healthy_cluster_reports_no_problems() -> None:
     assert list_findings(Session("tutorial")) == ["Everything is running as configured."]
 
 
@@ -76,7 +76,7 @@ def test_healthy_cluster_is_all_well() -> None:
         {"at": "node1", "run": "crm configure monitor vip 33s"},
     ],
 )
-def test_no_transition_is_all_well(fault: dict[str, str]) -> None:
+def test_pending_transition_is_not_reported_as_healthy(fault: dict[str, str]) -> None:
     session = Session("tutorial")
     session.apply(fault)
     session.settle()
@@ -131,7 +131,7 @@ def test_file_without_status_has_no_invented_cause(text: str) -> None:
     assert explainer.why("a").cause.startswith("The state of a is unknown")
 
 
-def test_ticket_and_watchdog_without_status() -> None:
+def test_ticket_state_is_unknown_without_status() -> None:
     text = "property stonith-watchdog-timeout=10\nprimitive app Dummy\nrsc_ticket t site: app"
     cause = parse_config(text).create_explainer().why("app").cause
     assert cause.startswith("hasim cannot determine whether app would run: it needs the ticket site")

@@ -19,7 +19,7 @@ from tests.support import ROOT, list_recordings
 from tests.support.cib_xml import cib, primitive, promotable
 
 CASES = list_recordings("pacemaker-cts/xml", "*.xml")
-"""The configurations of Pacemaker's own suite."""
+"""The configurations in Pacemaker's scheduler regression suite."""
 LIVE = (54, 52, 52, 52, 52, 52, 51, 52)
 """For each eighth of the suite, the minimum number of configurations that can be simulated."""
 
@@ -71,7 +71,7 @@ MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></m
 @pytest.mark.parametrize(
     ("state", "key"), [("", "status.down"), ('in_ccm="true" crmd="online" join="member"', "status.live")]
 )
-def test_status_note(state: str, key: str) -> None:
+def test_status_note_counts_history_and_fail_counts(state: str, key: str) -> None:
     history = '<lrm_rsc_op id="o" operation="start"/><nvpair id="n" name="fail-count-a#start_0" value="1"/>'
     status = f'<status><node_state id="3" uname="db3" {state}>{history}</node_state></status>'
     note = get_note(parse_config(cib("").replace("<status/>", status)), key)
@@ -216,8 +216,8 @@ def test_all_cts_configs_are_imported(first: int) -> None:
         modes.setdefault(config.mode, []).append(path.name)
         _assert_usable(config, path)
     print({mode: len(names) for mode, names in modes.items()})
-    assert modes.keys() <= {ImportMode.LIVE, ImportMode.STATIC}  # none is refused
-    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # More configurations may become live later.
+    assert modes.keys() <= {ImportMode.LIVE, ImportMode.STATIC}  # No configuration is rejected.
+    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # This is a lower bound, because support may improve.
 
 
 def _assert_usable(config: ImportedConfig, path: Path) -> None:

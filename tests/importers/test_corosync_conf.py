@@ -53,7 +53,7 @@ def list_incomplete(source: str, conf: str | None = None) -> list[str]:
 
 
 @pytest.mark.parametrize(("dialect", "token"), [("1.1", 1000), ("2.1", 3000), ("3.0", 3000)])
-def test_imported_cluster_has_the_default_token_of_its_release(dialect: str, token: int) -> None:
+def test_default_token_timeout_depends_on_dialect(dialect: str, token: int) -> None:
     conf = get_conf(Session.from_config(NODES + APP, dialect=dialect))
     assert (conf.token, conf.consensus) == (token, token * 12 // 10)
     assert get_conf(Session("two-servers", dialect=dialect)).token == 1000
@@ -104,7 +104,7 @@ def test_entries_without_names_are_matched_by_node_id() -> None:
     assert {node.name: (node.node_id, node.votes) for node in conf.nodes} == {"a": (2, 1), "b": (1, 2)}
 
 
-def test_multicast_file_without_a_nodelist() -> None:
+def test_multicast_config_without_nodelist_is_imported() -> None:
     totem = "totem {\nversion: 2\ntoken: 5000\nclear_node_high_bit: yes\ninterface {\nbindnetaddr: 10.0.0.0\n}\n}\n"
     text = totem + "quorum {\nprovider: corosync_votequorum\nexpected_votes: 3\n}\n"
     assert get_conf(Session.from_config(APP, nodes=["a", "b", "c"], corosync_conf=text)).token == 5000
@@ -172,7 +172,7 @@ def test_pcs_commands_configure_corosync(commands: str, expected: dict[str, obje
         ("sed -i 's/3000/30000/' /etc/corosync/corosync.conf", "corosync.conf"),
     ],
 )
-def test_pcs_settings_that_are_not_simulated_are_reported(command: str, reported: str) -> None:
+def test_unsupported_pcs_settings_are_reported(command: str, reported: str) -> None:
     (setting,) = list_incomplete(f"{command}\n{PCS_APP}")
     assert reported in setting
 
@@ -206,7 +206,7 @@ def test_assumed_watchdog_timeout_fits_the_quorum_device(timeout: str) -> None:
     assert session.running()["app"] == ["b"]
 
 
-def test_watchdog_that_is_faster_than_the_quorum_device_is_rejected() -> None:
+def test_watchdog_timeout_below_qdevice_timeout_is_rejected() -> None:
     with pytest.raises(CibError, match="sync_timeout"):
         Session.from_config(f"pcs quorum device add model net host=q\npcs stonith sbd enable\n{PCS_APP}")
 
@@ -221,6 +221,6 @@ def test_start_delay_applies_to_later_boots() -> None:
     assert session.world.stacks["node2"].cib is not None
 
 
-def test_settings_with_which_pacemaker_cannot_start_are_rejected() -> None:
+def test_sbd_settings_that_prevent_startup_are_rejected() -> None:
     with pytest.raises(CibError, match="does not start"):
         Session.from_config(f"pcs stonith sbd enable SBD_PACEMAKER=no\n{PCS_APP}")

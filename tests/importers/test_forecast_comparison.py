@@ -131,14 +131,14 @@ def test_promoted_instance_with_numbered_scores_is_kept(agent: str) -> None:
     assert get_roles(session, "db") == {"a": "Promoted"}
 
 
-def test_outdated_history_in_the_old_format_causes_only_one_restart() -> None:
+def test_outdated_digest_causes_only_one_restart() -> None:
     history = format_history("db", *STARTED, agent="pacemaker:Stateful").replace(DIGESTS[0], "0" * 32)
     state = format_state("a", history, attributes={"master-db": "5"})
     session = resume(format_cib(format_promotable("pacemaker:Stateful"), state, nodes="a"))
     assert get_roles(session, "db") == {"a": "Promoted"}
 
 
-def test_delay_from_a_release_with_other_defaults_does_not_time_out() -> None:
+def test_imported_delay_resource_does_not_time_out() -> None:
     history = format_history("wait", *STARTED, agent="heartbeat:Delay")
     session = resume(format_cib(format_primitive("wait", "heartbeat:Delay"), format_state("a", history), nodes="a"))
     assert session.running()["wait"] == ["a"]
@@ -177,7 +177,7 @@ def test_web_servers_do_not_share_a_process() -> None:
     assert running == {"one": ["a"], "two": ["b"]}
 
 
-def test_shutdown_continues() -> None:
+def test_node_shutdown_continues_after_import() -> None:
     leaving = format_state("b", RUNNING, attributes={"shutdown": "1700000000"})
     session = resume(format_cib(APP, format_state("a"), leaving, constraints=PREFER_B))
     assert session.running()["app"] == ["a"]
@@ -219,7 +219,7 @@ def test_guest_has_the_networks_of_its_addresses() -> None:
     assert get_roles(session, "vip") == {"guest": "Started"}
 
 
-def test_container_on_the_port_of_its_remote_host_is_not_simulated() -> None:
+def test_bundle_port_conflict_with_remote_host_is_unsupported() -> None:
     bundle = f'<bundle id="box"><podman image="x"/><network control-port="3121"/>{APP}</bundle>'
     container = format_history("box-podman-0", *STARTED, agent="heartbeat:podman")
     remote = format_state("far", container, 'remote_node="true" in_ccm="true"').replace("id-far", "far")
@@ -235,7 +235,7 @@ def test_idle_cluster_with_an_hourly_monitor_settles() -> None:
     resume(format_cib(format_primitive("app", interval="1h"), format_state("a"), format_state("b")))
 
 
-def test_rejoined_node_is_reported_everywhere(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_rejoined_node_is_reported_in_all_outputs(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     config = parse_config(FENCED_NODE)
     difference = next(item for item in config.differences if item.name == "app")
     assert (difference.simulated, difference.reason, difference.causes) == (("b",), "node-rejoined", ("b",))
@@ -267,7 +267,7 @@ MISSING = format_history("app", ("monitor", 0, 5)).replace('op-status="0"', 'op-
     ],
     ids=lambda value: "cib" if str(value).startswith("<") else None,
 )
-def test_reason(text: str, reason: str, explained: bool) -> None:
+def test_forecast_difference_has_expected_reason(text: str, reason: str, explained: bool) -> None:
     assert {(item.reason, item.explained) for item in parse_config(text).differences} == {(reason, explained)}
 
 

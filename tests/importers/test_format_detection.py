@@ -62,7 +62,7 @@ def test_cib_is_extracted_from_prompts(around: str) -> None:
     ],
     ids=["plain", "BOM", "UTF-16", "CRLF", "CR", "comment"],
 )
-def test_encodings_and_line_endings(data: bytes) -> None:
+def test_cib_is_parsed_with_any_encoding_and_line_ending(data: bytes) -> None:
     assert parse_config(data).resource_count == 1
 
 
@@ -127,7 +127,7 @@ def test_statements_are_extracted_from_prompts(text: str) -> None:
         ("group g a b\n", "crm"),
     ],
 )
-def test_unsupported_formats_are_named(data: str | bytes, key: str) -> None:
+def test_unsupported_formats_are_identified(data: str | bytes, key: str) -> None:
     with pytest.raises(ConfigImportError) as error:
         parse_config(data)
     assert error.value.key == f"own.error.{key}"
@@ -194,7 +194,7 @@ DUMMY = "primitive a ocf:pacemaker:Dummy"
         ("> I don't get it:\n> sudo pcs resource create a ocf:pacemaker:Dummy --wait=9\n", ("node1", "node2")),
     ],
 )
-def test_scripts_and_mails_are_imported(text: str, nodes: tuple[str, ...]) -> None:
+def test_scripts_and_emails_are_imported(text: str, nodes: tuple[str, ...]) -> None:
     config = parse_config(text)
     assert (config.mode, config.nodes, config.resource_count) == ("live", nodes, 1)
     assert "s3cret" not in (config.dump_sanitized() or "")

@@ -12,7 +12,7 @@ LENGTH = 100_000
 
 
 @pytest.mark.parametrize("unit", ["a", "1", " ", "A1"])
-def test_long_description_and_parameter(unit: str) -> None:
+def test_long_description_and_parameter_are_imported(unit: str) -> None:
     text = f"x{unit * (LENGTH // len(unit))}x"
     resource = primitive("app", "ocf:pacemaker:Dummy", state=text)
     config = parse_config(cib(resource.replace("<primitive ", f'<primitive description="{text}" ', 1)))
@@ -20,11 +20,11 @@ def test_long_description_and_parameter(unit: str) -> None:
 
 
 @pytest.mark.parametrize("unit", [" ", "\n"])
-def test_long_gap_in_pcs_output(unit: str) -> None:
+def test_long_whitespace_in_pcs_output_is_parsed(unit: str) -> None:
     text = f"Resources:\n Resource: a (class=ocf provider=pacemaker type=Dummy)\n  Description: x{unit * LENGTH}x\n"
     assert 1 == parse_config(text).resource_count
 
 
 @pytest.mark.parametrize("unit", [";", "a=", "a:", "a/", "://a:", 'pw="', "-p '", "echo ", "-n a ", "sqlplus "])
-def test_repeated_start_of_a_secret(unit: str) -> None:
+def test_masking_handles_repeated_secret_prefixes(unit: str) -> None:
     assert mask_text(unit * (LENGTH // len(unit)) + "\n\npassword=x").endswith(MASK)

@@ -124,7 +124,7 @@ def test_failed_commands_are_reported_without_passwords() -> None:
         ("pcs resource create a Dummy", ("node1", "node2")),
     ],
 )
-def test_find_nodes(script: str, nodes: tuple[str, ...]) -> None:
+def test_find_nodes_reads_names_from_commands(script: str, nodes: tuple[str, ...]) -> None:
     assert find_nodes(script) == nodes
 
 
@@ -159,7 +159,7 @@ def test_unclosed_quote_is_reported() -> None:
 
 
 @pytest.mark.parametrize("line", [": > $CIB_file", "command reboot"])
-def test_pcs_commands_run_alone_if_script_loses_cib(line: str) -> None:
+def test_pcs_commands_are_replayed_if_script_destroys_cib(line: str) -> None:
     assert [element.id for element in parse_config(f"{VIP}{line}\n").cib.resources.children] == ["vip"]
 
 

@@ -62,7 +62,7 @@ def assert_equivalent(shown: str, cib: Cib) -> None:
 
 @pytest.fixture(scope="module")
 def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
-    """The real program."""
+    """A wrapper around the real pcs."""
     program = RealPcs(tmp_path_factory.mktemp("pcs"))
     yield program
     program.close()
@@ -155,7 +155,7 @@ Node Attributes:
 Quorum:
   Options:
 """
-"""As pcs 0.9 prints it."""
+"""Sample output of pcs 0.9."""
 PCS_0_11_7 = """\
 Cluster Name: web
 Corosync Nodes:
@@ -205,7 +205,7 @@ Resources Defaults:
 Cluster Properties: cib-bootstrap-options
   stonith-enabled=false
 """
-"""As pcs 0.11.7 and later print it."""
+"""Sample output of pcs 0.11.7 and later."""
 
 
 def get_attributes(cib: Cib, id: str) -> dict[str, str]:
@@ -213,7 +213,7 @@ def get_attributes(cib: Cib, id: str) -> dict[str, str]:
     return {name: value for name, value in match.attributes.items() if name != "id"}
 
 
-def test_pcs_0_9_format() -> None:
+def test_pcs_0_9_output_is_parsed() -> None:
     cib, unparsed = parse_pcs_config(PCS_0_9)
     assert unparsed == ()
     assert [element.id for element in cib.resources.children] == ["site", "disks", "off-a"]
@@ -238,7 +238,7 @@ def test_pcs_0_9_format() -> None:
     assert [element.get("devices") for element in cib.section("fencing-topology").children] == ["off-a"]
 
 
-def test_pcs_0_11_7_format() -> None:
+def test_pcs_0_11_7_output_is_parsed() -> None:
     cib, unparsed = parse_pcs_config(PCS_0_11_7)
     assert unparsed == ()
     assert get_attributes(cib, "l1") == {"rsc": "app", "node": "a", "score": "INFINITY"}
@@ -300,7 +300,7 @@ def test_invalid_rule_is_rejected() -> None:
 
 @pytest.mark.parametrize("text", [PCS_0_9, PCS_0_11_7])
 @pytest.mark.parametrize("indent", [2, 4])
-def test_indented_output_in_mail(text: str, indent: int) -> None:
+def test_indented_output_in_email_is_parsed(text: str, indent: int) -> None:
     moved = "".join(" " * indent + line for line in text.splitlines(keepends=True))
     cib, unparsed = parse_pcs_config(f"Hi, here is our configuration:\n\n{moved}\nThanks\n")
     assert cib == parse_pcs_config(text)[0]

@@ -26,9 +26,9 @@ BATCHES = 12
 PROBLEM = re.compile(r"\* (Recover|Fence) |FAILED|UNCLEAN")
 
 NOT_SIMULATED = {"bundle-nested-colocation"}
-"""A container uses the port of the remote node that hosts it."""
+"""Cases in which a container uses the port of the remote node that hosts it."""
 BOUND_TO_FAIL = {"op-defaults"}
-"""A Dummy resource sleeps for longer than its timeouts, so it fails on real nodes too."""
+"""Cases in which a Dummy resource sleeps for longer than its timeouts, and so would also fail on real nodes."""
 
 
 @pytest.fixture(params=range(BATCHES))
@@ -108,7 +108,7 @@ def check_import(name: str) -> None:
     assert {resource for resource, _, _ in actual ^ forecast} <= words
 
 
-def test_imported_clusters_follow_the_forecast_or_report_why_not(batch: list[str]) -> None:
+def test_imported_clusters_match_forecast_or_report_reason(batch: list[str]) -> None:
     problems = {}
     for name in batch:
         try:
@@ -118,7 +118,7 @@ def test_imported_clusters_follow_the_forecast_or_report_why_not(batch: list[str
     assert not problems
 
 
-def test_why_never_reports_a_problem_as_all_well(batch: list[str]) -> None:
+def test_why_never_reports_unhealthy_cluster_as_healthy(batch: list[str]) -> None:
     for name in batch:
         if PROBLEM.search(read_summary(name)):
             result = run_simulated(["why", str(get_path(name))])

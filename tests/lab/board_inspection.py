@@ -48,7 +48,7 @@ def get_widget_states(board: Board) -> set[str]:
 
 
 def request_plot(board: Board) -> dict[str, str]:
-    """Return the reply to the request of the Plots tab for its image."""
+    """Request the image of the Plots tab and return the reply."""
     request = {
         "revision": board.view.plots.plot.revision,
         "width": 550,
@@ -62,7 +62,7 @@ def request_plot(board: Board) -> dict[str, str]:
 
 
 def _walk_widgets(widget: Any) -> Iterator[widgets.Widget]:
-    """A widget and all that are in it."""
+    """Yield a widget and all its descendants."""
     yield widget
     for child in getattr(widget, "children", ()):
         yield from _walk_widgets(child)

@@ -1,4 +1,4 @@
-"""A Board for each test; and for journeys one JupyterLab and one Voila a test process, a page and a notebook each."""
+"""Fixtures for Board tests and browser tests. Each worker shares one JupyterLab server and one Voila server."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ _chromium = ExitStack()
 
 @pytest.fixture(scope="session")
 def start() -> Session:
-    """The tutorial, to be forked and left as it is."""
+    """A shared tutorial session. Tests must fork it instead of modifying it."""
     return Session("tutorial")
 
 
 @pytest.fixture
 def board(start: Session) -> Board:
-    """A Board on the tutorial that displays nothing."""
+    """An undisplayed Board for a fork of the tutorial session."""
     return Board(start.fork(""))
 
 
@@ -49,7 +49,7 @@ def lessons(run_folder: Path) -> LessonRunner:
 
 @pytest.fixture(scope="session")
 def jupyter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.NotebookServer]:
-    """JupyterLab and Notebook 7."""
+    """A server for JupyterLab and Notebook 7."""
     place = tmp_path_factory.mktemp("jupyter")
     (place / "work").mkdir()
     with browser.serve_lab(place / "work", place / "settings") as server:
@@ -58,7 +58,7 @@ def jupyter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.Notebo
 
 @pytest.fixture(scope="session")
 def voila(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.NotebookServer]:
-    """Voila."""
+    """A Voila server."""
     pytest.importorskip("voila")
     place = tmp_path_factory.mktemp("voila")
     (place / "work").mkdir()
@@ -68,7 +68,7 @@ def voila(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.Notebook
 
 @pytest.fixture(scope="session")
 def profile(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """Where Chromium keeps what it has loaded once."""
+    """The Chromium profile directory, which holds the browser cache."""
     pytest.importorskip("playwright")
     if browser.find_chromium() is None:
         pytest.skip("Chromium is absent")
@@ -94,7 +94,7 @@ def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Iterator[None]:
 
 @pytest.fixture
 def page(profile: Path) -> Iterator[Any]:
-    """A new page with reduced motion in this worker's Chromium. Mark its test as `browser`."""
+    """A new page with reduced motion in this worker's Chromium. Tests that use it need the `browser` marker."""
     context = _launch_chromium(profile)
     opened = context.new_page()
     opened.emulate_media(reduced_motion="reduce")

@@ -19,7 +19,7 @@ from tests.support.lesson_runner import NOTEBOOKS
 
 _numbers = count(1)
 TRUTH = "[(v.title, v.controller.session.world.time) for v in [__import__('hasim').lab.kernel.CURRENT.view] if v]"
-"""Asks the kernel which Board speaks for the notebook, and which moment it is there."""
+"""A kernel expression for the title and simulation time of the current Board."""
 
 SHOWN = """() => {
   const stage = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
@@ -28,7 +28,7 @@ SHOWN = """() => {
   const seen = box.top >= 0 && box.bottom <= innerHeight && box.right <= innerWidth && box.width > 100;
   return [stage.dataset.hasimStage, Number(stage.dataset.hasimTime), seen, stage.dataset.hasimPlaying];
 }"""
-"""What the page shows: of which session, which moment, whether all machines are in view, whether a film runs."""
+"""JavaScript that returns the displayed title and time, whether all nodes are visible, and the playback state."""
 
 PRESENT = f"(wanted) => JSON.stringify(({SHOWN})()) === JSON.stringify(wanted)"
 BACK = ".hasim-restore"
@@ -47,12 +47,12 @@ DIAGRAM_IN_VIEW = """() => {
     && [frame, box('.hasim-act-more'), box('.hasim-panels')].every((each) => contains(viewport, each))
     && box('.hasim-panels').height >= 150;
 }"""
-"""Whether the toolbar, the whole diagram and the tabs are visible without scrolling."""
+"""JavaScript that returns whether the toolbar, the diagram, and the tabs are visible without scrolling."""
 
 
 @dataclass(slots=True)
 class LabPage:
-    """A browser page and the actions of a learner on it. JavaScript errors fail the test when it ends."""
+    """A page object for the actions of a learner. JavaScript errors fail the test at teardown."""
 
     page: Any
     server: Callable[[str], browser.NotebookServer]
@@ -68,9 +68,9 @@ class LabPage:
         browser.run_all(self.page)
 
     def lesson(self, name: str, lang: str) -> None:
-        """Open a lesson in JupyterLab; none of its cells has run.
+        """Open a lesson in JupyterLab without running it.
 
-        It lies in a folder of its own: Jupyter would give the same path the kernel that an earlier test left behind.
+        The lesson is copied to a new folder, because Jupyter would reuse an earlier test's kernel for the same path.
         """
         server = self.server("jupyter")
         self.lang, self.path = lang, server.folder / f"lesson-{next(_numbers)}" / lang / name
@@ -79,7 +79,7 @@ class LabPage:
         browser.open_notebook(self.page, server, str(self.path.relative_to(server.folder)))
 
     def run_cell(self, cell: str) -> Any:
-        """Run the cell of that id; its place on the page."""
+        """Run the cell with the given ID and return its output area."""
         return browser.run_cell(self.page, cell)
 
     def add_cell(self, source: str) -> Any:
@@ -87,49 +87,49 @@ class LabPage:
         return browser.run_cell(self.page, "", source)
 
     def notebook_7(self, *cells: str, lang: str = "en") -> None:
-        """The same in Notebook 7."""
+        """Open a notebook with these cells in Notebook 7 and run it."""
         server = self.server("jupyter")
         browser.open_notebook_7(self.page, server, self._write(server, cells, lang))
-        self.errors.clear()  # its own: some plugins of JupyterLab that are found beside it do not fit it
+        self.errors.clear()  # Ignore startup errors from JupyterLab plugins that are incompatible with Notebook 7.
         browser.run_all(self.page)
 
     def voila(self, *cells: str, lang: str = "en") -> None:
-        """The same as a Voila dashboard."""
+        """Open a notebook with these cells as a Voila dashboard."""
         server = self.server("voila")
         browser.open_dashboard(self.page, server, self._write(server, cells, lang))
 
     def _write(self, server: browser.NotebookServer, cells: tuple[str, ...], lang: str) -> str:
-        """A notebook in the language's folder; its path on the server."""
+        """Write a notebook to the folder for its language, and return its path relative to the server root."""
         self.lang = lang
         self.path = server.folder / lang / f"{self.name}-{next(_numbers)}.ipynb"
         browser.write_notebook(self.path, *(cells or (browser.BOARD,)))
         return str(self.path.relative_to(server.folder))
 
     def board(self) -> Any:
-        """Wait until the Board's picture is there."""
+        """Wait until the Board's diagram is rendered."""
         return self.page.wait_for_selector(".hs-diagram")
 
     def shows(self, place: str, text: str) -> None:
-        """Wait until the text stands in the first element that the selector finds."""
+        """Wait until the first element that matches the selector contains the text."""
         self.page.wait_for_function("([p, t]) => document.querySelector(p)?.innerText.includes(t)", arg=[place, text])
 
     def lacks(self, place: str, text: str) -> None:
-        """Wait until the text no longer stands there."""
+        """Wait until the first element that matches the selector no longer contains the text."""
         self.page.wait_for_function("([p, t]) => !document.querySelector(p)?.innerText.includes(t)", arg=[place, text])
 
     def runs(self, resource: str, node: str, note: str = "") -> None:
-        """Wait until the picture is at rest and shows that the resource is well on the node, with a note beside it."""
+        """Wait until the diagram is idle and shows the resource running on the node, with an optional note."""
         item = (
             f".hs-node[data-node='{node}'] .hs-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
         )
         self.page.locator(f".hasim-cluster-view[data-hasim-playing='false'] {item}", has_text=note).wait_for()
 
     def click(self, button: str) -> dict[str, float]:
-        """Click and wait for the picture to change; see `browser.click`."""
+        """Click a button and wait for the diagram to change. See `browser.click`."""
         return browser.click(self.page, button)
 
     def click_and_observe(self, button: str, function: str) -> Any:
-        """Click, and return the first truthy result of a JavaScript function, however briefly it holds."""
+        """Click a button and return the first truthy result of a JavaScript function, even if it is transient."""
         self.page.evaluate(f"""() => {{
           window.observed = null;
           new MutationObserver((_, observer) => {{
@@ -176,11 +176,11 @@ class LabPage:
         self.page.wait_for_selector("#jupyterlab-splash", state="detached")
 
     def focused(self) -> str:
-        """Which place of a picture has the focus; "" for another one of the Board's page."""
+        """Return the selection key of the focused diagram element, or "" if the focus is elsewhere."""
         return str(self.page.evaluate("() => document.activeElement?.dataset.hasimSelection ?? ''"))
 
     def save(self) -> str:
-        """Save the notebook; what is then in its file."""
+        """Save the notebook and return the content of its file."""
         self.page.evaluate("async () => { await window.jupyterapp.commands.execute('docmanager:save') }")
         return self.read_saved()
 
@@ -195,7 +195,7 @@ class LabPage:
         raise AssertionError(f"{self.path} does not contain {texts}")
 
     def photograph(self, name: str) -> None:
-        """Keep a picture of the page where HASIM_SCREENSHOTS names a folder."""
+        """Save a screenshot to the folder in HASIM_SCREENSHOTS, if that variable is set."""
         wanted = os.environ.get("HASIM_SCREENSHOTS")
         if wanted:
             self.page.wait_for_selector(".hasim-plot[aria-busy=true]:visible", state="detached")

@@ -14,7 +14,7 @@ READ_SCREEN = """(pane) => {
   }
   return text.trimEnd();
 }"""
-"""The text of the screen and its scrollback, with wrapped lines joined."""
+"""JavaScript that returns the text of the screen and its scrollback, with wrapped lines joined."""
 
 READ_EDITOR = """async (pane) => {
   const { EditorView } = await window._JUPYTERLAB.hasim.loadShared('@codemirror/view');
@@ -39,11 +39,11 @@ class PaneDriver:
         self.root.locator(".hasim-terminal-input").focus()
 
     def wait_for_mode(self, *modes: str) -> None:
-        """Wait until the kernel has answered and the terminal is in one of the modes."""
+        """Wait until the kernel has replied and the terminal is in one of the given modes."""
         self.root.and_(self.page.locator(", ".join(f"[data-hasim-mode={mode}]" for mode in modes))).wait_for()
 
     def run(self, line: str) -> None:
-        """Enter a line, or paste several, and wait for the answer."""
+        """Enter a line, or paste several, and wait for the reply."""
         self.wait_for_mode("prompt")
         self.focus()
         if "\n" in line:

@@ -25,14 +25,14 @@ def pins() -> dict[str, str]:
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
 
 
-def test_every_pin_has_a_hash_and_names_no_place_to_fetch_it_from() -> None:
+def test_pins_have_hashes_and_no_urls() -> None:
     text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     entries = re.split(r"^(?=[\w-]+==)", text, flags=re.MULTILINE)[1:]
     assert len(pins()) == len([entry for entry in entries if "--hash=sha256:" in entry])
     assert "://" not in text
 
 
-def test_every_requirement_is_pinned_at_a_version_that_hasim_accepts() -> None:
+def test_pins_satisfy_project_requirements() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     tools = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["build-system"]["requires"]
     for requirement in (*project["dependencies"], *tools):
@@ -43,7 +43,7 @@ def test_every_requirement_is_pinned_at_a_version_that_hasim_accepts() -> None:
 
 
 @pytest.mark.packaging
-def test_the_image_can_be_described() -> None:
+def test_repo2docker_generates_dockerfile() -> None:
     pytest.importorskip("repo2docker")
     command = [sys.executable, "-m", "repo2docker", "--no-build", "--debug", str(ROOT)]
     made = subprocess.run(command, capture_output=True, text=True, timeout=120)
@@ -83,7 +83,7 @@ def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
 
 
 @pytest.mark.browser
-def test_binder_link_opens_a_running_cluster_in_the_image_environment(page: Any, tmp_path: Path) -> None:
+def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
     pytest.importorskip("uv")
     home = tmp_path / "home"
@@ -109,13 +109,13 @@ def test_binder_link_opens_a_running_cluster_in_the_image_environment(page: Any,
 
 
 def container() -> list[tuple[str, str]]:
-    """The instructions of the container file, each with what follows it."""
+    """Return the instructions of the Containerfile as (keyword, arguments) pairs."""
     text = (ROOT / "binder" / "Containerfile").read_text(encoding="utf-8")
     lines = re.sub(r"\\\n", " ", re.sub(r"^#.*\n", "", text, flags=re.MULTILINE)).splitlines()
     return [(name, rest) for line in lines if line.strip() for name, _, rest in [line.partition(" ")]]
 
 
-def test_the_container_installs_from_the_pins_and_runs_as_a_normal_user() -> None:
+def test_container_uses_pins_and_non_root_user() -> None:
     steps = container()
     assert (
         f"python:{(ROOT / 'binder' / 'runtime.txt').read_text(encoding='utf-8').strip().removeprefix('python-')}-"
@@ -136,8 +136,8 @@ def test_the_container_installs_from_the_pins_and_runs_as_a_normal_user() -> Non
 
 
 @pytest.mark.packaging
-def test_what_the_container_copies_is_enough_to_build_hasim(tmp_path: Path) -> None:
-    """What lies beside the lessons where somebody worked on them does not come along."""
+def test_files_copied_to_container_build_wheel(tmp_path: Path) -> None:
+    """The wheel must also exclude checkpoints and autosave files next to the lessons."""
     pytest.importorskip("build")
     for name, rest in container():
         *sources, target = rest.split() if name == "COPY" else ["", ""]

@@ -1,4 +1,4 @@
-"""The Board does what its buttons say, shows the commands, and takes whole clicks back."""
+"""Tests for the Board's actions, command log, and undo."""
 
 import gc
 
@@ -15,7 +15,7 @@ def where(board: Board, resource: str) -> list[str]:
     return board.session.running()[resource]
 
 
-def test_three_kills_fail_over_and_each_undo_takes_one_back(board: Board) -> None:
+def test_three_kills_fail_over_and_undo_reverts_each(board: Board) -> None:
     assert where(board, "httpd") == ["node1"]
     for count in (1, 2, 3):
         board.kill("httpd", "node1")
@@ -42,14 +42,14 @@ def test_every_click_shows_its_command(board: Board) -> None:
     assert board.session.view().failcounts == {}  # type: ignore[union-attr]
 
 
-def test_standby_and_online_move_the_site_for_good(board: Board) -> None:
+def test_resources_do_not_fail_back_after_standby(board: Board) -> None:
     board.standby("node1")
     assert where(board, "httpd") == ["node2"]
     board.online("node1")
     assert where(board, "httpd") == ["node2"]
 
 
-def test_power_off_is_noticed_and_power_on_brings_the_node_back(board: Board) -> None:
+def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
     board.power("node1", on=False)
     view = board.session.view()
     assert view is not None
@@ -59,7 +59,7 @@ def test_power_off_is_noticed_and_power_on_brings_the_node_back(board: Board) ->
     assert board.session.view("node2").nodes["node1"] == "online"  # type: ignore[union-attr]
 
 
-def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
+def test_forced_move_creates_ban_and_unmove_clears_it(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert where(board, "httpd") == ["node2"]
     assert get_barred(board) == {"node1": ["web: banned by cli-ban-web-on-node1"]}
@@ -68,7 +68,7 @@ def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
     assert where(board, "httpd") == ["node2"]
 
 
-def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None:
+def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     board.view.run_menu_item("overflow", "auto")
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
@@ -83,7 +83,7 @@ def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None
     assert where(board, "httpd") == ["node1"]
 
 
-def test_reset_and_redo_in_the_overflow_menu(board: Board) -> None:
+def test_overflow_menu_resets_and_redoes(board: Board) -> None:
     def list_disabled() -> dict[str, str]:
         return {item.key: item.disabled_reason for item in board.view._list_items("overflow") if item.disabled_reason}
 
@@ -110,7 +110,7 @@ def test_failed_command_is_marked_in_the_status_bar(board: Board) -> None:
     assert "hasim-failed" in board.view._log.value
 
 
-def test_an_error_is_shown_and_its_traceback_logged(
+def test_error_is_shown_and_traceback_is_logged(
     board: Board, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     def broken(node: str, **options: object) -> None:
@@ -131,7 +131,7 @@ def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
     assert old_panel.widget.comm is None
 
 
-def test_without_a_cluster_the_verbs_say_so() -> None:
+def test_action_without_cluster_raises() -> None:
     board = Board(Session("bare", dialect="1.1"))
     with pytest.raises(ValueError, match="not running on any node"):
         board.standby("node1")
@@ -139,7 +139,7 @@ def test_without_a_cluster_the_verbs_say_so() -> None:
     assert get_items(board) == {"node1": {}, "node2": {}}
 
 
-def test_a_session_moved_by_other_means_is_followed_after_the_cell(board: Board) -> None:
+def test_board_refreshes_after_cell_changes_session(board: Board) -> None:
     board.session.run("node1", "crm node standby node1")
     board.session.settle()
     assert board.controller.is_stale
@@ -148,14 +148,14 @@ def test_a_session_moved_by_other_means_is_followed_after_the_cell(board: Board)
     assert "httpd" in get_items(board)["node2"]
 
 
-def test_looking_leaves_no_trace(board: Board) -> None:
+def test_refresh_does_not_modify_session(board: Board) -> None:
     before = board.session.world
     board.controller.refresh()
     assert board.session.world is before
     assert board.session.history == ()
 
 
-def test_clicks_make_no_new_widgets(board: Board) -> None:
+def test_actions_do_not_leak_widgets(board: Board) -> None:
     board.kill("httpd", "node1")
     board.undo()
     gc.collect()
@@ -167,7 +167,7 @@ def test_clicks_make_no_new_widgets(board: Board) -> None:
     assert len(widget._instances) == count
 
 
-def test_rejected_verb_raises_in_python_and_is_logged_after_a_click(board: Board) -> None:
+def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -> None:
     with pytest.raises(ValueError, match="Did you mean 'web'"):
         board.kill("wbe", "a")
     board.view.toolbar._node.value = "node1"
@@ -203,7 +203,7 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
         ("crm node standby node2", "node1", False),
     ],
 )
-def test_move_button_forces_only_where_it_helps(board: Board, command: str, node: str, is_forced: bool) -> None:
+def test_move_button_forces_move_only_when_effective(board: Board, command: str, node: str, is_forced: bool) -> None:
     board.session.run("node1", command)
     board.session.settle()
     board.view.toolbar._on_move()

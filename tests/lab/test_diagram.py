@@ -1,4 +1,4 @@
-"""The diagram in Chromium, without Jupyter: it fits its box, stays legible and passes axe."""
+"""Browser tests for the size, legibility, and accessibility of the diagram, without Jupyter."""
 
 from pathlib import Path
 from typing import Any
@@ -25,7 +25,7 @@ SUBJECTS = {
 }
 
 
-def test_diagram_fits_and_names_its_subject(page: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_diagram_fits_and_shows_expected_labels(page: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     from axe_playwright_python.sync_playwright import Axe
 
     monkeypatch.chdir(tmp_path)

@@ -1,4 +1,4 @@
-"""Which Board stands beside the notebook's text: the one that was acted on last."""
+"""Tests that the dock shows the most recently used Board."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from hasim.session import Session
 
 @pytest.fixture(autouse=True)
 def _no_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Boards of other tests may still be about, and behind."""
+    """Isolate the test from Boards that other tests have left registered."""
     monkeypatch.setattr(kernel, "VIEWS", WeakSet())
 
 
-def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
+def test_most_recently_used_board_is_in_front(start: Session) -> None:
     one, other = (Board(start.fork(""), title=title) for title in ("one", "other"))
     assert DOCK.get_state()["front"] == other.view.name
     one.standby("node1")
@@ -27,14 +27,14 @@ def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
 
 
 @pytest.mark.parametrize(("lang", "tabs"), [("en", ["Lesson", "Exercise 1"]), ("ja", ["レッスン", "演習 1"])])
-def test_tabs_tell_the_lesson_from_its_exercises(start: Session, lang: str, tabs: list[str]) -> None:
+def test_tab_titles_distinguish_lesson_from_exercises(start: Session, lang: str, tabs: list[str]) -> None:
     boards = [Board(start.fork(""), title="session", lang=lang), exercise("failover/bring-back", lang=lang).board]
     titles = {each["key"]: each["title"] for each in DOCK.get_state()["boards"]}
     assert [titles[each.view.name] for each in boards] == tabs
 
 
-def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
-    """Both Boards follow their common session, but only the newer one is seen."""
+def test_rerunning_cell_replaces_its_board(start: Session) -> None:
+    """Both Boards track the shared session, but only the newer one is displayed."""
     session = start.fork("")
     old, new = (Board(session, title="same") for _ in range(2))
 
@@ -49,7 +49,7 @@ def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
     assert [each["key"] for each in news["boards"] if each["title"] == "same"] == [new.view.name]
 
 
-def test_of_two_boards_of_a_session_the_one_that_was_clicked_is_in_front(start: Session) -> None:
+def test_clicked_board_is_in_front_when_session_is_shared(start: Session) -> None:
     session = start.fork("")
     one, other = (Board(session, title=title) for title in ("one", "other"))
 

@@ -1,4 +1,4 @@
-"""The first failover comes at once: few actions, few words, and no long wait before a learner has seen one."""
+"""Tests that a new learner reaches the first failover with few actions, little reading, and little waiting."""
 
 import re
 from typing import Any
@@ -11,19 +11,19 @@ from tests.lab.lab_page import LabPage
 DURATION = (
     "sum(frame.duration for frame in board.view.animator.animation.frames[:-1]) / 1000 if 'board' in dir() else 0"
 )
-"""Asks the kernel how many seconds its last film takes."""
+"""A kernel expression for the duration of the last animation, in seconds."""
 
 
 @pytest.mark.browser
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_a_failover_within_ninety_seconds(lab_page: LabPage, lang: str) -> None:
+def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: str) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lesson("01-failover.ipynb", lang)
     page.click(".jp-Notebook .jp-MarkdownCell")
     read = page.inner_text(".jp-Notebook .jp-MarkdownCell")
     actions, played = 0, 0.0
-    for _ in range(5):  # the text, the cluster, two kills, and the question
+    for _ in range(5):  # The introduction, the setup cell, two kills, and the prediction.
         page.keyboard.press("Shift+Enter")
         actions += 1
         played += rest(page)
@@ -39,7 +39,7 @@ def test_a_failover_within_ninety_seconds(lab_page: LabPage, lang: str) -> None:
 
 
 def rest(page: Any) -> float:
-    """Wait until the film has ended; how many seconds it takes by its own account."""
+    """Wait until the animation has finished, and return its nominal duration in seconds."""
     page.wait_for_function(browser.READY)
     page.wait_for_function("() => document.querySelector('[data-hasim-stage]')?.dataset.hasimPlaying !== 'true'")
     return float(browser.evaluate_in_kernel(page, DURATION))

@@ -1,4 +1,4 @@
-"""A small class on a real JupyterHub, and the configurations for large ones."""
+"""Tests for the JupyterHub configurations, including a small class on a real hub."""
 
 import re
 import subprocess
@@ -22,7 +22,7 @@ NUMBER, TEXT, YES = {"type": "number"}, {"type": "string"}, {"type": "boolean"}
 
 
 def keys(**known: Any) -> dict[str, Any]:
-    """A schema of a mapping that knows no other keys than these."""
+    """Return the JSON schema of an object that allows only the given properties."""
     return {"type": "object", "additionalProperties": False, "properties": known}
 
 
@@ -43,9 +43,9 @@ CHART = keys(
     prePuller=keys(hook=keys(enabled=YES), continuous=keys(enabled=YES)),
     scheduling=keys(podPriority=keys(enabled=YES), userPlaceholder=keys(enabled=YES, replicas={"type": "integer"})),
 )
-"""What `values.yaml` uses of the chart's own values.schema.yaml (Zero to JupyterHub 3 and 4), compared key by key.
+"""The subset of the Zero to JupyterHub 3 and 4 schema (values.schema.yaml) that `values.yaml` uses.
 
-The schema takes any text as a size, the hub does not: `CHART_TRAITS`.
+That schema accepts any string as a size, but the hub does not, so values are also checked with `CHART_TRAITS`.
 """
 
 LITTLEST = keys(
@@ -53,7 +53,7 @@ LITTLEST = keys(
     limits=keys(memory=SIZE, cpu=NUMBER),
     services=keys(cull=keys(enabled=YES, every={"type": "integer"}, timeout={"type": "integer"})),
 )
-"""What `tljh.yaml` uses of the property paths of tljh-config (The Littlest JupyterHub 1 and 2), compared key by key."""
+"""The subset of the tljh-config properties (The Littlest JupyterHub 1 and 2) that `tljh.yaml` uses."""
 
 CHART_TRAITS = {
     "singleuser.memory.limit": "mem_limit",
@@ -63,9 +63,9 @@ CHART_TRAITS = {
     "singleuser.startTimeout": "start_timeout",
     "singleuser.defaultUrl": "default_url",
 }
-"""What the chart hands on to its spawner, as the hub's own configuration in the chart does."""
+"""The spawner trait to which the Helm chart maps each value."""
 LITTLEST_TRAITS = {"limits.memory": "mem_limit", "limits.cpu": "cpu_limit"}
-"""The same for The Littlest JupyterHub, whose spawner is systemd's."""
+"""The trait of the systemd spawner to which The Littlest JupyterHub maps each value."""
 
 SPAWNER, SYSTEMD_SPAWNER = "jupyterhub.spawner:Spawner", "systemdspawner:SystemdSpawner"
 CONFIGURED = {
@@ -77,7 +77,7 @@ CONFIGURED = {
     "SimpleLocalProcessSpawner": "jupyterhub.spawner:SimpleLocalProcessSpawner",
     "Spawner": SYSTEMD_SPAWNER,
 }
-"""What acts under each name of a section."""
+"""The class that each configuration section applies to."""
 
 
 @pytest.fixture(autouse=True)
@@ -91,12 +91,12 @@ def read(name: str) -> Any:
 
 
 def size(text: str) -> float:
-    """MiB; both hubs read K, M, G as powers of 1024."""
+    """Convert a size to MiB. Both hubs interpret K, M, and G as powers of 1024."""
     return float(text[:-1]) * {"M": 1, "G": 1024}[text[-1]]
 
 
 def measured(title: str) -> float:
-    """A figure of the class in the guide's tables: the last column of the row."""
+    """Return the measurement in the last column of a table row in the deployment guide."""
     row = next(line for line in GUIDE.read_text(encoding="utf-8").splitlines() if line.startswith(f"| {title}"))
     found = re.match(r"[\d.]+", row.rsplit("|", 2)[1].strip())
     assert found, row
@@ -104,12 +104,12 @@ def measured(title: str) -> float:
 
 
 @pytest.mark.parametrize(("name", "schema"), [("values.yaml", CHART), ("tljh.yaml", LITTLEST)])
-def test_the_configurations_use_only_keys_that_the_hubs_know(name: str, schema: dict[str, Any]) -> None:
+def test_yaml_configuration_matches_schema(name: str, schema: dict[str, Any]) -> None:
     pytest.importorskip("jsonschema").validate(read(name), schema)
 
 
 def take(class_name: str, name: str, value: Any) -> Any:
-    """The value as a class takes it from a configuration. KeyError for a name that it has not, TraitError."""
+    """Validate a value for a configurable trait. Raise KeyError if the trait is unknown, or TraitError."""
     kind = resolve_name(class_name)
     return kind.class_traits(config=True)[name]._validate(kind.__new__(kind), value)
 
@@ -120,9 +120,11 @@ def loaded(name: str) -> Config:
 
 
 @pytest.mark.parametrize("name", ["tljh.py", "jupyterhub_config.py", "jupyter_server_config.py"])
-def test_what_is_configured_is_known_and_taken(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A name that is misspelt is no error to a hub: the setting is just not made."""
-    given = {"HASIM_LESSONS": tmp_path, "HASIM_HUB_PLACE": tmp_path, "HASIM_HUB_PORTS": "1,2,3"}
+def test_python_configuration_sets_only_valid_traits(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """JupyterHub silently ignores misspelled settings, so check each one."""
+    given = {"HASIM_LESSONS": tmp_path, "HASIM_HUB_DIR": tmp_path, "HASIM_HUB_PORTS": "1,2,3"}
     for variable, value in given.items():
         monkeypatch.setenv(variable, str(value))
     monkeypatch.setattr("threading.Timer.start", lambda _: None)
@@ -137,7 +139,7 @@ def test_what_is_configured_is_known_and_taken(name: str, tmp_path: Path, monkey
     ("name", "traits", "spawner"),
     [("values.yaml", CHART_TRAITS, SPAWNER), ("tljh.yaml", LITTLEST_TRAITS, SYSTEMD_SPAWNER)],
 )
-def test_the_spawner_takes_the_values(name: str, traits: dict[str, str], spawner: str) -> None:
+def test_spawner_accepts_configured_values(name: str, traits: dict[str, str], spawner: str) -> None:
     for path, trait in traits.items():
         value = read(name)
         for key in path.split("."):
@@ -149,25 +151,25 @@ def test_the_spawner_takes_the_values(name: str, traits: dict[str, str], spawner
     ("name", "value", "error"),
     [("start_timeot", 300, KeyError), ("start_timeout", "300", TraitError), ("mem_limit", "1Gi", TraitError)],
 )
-def test_a_wrong_setting_would_be_seen(name: str, value: Any, error: type[Exception]) -> None:
+def test_trait_validation_rejects_invalid_setting(name: str, value: Any, error: type[Exception]) -> None:
     with pytest.raises(error):
         take(SYSTEMD_SPAWNER, name, value)
 
 
-def test_littlest_opens_the_lesson_although_it_sets_an_address_of_its_own() -> None:
-    """It reads the files of jupyterhub_config.d last, after it has made what config.yaml says of the default app."""
+def test_tljh_configuration_overrides_default_url() -> None:
+    """The Littlest JupyterHub reads jupyterhub_config.d after it applies the default app from config.yaml."""
     config = Config({"Spawner": {"default_url": "/lab"}})
     config.merge(loaded("tljh.py"))
     assert config.Spawner.default_url == read("values.yaml")["singleuser"]["defaultUrl"]
 
 
-def test_the_chart_mounts_the_file_that_is_tested_here() -> None:
+def test_chart_embeds_current_server_configuration() -> None:
     mounted = read("values.yaml")["singleuser"]["extraFiles"]["hasim"]["stringData"]
     assert mounted == (CONFIGURATIONS / "jupyter_server_config.py").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("name", ["values.yaml", "tljh.yaml"])
-def test_the_limits_hold_what_was_measured(name: str) -> None:
+def test_memory_limits_match_measurements(name: str) -> None:
     memory = read(name)["singleuser"]["memory"] if name == "values.yaml" else read(name)["limits"]
     kernel, one = measured("Memory for each additional lesson"), measured("Peak memory")
     limit = size(memory.get("limit") or memory["memory"])
@@ -175,7 +177,7 @@ def test_the_limits_hold_what_was_measured(name: str) -> None:
     assert one <= size(memory.get("guarantee", "384M")) < 1.5 * one
 
 
-def test_a_server_makes_the_working_copy_as_it_starts_and_leaves_what_is_there(tmp_path: Path) -> None:
+def test_server_copies_lessons_without_overwriting(tmp_path: Path) -> None:
     program = (
         "import sys; from traitlets.config import PyFileConfigLoader as Loader; "
         "print(Loader('jupyter_server_config.py', sys.argv[1]).load_config().MappingKernelManager.cull_idle_timeout)"
@@ -191,8 +193,8 @@ def test_a_server_makes_the_working_copy_as_it_starts_and_leaves_what_is_there(t
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
-def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
-    """The first part of lesson 1 through the proxy: nothing fails, everything is measured, nothing is left running."""
+def test_two_learners_complete_load_test_on_real_hub(tmp_path: Path) -> None:
+    """Run the first part of lesson 1 through the proxy, and check the measurements and the process cleanup."""
     from benchmarks import hub
     from benchmarks.hub_measurements import LoadOptions
     from benchmarks.hub_report import table
@@ -218,7 +220,7 @@ def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
 
 
 def running(home: Path) -> list[str]:
-    """The commands of processes that live in a folder."""
+    """Return the command lines of processes whose HOME is inside the given folder."""
     psutil = pytest.importorskip("psutil")
     found = []
     for process in psutil.process_iter():

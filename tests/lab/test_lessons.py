@@ -1,4 +1,4 @@
-"""The lessons: equal code in each language, no outputs kept; each runs from top to bottom, with crm and with pcs."""
+"""Tests that the lessons are consistent across languages and run with both crmsh and pcs."""
 
 import json
 from typing import Any
@@ -36,7 +36,7 @@ STATED_RESULTS = {
         "host-dies": "web1 was stopped or restarted",
     },
 }
-"""The results of predictions that a lesson's text relies on. The other lessons have tests of their own."""
+"""The prediction results that each lesson's text relies on. The other lessons have separate tests."""
 LESSON_LANGUAGES = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
 FOLDERS = [f"{lang}{tools}" for lang in LESSON_LANGUAGES for tools in ("", "-pcs")]
 
@@ -53,7 +53,7 @@ def test_each_language_has_the_same_code(lesson: str) -> None:
 
 
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_each_language_has_a_text_of_its_own_in_every_place(lesson: str) -> None:
+def test_every_text_cell_is_translated(lesson: str) -> None:
     english, japanese = (read(lang, lesson)["cells"] for lang in ("en", "ja"))
     assert [cell["id"] for cell in japanese] == [cell["id"] for cell in english]
     same = [cell["id"] for cell, other in zip(english, japanese, strict=True) if _text(cell) == _text(other) != ""]

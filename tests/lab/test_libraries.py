@@ -1,4 +1,4 @@
-"""Library status on CPython, and which cells wait for the download. test_lite.py tests the download itself."""
+"""Tests for the library status on CPython. The download itself is tested in test_lite.py."""
 
 import inspect
 import json

@@ -24,7 +24,7 @@ from tests.support import ROOT, require_program
 pytestmark = pytest.mark.browser
 
 HALF = "show"
-"""The code cell of lesson 1 behind two failovers, their repair and a move that lays a trap."""
+"""The cell of lesson 1 that follows two failovers, their cleanup, and a forced move."""
 RUN_HALF = """async (end) => {
   const app = window.jupyterapp, notebook = app.shell.currentWidget.content;
   const place = notebook.widgets.findIndex(cell => cell.model.id === end);
@@ -62,14 +62,14 @@ def folder(run_folder: Path) -> Path:
 
 @pytest.fixture
 def site(folder: Path) -> Iterator[jupyterlite.ServedSite]:
-    """The whole site, served; its address is that of the live lessons."""
+    """A server for the whole site, with `address` set to the URL of the live lessons."""
     with jupyterlite.serve_site(folder.parent) as served:
         served.address += "/live"
         yield served
 
 
-def test_every_lesson_runs_in_the_browsers_interpreter(folder: Path) -> None:
-    """The plotting libraries cannot be downloaded here, so a cell may lack one if it would wait for the download."""
+def test_every_lesson_runs_in_pyodide(folder: Path) -> None:
+    """The plotting libraries are unavailable offline, so cells that wait for them may fail to import them."""
     command = ["node", str(Path(__file__).with_name("lite_lessons.mjs")), str(folder), "ja"]
     done = subprocess.run(command, capture_output=True, text=True)
     assert 0 == done.returncode, done.stderr[-2000:]
@@ -134,7 +134,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hs-diagram")
-    assert "クライアント" in page.inner_text(".hs-client")  # the language of the folder
+    assert "クライアント" in page.inner_text(".hs-client")  # The language follows the folder name.
     assert 1 <= page.locator(".hasim-controls").count()
     clicked(page)
     photograph(page)
@@ -148,8 +148,8 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert set(site.elsewhere) == remote
 
 
-def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
-    """Two clicks and three kills; there is something to see all the time."""
+def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
+    """A loading screen is shown until the lesson is ready, and three kills then cause a failover."""
     page.set_viewport_size({"width": 1280, "height": 720})
     page.emulate_media(reduced_motion="no-preference")
     for lang, front in (("ja", "index-ja.html"), ("en", "index.html")):
@@ -171,10 +171,10 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
     assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 
 
-def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.ServedSite, page: Any) -> None:
-    """The kernel lives in the page: both end it, and one click brings the session back."""
+def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSite, page: Any) -> None:
+    """The kernel runs in the page, so a reload also terminates it."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)  # the lesson has begun by itself
+    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)  # The lesson starts automatically.
     page.wait_for_function(browser.READY)
     browser.click(page, ".hasim-act-kill")
     page.wait_for_selector(FAILED)
@@ -188,10 +188,10 @@ def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.S
         page.wait_for_selector(FAILED)
 
 
-def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.ServedSite, page: Any) -> None:
-    """From the page and from a worker: what the other test holds could fail."""
+def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:
+    """Verify that the other tests would detect an external request from the page or from a worker."""
     script = "fetch('http://localhost:9/{}').catch(() => 0)"
-    page.goto(f"{site.address}/nothing-is-here")  # the site's own pages lead on to others and may drop the script
+    page.goto(f"{site.address}/nothing-is-here")  # The site's pages may redirect before the script runs.
     page.evaluate(script.format("page"))
     page.evaluate(f"new Worker(URL.createObjectURL(new Blob([{script.format('worker')!r}])))")
     assert all(site.reported.acquire(timeout=60) for _ in range(2))
@@ -200,7 +200,7 @@ def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.ServedSite, page
 
 
 def clicked(page: Any) -> None:
-    """A click on the Board's buttons is a failure, and undo takes it back; a click in the picture opens a menu."""
+    """Check that the Kill and Undo buttons work, and that clicking a node opens its menu."""
     page.wait_for_selector("[data-hasim-playing='false']")
     before = page.inner_text(".hs-diagram")
     browser.click(page, ".hasim-act-kill")

@@ -1,4 +1,4 @@
-"""Which packages the JupyterLite site bundles, and which it downloads from Pyodide's distribution."""
+"""Tests for the packages that the JupyterLite site bundles or downloads from Pyodide's distribution."""
 
 import json
 import tomllib
@@ -82,7 +82,7 @@ def test_constraints_must_match_lock_file(build: Any, tmp_path: Path) -> None:
         build.check_constraints(known)
 
 
-def test_requirements_admit_pyodide_versions(build: Any) -> None:
+def test_requirements_allow_pyodide_versions(build: Any) -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     specifiers = {requirement.name: requirement.specifier for requirement in map(Requirement, project["dependencies"])}
     pins = build.parse_pins(build.CONSTRAINTS.read_text(encoding="utf-8"))

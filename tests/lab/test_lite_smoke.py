@@ -29,7 +29,7 @@ def check_notebook_api(page: Any, lang: str) -> None:
 
 
 def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
-    """Keep the smoke test in step with the API on machines without internet access."""
+    """Keep the smoke test in sync with the API on machines without internet access."""
     lab_page.lab(lang="ja")
     check_notebook_api(lab_page.page, "ja")
 

@@ -1,4 +1,4 @@
-"""Many Boards, many clicks: nothing slows down, nothing grows."""
+"""Tests that multiple Boards and repeated actions cause no extra refreshes or memory leaks."""
 
 import asyncio
 import gc
@@ -13,7 +13,7 @@ from hasim.session import Session
 
 
 def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
-    """A Board for each session, and the numbers of those whose picture was changed since."""
+    """Return a Board for each session, and a list that collects the index of each Board whose view changes."""
     made = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
     for number, board in enumerate(made):
@@ -21,7 +21,7 @@ def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     return made, changed
 
 
-def test_a_click_refreshes_its_own_board_only(start: Session) -> None:
+def test_action_refreshes_only_its_own_board(start: Session) -> None:
     made, changed = boards([start.fork("") for _ in range(10)])
 
     async def click() -> None:
@@ -32,7 +32,7 @@ def test_a_click_refreshes_its_own_board_only(start: Session) -> None:
     assert set(changed) == {3}
 
 
-def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Session) -> None:
+def test_boards_sharing_session_refresh_only_when_visible(start: Session) -> None:
     session = start.fork("")
     made, changed = boards([session] * 3)
     made[2].view._listener.visible = False
@@ -48,7 +48,7 @@ def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Sess
     assert set(changed) == {0, 1, 2}
 
 
-def test_a_board_that_nobody_has_is_forgotten(start: Session) -> None:
+def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     gc.collect()
     before = len(kernel.VIEWS)
     made, _ = boards([start.fork("")])
@@ -62,19 +62,19 @@ def test_a_board_that_nobody_has_is_forgotten(start: Session) -> None:
 
 
 @pytest.mark.slow
-def test_hundreds_of_clicks_leave_nothing_behind(board: Board) -> None:
-    """Objects are counted, not bytes: what grows with each click shows in either, and objects do not depend on luck."""
+def test_repeated_actions_do_not_leak_objects(board: Board) -> None:
+    """Count objects instead of bytes, because object counts are more reproducible."""
 
     def clicks(count: int) -> tuple[int, int]:
         for panel in islice(cycle(("plots", "inputs", "compare", "script", "why")), count // 2):
             board.view.panels.open(panel)
             board.kill("httpd", "node1")
             board.undo()
-        clear_identity_caches()  # They are bounded, but how full they are depends on the preceding tests.
+        clear_identity_caches()  # These caches are bounded, but their size depends on the preceding tests.
         gc.collect()
         return len(gc.get_objects()), len(widget._instances)
 
     objects, widgets = clicks(100)
     more, as_many = clicks(300)
     assert as_many == widgets
-    assert more - objects < 150  # less than one object per kill
+    assert more - objects < 150  # Less than one object per kill.

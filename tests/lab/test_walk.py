@@ -1,4 +1,4 @@
-"""Every lesson, walked with Shift+Enter: after each cell that changed the cluster, its picture shows the present."""
+"""Browser tests that run every lesson cell by cell and check that the diagram is up to date."""
 
 from itertools import cycle
 from typing import Any
@@ -13,7 +13,7 @@ LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
 
 
 def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
-    """Run the lesson cell by cell; what was wrong after which cell."""
+    """Run a lesson cell by cell, and return a message for each cell after which the diagram was wrong."""
     lab_page.lesson(name, lang)
     page = lab_page.page
     cells = page.evaluate("() => window.jupyterapp.shell.currentWidget.content.model.cells.length")
@@ -41,13 +41,13 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
 
 @pytest.mark.browser
 @pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
-def test_the_cluster_is_in_view_after_every_change(lab_page: LabPage, lang: str, name: str) -> None:
+def test_diagram_is_current_and_visible_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     assert walk(lab_page, lang, name) == []
 
 
 @pytest.mark.browser
-def test_also_on_a_small_screen(lab_page: LabPage) -> None:
+def test_diagram_is_current_and_visible_on_small_screen(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1024, "height": 768})
     lab_page.page.emulate_media(reduced_motion="no-preference")
     assert walk(lab_page, "en", LESSONS[0]) == []

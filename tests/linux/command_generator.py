@@ -1,6 +1,7 @@
-"""Command lines drawn by chance, of what people type and of what they do not, to be tried in the real bash as well.
+"""Generate random command lines, both typical and unusual, for comparison with the real bash.
 
-Nothing in them leaves the folder in which they run: no line changes the directory, and files to write have plain names.
+The commands do not modify anything outside their working directory. They never change directory, and they write only to
+files with plain names.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ FILES = {
 
 
 def _items(text: str) -> list[str]:
-    """What stands in a text, apart by two blanks or more."""
+    """Split a text on runs of two or more whitespace characters."""
     return re.split(r"\s{2,}", text.strip())
 
 
@@ -106,20 +107,20 @@ _SMALL = _items(r"""
 
 
 class CommandLineGenerator:
-    """Draws lines; the same seed gives the same ones."""
+    """A seeded generator of random command lines."""
 
     def __init__(self, seed: int) -> None:
         self.random = Random(seed)
 
     def line(self) -> str:
-        """One line, with what it may need before it."""
+        """Generate a command line, preceded by optional variable assignments."""
         return self._one(_BEFORE) + self.command(3)
 
     def _one(self, choices: list[str]) -> str:
         return self.random.choice(choices)
 
     def word(self, depth: int = 2) -> str:
-        """An argument: plain, quoted, or something that is expanded."""
+        """Generate a plain, quoted, or expanded argument."""
         kind = self.random.random()
         if kind < 0.5 or not depth:
             return self._one([*_PLAIN, *_QUOTED, f"${self._one(_VARIABLES)}", f'"${self._one(_VARIABLES)}"'])
@@ -132,7 +133,7 @@ class CommandLineGenerator:
         return self._one(_OTHERS)
 
     def arithmetic(self, depth: int = 2) -> str:
-        """An expression, often a wrong one."""
+        """Generate an arithmetic expression, which may be invalid."""
         kind = self.random.random()
         if not depth or kind < 0.3:
             return self._one([*_NUMBERS, *_VARIABLES, "$" + self._one(_VARIABLES)])
@@ -144,7 +145,7 @@ class CommandLineGenerator:
         )
 
     def condition(self, depth: int = 2) -> str:
-        """The inside of ``[[ ]]``."""
+        """Generate a condition for ``[[ ]]``."""
         kind, left = self.random.random(), self._one(["a", "$x", "$y", '"$s"', "node1", "*", "''", "7"])
         if depth and kind < 0.25:
             inner = self.condition(depth - 1)
@@ -162,7 +163,7 @@ class CommandLineGenerator:
         return self._one(_FILE_TESTS)
 
     def simple(self, depth: int) -> str:
-        """A command without commands in it, but for those in its words."""
+        """Generate a simple command, whose arguments may contain command substitutions."""
         words = " ".join(self.word(depth) for _ in range(self.random.randrange(4)))
         file = self._one([*FILES, "log", "none"])
         switch = self._one(
@@ -189,7 +190,7 @@ class CommandLineGenerator:
         )
 
     def command(self, depth: int) -> str:
-        """A command, perhaps with others in it."""
+        """Generate a simple or compound command."""
         if not depth or self.random.random() < 0.4:
             return self.simple(depth)
         one, other, word = self.command(depth - 1), self.command(depth - 1), self.word(0)

@@ -1,4 +1,4 @@
-"""What hasim lacks is reported as such, and real mistakes fail as on a real machine."""
+"""Tests that unsupported features are reported as not simulated, and that mistakes fail as on a real machine."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from tests.support.machines import create_simulation, in_folder, run
         ("dd if=/dev/zero of=f seek=1 count=1", "dd seek=1"),
     ],
 )
-def test_real_command_or_option_is_not_simulated(line: str, subject: str) -> None:
+def test_unsupported_command_or_option_is_reported(line: str, subject: str) -> None:
     result = run(create_simulation(), line)
     assert (result.stdout, result.stderr, result.exit) == ("", f"not simulated by hasim: {subject}\n", 3)
 
@@ -55,7 +55,7 @@ def test_uninstalled_or_mistyped_command_is_not_found(name: str) -> None:
     assert (result.stderr, result.exit) == (f"-bash: {name}: command not found\n", 127)
 
 
-def test_unknown_command_names_both_possibilities() -> None:
+def test_unknown_command_suggests_typo_or_missing_support() -> None:
     result = run(create_simulation(), "frobnicate")
     assert result.exit == 127
     assert result.stderr.splitlines() == [
@@ -64,11 +64,11 @@ def test_unknown_command_names_both_possibilities() -> None:
     ]
 
 
-def test_missing_file_outside_program_directories_is_not_a_gap() -> None:
+def test_missing_relative_program_is_not_reported_as_unsupported() -> None:
     assert run(create_simulation(), "./tcpdump").stderr == "-bash: ./tcpdump: No such file or directory\n"
 
 
-def test_option_that_the_real_program_lacks_is_a_usage_error() -> None:
+def test_nonexistent_option_is_usage_error() -> None:
     assert run(create_simulation(), "mkdir --parnets a").stderr.startswith("mkdir: unrecognized option '--parnets'\n")
 
 
@@ -115,7 +115,7 @@ def test_ordinary_line_gets_no_hint(line: str) -> None:
     assert run(create_simulation(), line).stderr == ""
 
 
-def test_history_expansion() -> None:
+def test_history_expansion_substitutes_previous_command() -> None:
     sim = create_simulation()
     run(sim, "echo a b")
     again = run(sim, "sudo !!")
@@ -133,7 +133,7 @@ def test_cell_with_unsupported_syntax_is_still_split() -> None:
     assert split_commands("diff <(ls) f\nls") == ["diff <(ls) f", "ls"]
 
 
-def test_editor_in_a_cell_says_how_to_write_the_file() -> None:
+def test_editor_in_cell_suggests_write_magic() -> None:
     sim = in_folder({"old": "text\n"})
     new, old = run(sim, "sudo nano -w new"), run(sim, "vi +3 old")
     assert (new.exit, new.stderr.splitlines()[-1]) == (3, "    %%write node1 /root/work/new")

@@ -1,4 +1,4 @@
-"""File names in the arguments of a program."""
+"""Tests for resolving paths in program arguments."""
 
 import pytest
 

@@ -134,12 +134,12 @@ CASES = {
 
 
 @pytest.mark.parametrize("steps", CASES.values(), ids=CASES)
-def test_storage_commands(steps: str) -> None:
+def test_storage_commands_produce_expected_output(steps: str) -> None:
     lines = ["head: scenario=bare os=el9 nodes=a,b", *map(str.strip, steps.splitlines())]
     play_guide(parse_guide("\n".join(lines)))
 
 
-def test_fdisk_asks_in_the_terminal() -> None:
+def test_fdisk_prompts_in_terminal() -> None:
     session = Session("bare", os="el9")
     for node, size in zip(session.nodes, ("+1G", "+3G"), strict=True):
         terminal = Terminal(session, node)
@@ -149,7 +149,7 @@ def test_fdisk_asks_in_the_terminal() -> None:
 
 
 @pytest.mark.parametrize("first", ["fdisk /dev/sdd", "mkfs.xfs /dev/sdd"])
-def test_fdisk_in_a_cell_leaves_a_used_disk_alone(first: str) -> None:
+def test_fdisk_in_cell_does_not_modify_used_disk(first: str) -> None:
     session = Session("bare", os="el9")
     assert session.run("node1", first).exit == 0
     before = session.world.storage

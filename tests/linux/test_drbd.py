@@ -1,4 +1,4 @@
-"""drbdadm: new metadata, roles, and a split brain with its repair."""
+"""Tests for drbdadm metadata, roles, and split-brain recovery."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def run_output(session: Session, node: str, line: str) -> str:
 
 @cache
 def formatted() -> Session:
-    """Two servers without a cluster, and a replicated device with a file system, Primary on neither."""
+    """Return two servers with a formatted DRBD device that is Secondary on both."""
     session = Session("two-servers", configure="property stonith-enabled=false")
     for node in session.nodes:
         assert session.run(node, "yum install -y drbd-utils; mkdir /data").exit == 0
@@ -34,7 +34,7 @@ def formatted() -> Session:
     return session
 
 
-def test_one_copy_has_to_be_declared_right_first() -> None:
+def test_initial_promotion_requires_force() -> None:
     session = formatted().fork("x")
     for line in ("drbdadm down r0", "drbdadm create-md r0", "drbdadm up r0"):
         assert [session.run(node, line).exit for node in session.nodes] == [0, 0]
@@ -44,7 +44,7 @@ def test_one_copy_has_to_be_declared_right_first() -> None:
     assert run_output(session, "node1", "drbdadm primary --force r0; drbdadm dstate r0") == "UpToDate/UpToDate\n"
 
 
-def test_only_one_is_primary_and_what_it_writes_is_on_both() -> None:
+def test_single_primary_is_enforced_and_writes_are_replicated() -> None:
     session = formatted().fork("x")
     assert run_output(session, "node1", "drbdadm primary r0 && mount /dev/drbd0 /data && echo one > /data/file") == ""
     assert "Multiple primaries not allowed" in run_output(session, "node2", "drbdadm primary r0")
@@ -53,7 +53,7 @@ def test_only_one_is_primary_and_what_it_writes_is_on_both() -> None:
     assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && cat /data/file") == "one\n"
 
 
-def test_a_split_brain_lasts_until_one_side_gives_its_changes_up() -> None:
+def test_split_brain_persists_until_data_is_discarded() -> None:
     session = formatted().fork("x")
     session.fault("cut", between=["node1", "node2"])
     for node in session.nodes:
@@ -68,7 +68,7 @@ def test_a_split_brain_lasts_until_one_side_gives_its_changes_up() -> None:
     assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && ls /data") == "node1\n"
 
 
-def test_the_configuration_may_say_who_gives_up() -> None:
+def test_after_sb_policy_resolves_split_brain() -> None:
     session = formatted().fork("x")
     for node in session.nodes:
         session.write(

@@ -1,4 +1,4 @@
-"""DRBD as tutorials set it up: configuration files, two primaries, firewalls, and what is stacked on it."""
+"""Tests for the DRBD setups in tutorials, including dual-primary mode, firewalls, and stacked storage."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def play(steps: str, body: str = SIMPLE, os: str = "el9", scenario: str = "two-s
 
 
 @pytest.mark.parametrize("text", ["resource r0 { protocol C }", "resource r0 {", "}", 'include "a;', "protocol C"])
-def test_syntax_errors_name_the_line(text: str) -> None:
+def test_syntax_error_includes_line_number(text: str) -> None:
     with pytest.raises(DrbdConfigError, match=r"r0\.res:2: Parse error"):
         parse_config(f"# a comment with {{ and ;\n{text}", "r0.res")
 
@@ -66,7 +66,7 @@ def test_agent_needs_metadata_to_start_and_data_to_promote() -> None:
         = Unpromoted: [ a ]""")
 
 
-def test_version_8_reports_both_sides_and_the_unit_starts_it() -> None:
+def test_drbd_8_starts_from_unit_and_reports_both_roles() -> None:
     steps = """all$ drbdadm create-md r0; systemctl stop firewalld
         a$ systemctl start drbd; cat /proc/drbd
         = 0: cs:WFConnection ro:Secondary/Unknown ds:Inconsistent/DUnknown
@@ -80,7 +80,7 @@ def test_version_8_reports_both_sides_and_the_unit_starts_it() -> None:
     play(steps, os="el7", scenario="bare")
 
 
-def test_firewalls_block_replication_until_one_opens_the_port() -> None:
+def test_firewalls_block_replication_until_either_opens_port() -> None:
     steps = f"""all$ systemctl start firewalld
         {START}
         a$ drbdadm cstate r0

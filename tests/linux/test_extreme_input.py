@@ -1,4 +1,4 @@
-"""Huge numbers, forged archives and multiplying includes end with an exit status instead of a hang or a traceback."""
+"""Tests that huge numbers, forged archives, and recursive includes cause neither a hang nor a traceback."""
 
 from __future__ import annotations
 

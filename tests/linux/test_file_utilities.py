@@ -42,7 +42,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("line", CASES)
-def test_output(line: str) -> None:
+def test_file_utility_prints_expected_output(line: str) -> None:
     assert output(SETUP + line)[0] == CASES[line]
 
 
@@ -53,12 +53,12 @@ def test_expected_output_matches_real_programs(line: str, tmp_path: Path) -> Non
     assert subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=20).stdout == CASES[line]
 
 
-def test_owners() -> None:
+def test_install_chown_and_chgrp_set_ownership() -> None:
     line = "install -d -o a -g b i; chown hacluster: d; chgrp -R c d/e; stat -c %U:%G i d d/e/b.log"
     assert output(SETUP + line)[0] == "a:b\nhacluster:haclient\nroot:c\n"
 
 
-def test_question_is_answered_with_yes_in_a_cell() -> None:
+def test_confirmation_prompt_defaults_to_yes_in_cell() -> None:
     assert output(SETUP + "cp -i d/a.txt d/e/b.log 2>&1; cat d/e/b.log")[0].endswith("b.log'? y\none\n")
 
 
@@ -94,6 +94,6 @@ def test_dd_does_not_overwrite_a_device_in_use(use: str, device: str) -> None:
     assert (result.exit, result.stderr) == (3, f"not simulated by hasim: overwriting {device} while it is in use\n")
 
 
-def test_large_file_is_cut_with_a_notice() -> None:
+def test_large_file_is_truncated_with_notice() -> None:
     result = run(create_simulation(), "dd if=/dev/zero of=/tmp/f bs=1M count=500")
     assert (result.exit, result.stderr.splitlines()[0]) == (0, "hasim: only the first 65536 bytes of /tmp/f are stored")

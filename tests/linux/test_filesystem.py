@@ -1,4 +1,4 @@
-"""The file system as a value: paths, links, errors, and cheap growth."""
+"""Tests for the immutable file system."""
 
 from __future__ import annotations
 
@@ -10,8 +10,7 @@ from hasim.linux.filesystem import FileContent, FileEntry, FileSystem, FileType
 
 
 @given(st.lists(st.text(max_size=20), max_size=60))
-def test_appended_content_is_the_joined_text(pieces: list[str]) -> None:
-    """However a text grew, it reads as its pieces joined, and equal texts are equal."""
+def test_appended_content_equals_joined_text(pieces: list[str]) -> None:
     content = FileContent()
     for piece in pieces:
         content = content.append(piece)
@@ -19,8 +18,8 @@ def test_appended_content_is_the_joined_text(pieces: list[str]) -> None:
     assert content == FileContent(("".join(pieces),))
 
 
-def test_a_log_of_many_lines_keeps_few_pieces() -> None:
-    """About log2(size) pieces, so that a line costs little, and the shorter log is still there."""
+def test_repeated_appends_keep_piece_count_logarithmic() -> None:
+    """Appending stays cheap and leaves the previous content unchanged."""
     content = FileContent()
     for number in range(10_000):
         before, content = content, content.append(f"line {number:05d}\n")
@@ -28,15 +27,14 @@ def test_a_log_of_many_lines_keeps_few_pieces() -> None:
     assert len(content) == len(before) + 11
 
 
-def test_a_change_leaves_the_old_files_alone() -> None:
-    """Values are shared, not changed."""
+def test_write_does_not_modify_original() -> None:
     old = FileSystem().mkdir("/etc").write("/etc/a", "1")
     new = old.write("/etc/a", "2").write("/etc/b", "3")
     assert ("1", False, "2") == (old.read("/etc/a"), old.exists("/etc/b"), new.read("/etc/a"))
 
 
-def test_links_are_followed_on_the_way_and_at_the_end() -> None:
-    """A link in the middle, a relative one, one to a name that does not exist yet."""
+def test_intermediate_and_final_symlinks_are_followed() -> None:
+    """Cover an intermediate link, a relative link, and a link whose target does not exist yet."""
     files = FileSystem().mkdir("/run").mkdir("/var").link("/var/run", "../run").mkdir("/run/httpd")
     files = files.mkdir("/etc").link("/etc/pid", "/var/run/httpd/pid")
     files = files.write("/etc/pid", "42")
@@ -53,15 +51,14 @@ def test_links_are_followed_on_the_way_and_at_the_end() -> None:
         ("/loop", "Too many levels of symbolic links"),
     ],
 )
-def test_reading_fails_in_linuxs_words(path: str, words: str) -> None:
-    """The built-in error of the right kind with the system's text."""
+def test_read_error_uses_linux_message(path: str, words: str) -> None:
     files = FileSystem().write("/file", "x").mkdir("/dir").link("/loop", "/loop")
     with pytest.raises(OSError, match=words):
         files.read(path)
 
 
-def test_a_directory_moves_with_what_is_in_it() -> None:
-    """Renaming keeps the tree; removing a full directory is refused, removing the tree is not."""
+def test_directory_is_renamed_and_removed_with_contents() -> None:
+    """A non-empty directory can be removed only with `remove_tree`."""
     files = FileSystem().mkdir("/a").mkdir("/a/b").write("/a/b/c", "x").rename("/a", "/z")
     assert ("x", False) == (files.read("/z/b/c"), files.exists("/a"))
     with pytest.raises(OSError, match="not empty"):
@@ -69,14 +66,13 @@ def test_a_directory_moves_with_what_is_in_it() -> None:
     assert ["/"] == list(files.remove_tree("/z").entries)
 
 
-def test_a_device_swallows_what_is_written() -> None:
-    """/dev/null reads empty and stays a device."""
+def test_dev_null_discards_writes() -> None:
     files = FileSystem().mkdir("/dev").put("/dev/null", FileEntry(FileType.DEVICE)).write("/dev/null", "gone")
     assert ("", FileType.DEVICE) == (files.read("/dev/null"), files.get_entry("/dev/null").kind)
 
 
-def test_files_are_alike_but_for_what_is_set_aside() -> None:
-    """One more, one less or another text counts, except below the directories that are named."""
+def test_has_same_entries_ignores_excluded_directories() -> None:
+    """Added, removed, and modified files count as differences outside the excluded directories."""
     files = FileSystem().mkdir("/etc").mkdir("/run").write("/etc/conf", "x").write("/run/a", "1")
     assert files.has_same_entries(files)
     assert files.has_same_entries(files.write("/run/a", "2").write("/run/b", "3"), "/run/", "/var/log/")

@@ -1,4 +1,4 @@
-"""firewalld, ufw and iptables decide which packets pass."""
+"""Tests for packet filtering with firewalld, ufw, and iptables."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def is_open(sim: Simulation, port: int = 7789) -> bool:
         ("iptables -A INPUT -j DROP; nft flush ruleset", True),
     ],
 )
-def test_rules_decide_on_a_connection(line: str, expected: bool) -> None:
+def test_rules_allow_or_block_connection(line: str, expected: bool) -> None:
     sim = Simulation(build_world())
     assert run(sim, f"set -e; systemctl stop firewalld; {line}").exit == 0
     assert is_open(sim) == expected
@@ -108,7 +108,7 @@ def test_iptables_rules_survive_a_reboot_only_if_saved(save: str, expected: bool
     ("rule", "answers_ping"),
     [("INPUT -s 192.168.0.202", False), ("OUTPUT -p udp --dport 5405", True)],
 )
-def test_a_drop_rule_splits_the_cluster(rule: str, answers_ping: bool) -> None:
+def test_drop_rule_partitions_cluster(rule: str, answers_ping: bool) -> None:
     sim = Simulation(build_world(scenario="two-servers"))
     run(sim, f"iptables -A {rule} -j DROP")
     assert find_partitions(sim) == [("node1",), ("node2",)]

@@ -1,6 +1,6 @@
-"""Drawn command lines write and return what the real bash writes and returns.
+"""Compare generated command lines with the real bash.
 
-HASIM_DRAWN says how many lines are drawn, `pytest --hypothesis-seed=N` which.
+HASIM_DRAWN sets the number of lines, and `pytest --hypothesis-seed=N` sets the seed.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ DIFFERENT = {
     "binary file matches": "grep does not print what has a null byte",
     "division by 0": "which of several faults of an expression comes first",
 }
-"""What stands in the real program's messages where the answers differ, and why they do."""
+"""Error messages of the real programs that identify known differences, with the reason for each."""
 
 
 def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
-    """What the real shell writes to its two streams, and its status, in a folder with the same files."""
+    """Run a line in the real bash with the test files, and return its stdout, stderr, and exit status."""
     folder.mkdir()
     for name, text in FILES.items():
         (folder / name).write_text(text, encoding="utf-8")
@@ -50,7 +50,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
 
 
 @pytest.mark.differential
-def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
+def test_generated_lines_match_bash(tmp_path: Path) -> None:
     draw, wrong, refused = CommandLineGenerator(support.SEED), [], 0
     for number in range(COUNT):
         line = draw.line()
@@ -60,7 +60,7 @@ def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
             continue
         out, err, status = real_bash(line, tmp_path / str(number))
         if "syntax error near unexpected token" in err and "syntax error" in mine.stderr:
-            continue  # whether the lines before it were run, and which token is named, differs now and then
+            continue  # The reported token, and whether earlier lines run, can differ.
         if (mine.stdout, mine.exit) != (out, status) and not any(reason in err for reason in DIFFERENT):
             wrong.append(
                 f"{line!r}\n  bash  {out!r} {status} {err!r}\n  hasim {mine.stdout!r} {mine.exit} {mine.stderr!r}"
@@ -70,8 +70,8 @@ def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
-def test_the_messages_are_bashs_too(tmp_path: Path) -> None:
-    """But for the program's name and the number of the line, which a login shell does not say."""
+def test_error_messages_match_bash(tmp_path: Path) -> None:
+    """Ignore the program name and the line number, which differ in a login shell."""
     for number, line in enumerate(
         ("echo $((1 + ))", "[ a b ]", "[ a b c ]", "printf %d x", "sort none", "echo $((08))")
     ):

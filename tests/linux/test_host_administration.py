@@ -1,4 +1,4 @@
-"""The commands that tutorials type to prepare and inspect a host."""
+"""Tests for the commands that tutorials use to prepare and inspect a host."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def build_world() -> World:
         ("pacemakerd --features | grep -o 'Supporting v[0-9.]*'", "Supporting v3.16.1\n"),
     ],
 )
-def test_output(line: str, stdout: str) -> None:
+def test_admin_command_prints_expected_output(line: str, stdout: str) -> None:
     result = run(Simulation(build_world()), line)
     assert (result.stdout, result.exit) == (stdout, 0), result.stderr
 
@@ -74,12 +74,12 @@ def test_output(line: str, stdout: str) -> None:
         ("ping -c1 node2.example.com", 2, "not known"),
     ],
 )
-def test_message(line: str, status: int, message: str) -> None:
+def test_unsupported_or_invalid_command_prints_message(line: str, status: int, message: str) -> None:
     result = run(Simulation(build_world()), line)
     assert (result.exit, message in result.stderr) == (status, True), result.stderr
 
 
-def test_programs_without_effect_say_so() -> None:
+def test_no_op_programs_print_notice() -> None:
     benches = [Simulation(Session("bare", os=os).world) for os in ("el9", "ubuntu", "sles15")]
     for package, path in ((package, path) for package, paths in NO_EFFECT_PROGRAMS.items() for path in paths):
         name = path.rpartition("/")[2]

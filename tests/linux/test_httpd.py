@@ -1,4 +1,4 @@
-"""Apache as processes: its configuration, its pid file, its workers, and who may see the status page."""
+"""Tests for the simulated Apache server's configuration, processes, and status page."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ STATUS = (
 
 
 def started(*, status: bool = True) -> Simulation:
-    """node1 with a running server, with or without a status page."""
+    """Return a simulation with Apache running on node1, with or without a status page."""
     sim = create_simulation()
     if status:
         sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
@@ -24,16 +24,16 @@ def started(*, status: bool = True) -> Simulation:
     return sim
 
 
-def test_the_pid_file_names_the_parent() -> None:
-    """/etc/httpd/run is a link to /run/httpd; the parent runs as root, the workers as apache."""
+def test_pid_file_contains_parent_pid() -> None:
+    """/etc/httpd/run is a link to /run/httpd. The parent runs as root, and the workers run as apache."""
     sim = started()
     pid = int(run(sim, "cat /etc/httpd/run/httpd.pid").stdout)
     table = sim.machines["node1"].processes
     assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.list_children(pid)})
 
 
-def test_it_serves_documents_and_says_what_is_missing() -> None:
-    """A document, a missing one, a directory without an index."""
+def test_server_returns_document_or_error_status() -> None:
+    """Request an existing document, a missing document, and a directory without an index."""
     sim = started()
     form = "curl -s -o /dev/null -w '%{http_code} ' http://192.168.0.201"
     result = run(sim, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
@@ -41,20 +41,18 @@ def test_it_serves_documents_and_says_what_is_missing() -> None:
 
 
 @pytest.mark.parametrize(("node", "address", "status"), [("node1", "127.0.0.1", 200), ("node2", "192.168.0.201", 403)])
-def test_the_status_page_is_for_the_machine_itself(node: str, address: str, status: int) -> None:
-    """Order Deny,Allow with Allow from 127.0.0.1."""
+def test_status_page_is_restricted_to_localhost(node: str, address: str, status: int) -> None:
     result = run(started(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
     assert str(status) == result.stdout
 
 
-def test_without_the_setting_there_is_no_status_page() -> None:
-    """No handler, no document: 404."""
+def test_status_page_is_404_without_handler() -> None:
     result = run(started(status=False), "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1/server-status")
     assert "404" == result.stdout
 
 
 def test_workers_of_a_killed_parent_keep_the_port() -> None:
-    """Started by hand (not by systemd), the orphans serve on and a second server cannot bind."""
+    """Without systemd, the orphaned workers keep serving, so a second server cannot bind to the port."""
     sim = create_simulation()
     run(sim, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
     assert find_pids(sim, "node1", "httpd")
@@ -68,16 +66,15 @@ def test_workers_of_a_killed_parent_keep_the_port() -> None:
     assert 7 == run(sim, "curl -s http://127.0.0.1/").exit
 
 
-def test_systemd_kills_what_a_killed_parent_leaves() -> None:
-    """KillMode=mixed: the service's whole control group goes."""
+def test_systemd_kills_orphaned_workers() -> None:
+    """With KillMode=mixed, systemd kills all remaining processes in the control group."""
     sim = started()
     run(sim, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     assert [] == find_pids(sim, "node1", "httpd")
     assert "failed" in run(sim, "systemctl is-active httpd; systemctl status httpd").stdout
 
 
-def test_a_worker_is_replaced() -> None:
-    """The parent starts another in place of one that was killed."""
+def test_killed_worker_is_respawned() -> None:
     sim = started()
     before = len(find_pids(sim, "node1", "httpd"))
     run(sim, "kill -9 $(pgrep -u apache httpd | head -1)")
@@ -98,8 +95,7 @@ def test_a_worker_is_replaced() -> None:
         ("Listen eighty", "Port must be specified"),
     ],
 )
-def test_syntax_errors(line: str, complaint: str) -> None:
-    """httpd -t names the file and what is wrong with it, and fails."""
+def test_config_test_reports_syntax_errors(line: str, complaint: str) -> None:
     sim = create_simulation()
     run(sim, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
     result = run(sim, "httpd -t")
@@ -108,16 +104,16 @@ def test_syntax_errors(line: str, complaint: str) -> None:
     assert "AH00526: Syntax error on line " in result.stderr
 
 
-def test_the_missing_modules_directives_are_unknown() -> None:
-    """Order needs mod_access_compat, as in Apache 2.4."""
+def test_directive_is_invalid_without_its_module() -> None:
+    """As in Apache 2.4, the Order directive requires mod_access_compat."""
     sim = create_simulation()
     run(sim, "sed -i /access_compat/d /etc/httpd/conf.modules.d/00-base.conf")
     sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
     assert "Invalid command 'Order'" in run(sim, "httpd -t").stderr
 
 
-def test_reload_reads_the_configuration_again() -> None:
-    """A graceful restart keeps the parent and changes what it serves."""
+def test_reload_applies_new_configuration() -> None:
+    """A graceful restart keeps the parent process."""
     sim = started()
     pid = run(sim, "cat /run/httpd/httpd.pid").stdout
     run(sim, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")

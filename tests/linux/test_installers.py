@@ -36,7 +36,7 @@ def test_every_dependency_is_in_the_catalog(os: OsProfile) -> None:
         ("ubuntu", "apt dpkg", "ubuntu 24.04"),
     ],
 )
-def test_a_server_has_only_its_own_package_managers(os: str, managers: str, release: str) -> None:
+def test_profile_has_only_native_package_managers(os: str, managers: str, release: str) -> None:
     session = Session("bare", os=os)
     found = session.run("node1", "which apt dnf dpkg rpm yum zypper httpd apache2 crm_mon").stdout
     assert found.replace("/usr/bin/", "").split() == managers.split()
@@ -60,7 +60,7 @@ def test_enterprise_linux_starts_with_firewalld_and_selinux() -> None:
         ("ubuntu", "DEBIAN_FRONTEND=noninteractive apt-get -qq install crmsh dlm-controld", "crm corosync dlm_tool"),
     ],
 )
-def test_installation_in_a_cell(os: str, line: str, programs: str) -> None:
+def test_installation_in_cell_provides_programs(os: str, line: str, programs: str) -> None:
     session = Session("bare", os=os)
     assert session.run("node1", f"which {programs}").stdout == ""
     result = session.run("node1", line)
@@ -77,7 +77,7 @@ def test_installation_in_a_cell(os: str, line: str, programs: str) -> None:
     ],
 )
 @pytest.mark.parametrize("answer", ["", "n"])
-def test_the_terminal_asks(os: str, prompt: str, is_default_yes: bool, answer: str) -> None:
+def test_installation_prompts_in_terminal(os: str, prompt: str, is_default_yes: bool, answer: str) -> None:
     session = Session("bare", os=os)
     terminal = Terminal(session, "node1")
     terminal.submit(f"{INSTALL[os]} corosync")
@@ -95,7 +95,7 @@ def test_the_terminal_asks(os: str, prompt: str, is_default_yes: bool, answer: s
         ("ubuntu", "httpd", 100, "Unable to locate package httpd"),
     ],
 )
-def test_a_mistake_stops_the_transaction(os: str, name: str, status: int, message: str) -> None:
+def test_unknown_package_aborts_transaction(os: str, name: str, status: int, message: str) -> None:
     session = Session("bare", os=os)
     result = session.run("node1", f"{INSTALL[os]} sbd {name}")
     assert (result.exit, message in result.stderr) == (status, True)
@@ -168,7 +168,7 @@ def install_on_ubuntu() -> Session:
     return session
 
 
-def test_apt_starts_a_cluster_that_pcs_replaces_only_once_it_is_stopped() -> None:
+def test_pcs_setup_requires_stopping_default_apt_cluster() -> None:
     session = install_on_ubuntu()
     assert "Online: [ node2 ]" in run(session, "crm_mon -1", "node2")
     assert "Started Corosync" in run(session, "cat /var/log/syslog")
@@ -180,7 +180,7 @@ def test_apt_starts_a_cluster_that_pcs_replaces_only_once_it_is_stopped() -> Non
 
 
 @pytest.mark.parametrize("ids", [(1, 2), (2, 1), (11, 12)])
-def test_node_entries_of_the_packaged_cluster_follow_a_new_nodelist(ids: tuple[int, int]) -> None:
+def test_default_cluster_node_ids_follow_new_nodelist(ids: tuple[int, int]) -> None:
     session = install_on_ubuntu()
     entries = "".join(f"node {{\nring0_addr: node{n}\nnodeid: {id_}\n}}\n" for n, id_ in enumerate(ids, 1))
     conf = f"totem {{\nversion: 2\n}}\nquorum {{\nprovider: corosync_votequorum\n}}\nnodelist {{\n{entries}}}\n"
@@ -193,7 +193,7 @@ def test_node_entries_of_the_packaged_cluster_follow_a_new_nodelist(ids: tuple[i
 
 
 @pytest.mark.parametrize(("os", "process"), [("el7", "httpd"), ("sles15", "httpd"), ("ubuntu", "apache2")])
-def test_the_apache_agent_finds_the_server_of_each_family(os: str, process: str) -> None:
+def test_apache_agent_works_on_each_distribution(os: str, process: str) -> None:
     session = Session("two-servers", os=os)
     run(
         session,
@@ -205,7 +205,7 @@ def test_the_apache_agent_finds_the_server_of_each_family(os: str, process: str)
     assert (session.view().failcounts, session.running()["web"]) == ({"web": {"node1": 1}}, ["node1"])
 
 
-def test_debian_sites_and_modules() -> None:
+def test_a2ensite_and_a2dismod_change_configuration() -> None:
     session = Session("bare", os="ubuntu")
     assert "It works" in run(session, "apt install apache2 > /dev/null; curl -sf localhost/server-status localhost")
     site = "<VirtualHost *:80>\nDocumentRoot /var/www/shop\n</VirtualHost>\n"

@@ -1,4 +1,4 @@
-"""Processes, the network, files between machines, and small questions about a machine."""
+"""Tests for process, network, remote access, and system information commands."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from hasim.linux.programs.registry import lookup
 from tests.support.machines import create_simulation, run
 
 
-def test_kill_and_its_words() -> None:
-    """A process that is not there, a word that is no process id, no process at all."""
+def test_kill_reports_invalid_arguments() -> None:
+    """Cover a nonexistent process, a non-numeric argument, and a missing argument."""
     sim = create_simulation()
     assert "-bash: kill: (99999) - No such process\n" == run(sim, "kill 99999").stderr
     assert "-bash: kill: abc: arguments must be process or job IDs\n" == run(sim, "kill abc").stderr
@@ -20,7 +20,6 @@ def test_kill_and_its_words() -> None:
 
 
 def test_ps_pgrep_and_pidof_agree() -> None:
-    """The same process under three programs."""
     sim = create_simulation()
     pid = run(sim, "pidof chronyd").stdout.strip()
     assert pid == run(sim, "pgrep -x chronyd").stdout.strip()
@@ -28,8 +27,8 @@ def test_ps_pgrep_and_pidof_agree() -> None:
     assert f"{pid} /usr/sbin/chronyd" == run(sim, "ps -eo pid,args | grep chronyd").stdout.strip()
 
 
-def test_ping_counts_what_comes_back() -> None:
-    """The gateway answers; with its fault it does not, and time passes."""
+def test_ping_reports_packet_loss() -> None:
+    """Pinging an unreachable host also advances the simulated time."""
     sim = create_simulation()
     assert "2 packets transmitted, 2 received, 0% packet loss" in run(sim, "ping -c 2 192.168.0.1").stdout
     apply_fault(sim, "unreachable", {"node": "node1", "host": "192.168.0.1"})
@@ -41,8 +40,7 @@ def test_ping_counts_what_comes_back() -> None:
     assert 2 == run(sim, "ping -c1 nowhere").exit
 
 
-def test_addresses_come_and_go() -> None:
-    """ip addr add and del, and the secondary address in the list."""
+def test_ip_addr_adds_lists_and_deletes_secondary_address() -> None:
     sim = create_simulation()
     run(sim, "ip addr add 192.168.0.203/24 brd 192.168.0.255 dev ens33")
     listing = run(sim, "ip addr show ens33").stdout
@@ -60,8 +58,8 @@ def test_addresses_come_and_go() -> None:
     assert 1 == run(sim, "ping -c1 -W1 192.168.0.203", "node2").exit
 
 
-def test_scp_and_ssh_reach_the_other_machine() -> None:
-    """A file with its mode, a line run there, and its status back."""
+def test_scp_and_ssh_work_between_nodes() -> None:
+    """scp preserves the file mode, and ssh returns the remote exit status."""
     sim = create_simulation()
     run(sim, "echo secret > key; chmod 400 key; scp key node2:/etc/key")
     assert "-r--------" == run(sim, "ls -l /etc/key", "node2").stdout[:10]
@@ -70,15 +68,14 @@ def test_scp_and_ssh_reach_the_other_machine() -> None:
     assert "secret\n" == run(sim, "scp root@node1:key /tmp/; cat /tmp/key", "node2").stdout
 
 
-def test_ssh_needs_its_daemon() -> None:
+def test_ssh_is_refused_without_sshd() -> None:
     sim = create_simulation()
     run(sim, "systemctl stop sshd", "node2")
     for line in ("ssh node2 hostname", "scp /etc/hosts node2:/tmp"):
         assert "ssh: connect to host node2 port 22: Connection refused" in run(sim, line).stderr
 
 
-def test_a_cut_cable_and_a_dead_machine_are_noticed() -> None:
-    """No route to host, on every road there."""
+def test_unplugged_node_is_unreachable() -> None:
     sim = create_simulation()
     apply_fault(sim, "unplug", {"node": "node2"})
     result = run(sim, "ssh node2 true")
@@ -86,8 +83,8 @@ def test_a_cut_cable_and_a_dead_machine_are_noticed() -> None:
     assert 7 == run(sim, "curl -s http://192.168.0.202/").exit
 
 
-def test_a_firewall_lets_ssh_in_and_keeps_http_out() -> None:
-    """firewalld's stock rules; a service opened at run time is forgotten at a reload, a permanent one is not."""
+def test_default_firewall_allows_ssh_and_blocks_http() -> None:
+    """Services that are added permanently are allowed after a reload."""
     sim = create_simulation()
     run(sim, "systemctl start httpd")
     assert 0 == run(sim, "curl -s http://192.168.0.201/", "node2").exit
@@ -102,8 +99,8 @@ def test_a_firewall_lets_ssh_in_and_keeps_http_out() -> None:
     assert not sim.machines["node1"].is_blocking("5405/udp")
 
 
-def test_corosync_is_let_in_by_its_port_as_well_and_what_is_open_now_can_be_kept() -> None:
-    """The service is a name for ports; --runtime-to-permanent writes what is open now into the zone's file."""
+def test_corosync_port_can_be_opened_and_made_permanent() -> None:
+    """Opening the port is equivalent to adding the service, and --runtime-to-permanent saves the rule."""
     sim = create_simulation()
     run(sim, "systemctl start firewalld; firewall-cmd --add-port=5405/tcp --add-port=5400-5404/udp")
     assert sim.machines["node1"].is_blocking("5405/udp")
@@ -113,28 +110,24 @@ def test_corosync_is_let_in_by_its_port_as_well_and_what_is_open_now_can_be_kept
     assert not sim.machines["node1"].is_blocking("5405/udp")
 
 
-def test_selinux() -> None:
-    """Disabled, it can only be switched on by a boot."""
+def test_setenforce_fails_when_selinux_is_disabled() -> None:
     result = run(create_simulation(), "getenforce; setenforce 1")
     assert ("Disabled\n", "setenforce: SELinux is disabled\n", 1) == (result.stdout, result.stderr, result.exit)
 
 
-def test_modprobe_softdog_makes_the_watchdog() -> None:
-    """The device is there after it; an unknown module is not found."""
+def test_modprobe_softdog_creates_watchdog_device() -> None:
     sim = create_simulation()
     assert 0 == run(sim, "modprobe softdog && test -c /dev/watchdog && lsmod | grep -q softdog").exit
     assert "modprobe: FATAL: Module nonsense not found.\n" == run(sim, "modprobe nonsense").stderr
 
 
-def test_sleep_lets_time_pass() -> None:
-    """In simulated seconds."""
+def test_sleep_advances_simulated_time() -> None:
     sim = create_simulation()
     run(sim, "sleep 2; sleep 1m")
     assert 62_000 == sim.time
 
 
-def test_date_and_name() -> None:
-    """The world's clock in its zone."""
+def test_date_and_identity_commands_print_simulated_values() -> None:
     result = run(create_simulation(), "date; date +%Y-%m-%dT%H:%M:%S; hostname; whoami; uname -s; id -u")
     assert "Sun May  3 00:00:00 UTC 2020\n2020-05-03T00:00:00\nnode1\nroot\nLinux\n0\n" == result.stdout
 
@@ -161,13 +154,11 @@ def test_date_and_name() -> None:
         ("which none", "/usr/bin/which: no none in (/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin)\n"),
     ],
 )
-def test_complaints(line: str, stderr: str) -> None:
-    """In the programs' own words."""
+def test_file_commands_print_expected_errors(line: str, stderr: str) -> None:
     assert stderr == run(create_simulation(), line).stderr
 
 
-def test_ls_long() -> None:
-    """Modes, owners, sizes, links and dates."""
+def test_ls_long_format_shows_file_metadata() -> None:
     sim = create_simulation()
     run(sim, "mkdir d; cd d; echo 12345 > file; ln -s file link; mkdir sub; chmod 600 file")
     lines = run(sim, "ls -l").stdout.splitlines()
@@ -179,8 +170,7 @@ def test_ls_long() -> None:
     ] == lines[1:]
 
 
-def test_find_names_what_fits() -> None:
-    """By name, kind and depth."""
+def test_find_filters_by_name_type_and_depth() -> None:
     sim = create_simulation()
     result = run(
         sim,
@@ -189,13 +179,13 @@ def test_find_names_what_fits() -> None:
     assert "t/a/y.conf\nt/x.conf\nt\nt/a\n" == result.stdout
 
 
-def test_memory_in_each_unit() -> None:
+def test_free_converts_units() -> None:
     sim = create_simulation()
     totals = {flag: run(sim, f"free {flag}").stdout.splitlines()[1].split()[1] for flag in ("", "-b", "-m", "-g", "-h")}
     assert {"": "1014756", "-b": "1039110144", "-m": "990", "-g": "0", "-h": "990M"} == totals
 
 
-def test_root_needs_no_leave_and_old_habits_are_led_on() -> None:
+def test_sudo_service_and_man_delegate_to_other_commands() -> None:
     sim = create_simulation()
     assert "node1\n" == run(sim, "sudo hostname").stdout
     assert run(sim, "systemctl status sshd.service").stdout == run(sim, "service sshd status").stdout
@@ -203,14 +193,14 @@ def test_root_needs_no_leave_and_old_habits_are_led_on() -> None:
     assert run(sim, "crm_verify --help").stdout == run(sim, "man crm_verify").stdout
 
 
-def test_env_gives_variables_to_one_program_only() -> None:
+def test_env_sets_variables_for_one_command() -> None:
     sim = create_simulation()
     assert "1\n\n" == run(sim, "env A=1 bash -c 'echo $A'; echo $A").stdout
     assert "A=2\n" == run(sim, "A=1 env A=2 env | grep ^A=").stdout
 
 
-def test_what_a_server_has_is_modelled_or_refused_by_name() -> None:
-    """Never "command not found", which would say that such a server lacks it."""
+def test_base_programs_are_simulated_or_reported_as_unsupported() -> None:
+    """A "command not found" error would wrongly suggest that a real server lacks the program."""
     sim = create_simulation()
     for path in [path for paths in BASE_PROGRAMS.values() for path in paths]:
         name = path.rpartition("/")[2]
@@ -227,8 +217,8 @@ def test_what_a_server_has_is_modelled_or_refused_by_name() -> None:
         ("nmcli device disconnect ens33", "nmcli dev connect ens33"),
     ],
 )
-def test_a_connection_that_goes_down_takes_added_addresses_along(down: str, up: str) -> None:
-    """The interface's own address comes back with it, one that was added does not."""
+def test_deactivating_connection_removes_added_addresses(down: str, up: str) -> None:
+    """Reactivation restores only the configured address."""
     sim = create_simulation()
     own = sim.machines["node1"].addresses
     run(sim, "ip addr add 192.168.0.203/24 dev ens33")
@@ -240,7 +230,7 @@ def test_a_connection_that_goes_down_takes_added_addresses_along(down: str, up: 
     assert own == sim.machines["node1"].addresses
 
 
-def test_a_permanent_address_that_was_deleted_is_back_with_the_next_activation() -> None:
+def test_ifup_restores_deleted_permanent_address() -> None:
     sim = create_simulation()
     own = sim.machines["node1"].addresses
     assert 0 == run(sim, f"ip addr del {own[0]}/24 dev ens33").exit
@@ -249,7 +239,7 @@ def test_a_permanent_address_that_was_deleted_is_back_with_the_next_activation()
     assert own == sim.machines["node1"].addresses
 
 
-def test_without_its_daemon_nmcli_does_nothing_and_the_scripts_do_the_work() -> None:
+def test_ifdown_works_without_network_manager_but_nmcli_fails() -> None:
     sim = create_simulation()
     run(sim, "systemctl stop NetworkManager")
     assert 8 == run(sim, "nmcli con down ens33").exit

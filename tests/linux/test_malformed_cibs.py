@@ -1,4 +1,4 @@
-"""Broken, hostile and absurd CIBs: every tool answers in good time with a status of its own, and never fails itself."""
+"""Tests that the tools handle malformed and hostile CIBs without hanging or crashing."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ NOT_SAME = {
 
 
 def programs(path: Path) -> list[list[str]]:
-    """The command lines that read a CIB file, as far as they exist."""
+    """Return the command lines of the available tools that read a CIB file."""
     lines = [
         ["crm_simulate", "-x", str(path), "-S", "-s"],
         ["crm_mon", "-1rAf"],
@@ -48,7 +48,7 @@ def programs(path: Path) -> list[list[str]]:
 
 
 def run_all(path: Path) -> list[tuple[str, ProcessResult]]:
-    """Run them all on one file, and see that none fails."""
+    """Run every tool on a file, and assert that none of them crashes."""
     done = []
     text = path.read_text(encoding="utf-8")
     for line in programs(path):
@@ -62,7 +62,7 @@ def run_all(path: Path) -> list[tuple[str, ProcessResult]]:
 
 @pytest.fixture
 def cib_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Where the tools look for the CIB."""
+    """The path of the CIB file, which is also set in the CIB_file variable."""
     path = tmp_path / "cib.xml"
     monkeypatch.setenv("CIB_file", str(path))
     monkeypatch.setenv("TZ", "UTC")
@@ -72,13 +72,13 @@ def cib_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[pytest.mark.slow] if name.startswith("huge/") else []) for name in DOCUMENTS]
 )
-def test_every_tool_answers(name: str, cib_file: Path) -> None:
+def test_tools_do_not_crash_on_malformed_cib(name: str, cib_file: Path) -> None:
     cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
     run_all(cib_file)
 
 
 @pytest.mark.parametrize("name", sorted(set(NOT_A_CIB) - {"bad-encoding"}))
-def test_what_is_no_cib_is_named_in_one_line(name: str, cib_file: Path) -> None:
+def test_non_cib_input_fails_with_message(name: str, cib_file: Path) -> None:
     cib_file.write_text(NOT_A_CIB[name], encoding="utf-8")
     for program, run in run_all(cib_file):
         assert run.exit not in (0, 3), program
@@ -86,14 +86,14 @@ def test_what_is_no_cib_is_named_in_one_line(name: str, cib_file: Path) -> None:
 
 
 @pytest.mark.parametrize("name", sorted(name for name in HUGE if name.startswith("deep")))
-def test_depth_is_bounded(name: str, cib_file: Path) -> None:
+def test_deep_nesting_is_rejected(name: str, cib_file: Path) -> None:
     cib_file.write_text(HUGE[name], encoding="utf-8")
     assert "nested deeper" in run_simulated(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", sorted(SAME - set(NOT_SAME)))
-def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) -> None:
+def test_malformed_cib_result_matches_crm_simulate(name: str, cib_file: Path) -> None:
     program = require_program("crm_simulate")
     cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
     theirs = run_real(program, ["-x", str(cib_file), "-S"])
@@ -103,7 +103,7 @@ def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) ->
 
 
 @pytest.mark.slow
-def test_spoilt_clusters(cib_file: Path) -> None:
+def test_tools_do_not_crash_on_mutated_clusters(cib_file: Path) -> None:
     @make_settings(60)
     @given(mutate())
     def spoil(cib: Cib) -> None:
@@ -114,8 +114,8 @@ def test_spoilt_clusters(cib_file: Path) -> None:
 
 
 @pytest.mark.conformance
-def test_spoilt_suite(cib_file: Path) -> None:
-    """The regression suite's inputs hold what drawn clusters do not: bundles, guests, tickets, rules, dates."""
+def test_tools_do_not_crash_on_mutated_regression_cases(cib_file: Path) -> None:
+    """Unlike generated clusters, the regression suite includes bundles, guests, tickets, rules, and dates."""
     files = [
         path for path in sorted((RECORDINGS / "pacemaker-cts" / "xml").glob("*.xml")) if path.stat().st_size < 60_000
     ]

@@ -1,4 +1,4 @@
-"""mount and umount: what a file system resource mounted is seen and can be taken from it."""
+"""Tests for mount and umount with a cluster-managed file system."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from tests.support.storage import BASE, FS, shared_disk
 
 @pytest.fixture(scope="module")
 def world() -> World:
-    """Two servers on one disk, a file system on the first."""
+    """Two servers that share a disk, with its file system mounted on node1."""
     return after(servers(), shared_disk, commit(BASE + FS))
 
 
 def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:
-    """A line on node1; then `seconds` pass, and what is mounted is told."""
+    """Run a command on node1. If `seconds` is given, wait and return the mounts and fail counts instead."""
     sim = Simulation(world)
     said = run_line(sim, "node1", line)
     if not seconds:
@@ -27,12 +27,12 @@ def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandRes
     return run_line(sim, "node1", "mount; crm_mon -1f | grep fail-count")
 
 
-def test_mount_lists(world: World) -> None:
+def test_mount_lists_cluster_file_system(world: World) -> None:
     assert run_and_list_mounts(world, "mount").stdout == "/dev/sdb1 on /mnt type xfs (rw)\n"
 
 
 @pytest.mark.parametrize("what", ["/mnt", "/dev/sdb1", "-l /mnt"])
-def test_the_cluster_mounts_again_what_was_unmounted(world: World, what: str) -> None:
+def test_cluster_remounts_unmounted_file_system(world: World, what: str) -> None:
     assert run_and_list_mounts(world, f"umount {what} && mount") == CommandResult("", "", 0)
     later = run_and_list_mounts(world, f"umount {what}", 40).stdout
     assert "/dev/sdb1 on /mnt" in later
@@ -49,7 +49,7 @@ def test_the_cluster_mounts_again_what_was_unmounted(world: World, what: str) ->
     ],
 )
 def test_umount_removes_the_newest_mount_only(world: World, line: str, left: list[str]) -> None:
-    """A directory with another mount below it is busy, except for a lazy umount, which takes both."""
+    """A directory with a nested mount is busy, unless a lazy umount detaches both."""
     sim = Simulation(world)
     for mount in (
         MountEntry("/dev/sdc", "/srv", "xfs"),
@@ -65,13 +65,13 @@ def test_umount_removes_the_newest_mount_only(world: World, line: str, left: lis
     ("what", "said"),
     [("/tmp", "umount: /tmp: not mounted.\n"), ("/nosuch", "umount: /nosuch: no mount point specified.\n")],
 )
-def test_what_is_not_mounted(world: World, what: str, said: str) -> None:
+def test_umount_fails_for_unmounted_path(world: World, what: str, said: str) -> None:
     assert run_and_list_mounts(world, f"umount {what}") == CommandResult("", said, 32)
 
 
 @pytest.mark.parametrize(
     "line", ["mount --bind /srv /mnt", "mount -t glusterfs node2:/srv /mnt", "findmnt -J", "lsblk -J"]
 )
-def test_the_rest_is_refused_by_name(world: World, line: str) -> None:
+def test_unsupported_mount_features_are_reported(world: World, line: str) -> None:
     said = run_and_list_mounts(world, line)
     assert (said.exit, said.stderr.startswith("not simulated by hasim")) == (3, True)

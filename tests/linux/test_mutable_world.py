@@ -1,4 +1,4 @@
-"""The workbench: events in order of time and age, cancelling, routines that sleep while nothing changes."""
+"""Tests for event ordering, cancellation, and dormant recurring events."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def bare_sim() -> Simulation:
     return Simulation(build_initial_world({"scenario": "bare"}))
 
 
-def test_events_come_in_order_of_time_then_of_age() -> None:
+def test_events_are_ordered_by_time_then_insertion() -> None:
     sim = bare_sim()
     sim.schedule(20, Note(word="c"))
     sim.schedule(10, Note(word="a"))
@@ -47,7 +47,7 @@ def test_events_come_in_order_of_time_then_of_age() -> None:
     assert sim.time == 30
 
 
-def test_a_cancelled_event_does_not_come() -> None:
+def test_canceled_event_is_not_dispatched() -> None:
     sim = bare_sim()
     number = sim.schedule(10, Note(word="a"))
     sim.cancel(number)
@@ -55,7 +55,7 @@ def test_a_cancelled_event_does_not_come() -> None:
     assert seen == []
 
 
-def test_frozen_worlds_keep_their_agenda() -> None:
+def test_frozen_world_keeps_scheduled_events() -> None:
     sim = bare_sim()
     sim.schedule(10, Note(word="a"))
     world = sim.freeze()
@@ -64,7 +64,7 @@ def test_frozen_worlds_keep_their_agenda() -> None:
     assert seen == [(10, "a"), (10, "a")]
 
 
-def test_a_routine_sleeps_until_its_machine_changes_and_keeps_its_beat() -> None:
+def test_dormant_event_wakes_on_node_change_and_keeps_phase() -> None:
     sim = bare_sim()
     sim.schedule_dormant(1000, Routine(), "node1", first=1000)
     sim.wait(3_600_000)
@@ -75,7 +75,7 @@ def test_a_routine_sleeps_until_its_machine_changes_and_keeps_its_beat() -> None
     assert seen == [(3_601_000, "routine")]
 
 
-def test_another_machines_change_wakes_only_wide_routines() -> None:
+def test_change_on_other_node_wakes_only_wide_events() -> None:
     sim = bare_sim()
     sim.schedule_dormant(1000, Routine(), "node1", first=1000)
     sim.machines["node2"] = sim.machines["node2"].with_file("/tmp/x", "")
@@ -87,8 +87,8 @@ def test_another_machines_change_wakes_only_wide_routines() -> None:
     assert [word for _, word in seen] == ["wide"]
 
 
-def test_a_sleeping_monitor_does_what_an_awake_one_would() -> None:
-    """The same inputs after a long idle time, whether the monitors slept through it or were roused all the time."""
+def test_dormant_monitors_give_same_state_as_active_monitors() -> None:
+    """Compare ten idle minutes with dormant monitors and with monitors that are woken every second."""
     slept, awake = Simulation(tutorial()), Simulation(tutorial())
     slept.wait(600_000)
     for _ in range(600):
@@ -101,7 +101,7 @@ def test_a_sleeping_monitor_does_what_an_awake_one_would() -> None:
 
 
 def _as_asleep(slept: Simulation, awake: Simulation, name: str) -> object:
-    """The same state but for what only counts the turns of monitors."""
+    """Check that the monitor results match, and return the stack with the dormant run's executor."""
     executor = slept.stacks[name].executor
     assert executor is not None
     other = awake.stacks[name].executor
@@ -112,7 +112,7 @@ def _as_asleep(slept: Simulation, awake: Simulation, name: str) -> object:
     return replace(awake.stacks[name], executor=executor)
 
 
-def test_the_same_inputs_give_the_same_world() -> None:
+def test_simulation_is_deterministic() -> None:
     worlds = []
     for _ in range(2):
         sim = Simulation(servers())

@@ -1,4 +1,4 @@
-"""yum and rpm: which packages are candidates, and what they bring."""
+"""Tests for package selection and installation with yum and rpm."""
 
 from __future__ import annotations
 
@@ -10,15 +10,14 @@ EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* li
 EDIT = f"sed -i -e '/^\\[base\\]/a {EXCLUDE}' -e '/^\\[updates\\]/a {EXCLUDE}' /etc/yum.repos.d/CentOS-Base.repo"
 
 
-def test_nothing_of_the_cluster_is_there_before_yum() -> None:
-    """Its programs are unknown commands."""
+def test_cluster_commands_are_not_found_before_installation() -> None:
     for name in ("crm_mon", "crm", "corosync-keygen", "pcs"):
         result = run(create_simulation(), f"{name} -1")
         assert (f"-bash: {name}: command not found\n", 127) == (result.stderr, result.exit)
 
 
-def test_the_articles_installation() -> None:
-    """With the exclude lines all comes from the repository's package; files, units and programs are there after."""
+def test_repository_package_installs_cluster_stack() -> None:
+    """The exclude lines make yum prefer the repository package, as in the tutorial."""
     sim = create_simulation()
     run(sim, EDIT)
     assert "Complete!" in run(sim, f"yum -y install {RPM}").stdout
@@ -32,16 +31,15 @@ def test_the_articles_installation() -> None:
     )
 
 
-def test_without_exclude_lines_the_distribution_wins() -> None:
-    """Its release is the newer one; pacemaker-all itself comes only with the repository."""
+def test_distribution_packages_win_without_exclude_lines() -> None:
+    """The distribution's release is newer, but only the repository package provides pacemaker-all."""
     sim = create_simulation()
     run(sim, f"yum -y install {RPM}; yum -y install pacemaker-all")
     assert "pacemaker-1.1.21-4.el7.x86_64\n" == run(sim, "rpm -q pacemaker").stdout
     assert 0 == run(sim, "rpm -q crmsh").exit
 
 
-def test_with_exclude_lines_and_no_repository_there_is_no_candidate() -> None:
-    """yum's words and status."""
+def test_excluded_package_is_unavailable_without_repository() -> None:
     sim = create_simulation()
     run(sim, EDIT)
     result = run(sim, "yum -y install pacemaker")
@@ -50,25 +48,24 @@ def test_with_exclude_lines_and_no_repository_there_is_no_candidate() -> None:
 
 
 def test_pacemaker_all_needs_the_repository_package() -> None:
-    """The distribution has no such package."""
+    """The distribution does not provide this package."""
     assert "No package pacemaker-all available." in run(create_simulation(), "yum -y install pacemaker-all").stdout
 
 
-def test_a_missing_rpm_file() -> None:
-    """A name that is no file is looked for as a package."""
+def test_missing_rpm_file_installs_nothing() -> None:
+    """yum treats an argument that is not a file as a package name."""
     result = run(create_simulation(), "yum -y install nothing-1.0.rpm")
     assert ("Error: Nothing to do\n", 1) == (result.stderr, result.exit)
 
 
-def test_a_file_that_is_no_package() -> None:
-    """An empty file with the right ending does not help."""
+def test_invalid_rpm_file_is_rejected() -> None:
     sim = create_simulation()
     result = run(sim, "touch fake.rpm; yum -y install fake.rpm")
     assert 1 == result.exit
     assert "Cannot open: fake.rpm" in result.stderr
 
 
-def test_yum_asks_without_y() -> None:
+def test_yum_prompts_without_assume_yes() -> None:
     """Without a terminal, the answer comes from standard input and defaults to yes."""
     assert "Is this ok [y/d/N]: y\n" in run(create_simulation(), f"yum install {RPM} && rpm -q pacemaker-repo").stdout
     sim = create_simulation()
@@ -77,8 +74,8 @@ def test_yum_asks_without_y() -> None:
     assert 0 == run(sim, f"echo y | yum install {RPM}").exit
 
 
-def test_removing_takes_what_depends_on_it() -> None:
-    """An edited settings file is kept beside."""
+def test_remove_also_removes_dependent_packages() -> None:
+    """A modified configuration file is saved with the .rpmsave suffix."""
     sim = create_simulation()
     run(sim, f"{EDIT}; yum -y install {RPM}; yum -y install pacemaker-all; echo X=1 >> /etc/sysconfig/pacemaker")
     run(sim, "yum -y remove pacemaker")
@@ -86,8 +83,7 @@ def test_removing_takes_what_depends_on_it() -> None:
     assert 0 == run(sim, "test -f /etc/sysconfig/pacemaker.rpmsave && ! test -e /usr/sbin/pacemakerd").exit
 
 
-def test_apache_is_there_from_the_start() -> None:
-    """With its link, its unit, and its service stopped."""
+def test_apache_is_preinstalled_and_stopped() -> None:
     result = run(
         create_simulation(),
         "readlink /etc/httpd/run; systemctl is-active httpd; rpm -q httpd; getenforce; systemctl is-active firewalld",
@@ -95,13 +91,13 @@ def test_apache_is_there_from_the_start() -> None:
     assert "/run/httpd\ninactive\nhttpd-2.4.6-93.el7.centos.x86_64\nDisabled\ninactive\n" == result.stdout
 
 
-def test_versions_are_ordered_as_rpm_does() -> None:
-    """Runs of digits are numbers."""
+def test_version_key_matches_rpm_ordering() -> None:
+    """Sequences of digits are compared numerically."""
     ordered = ["1.1.9-1.el7", "1.1.21-1.1.el7", "1.1.21-4.el7", "1.1.21-10.el7", "2.0-1"]
     assert ordered == sorted(ordered, key=version_key)
 
 
-def test_the_package_of_the_repository_is_of_its_generation() -> None:
+def test_repository_package_version_matches_dialect() -> None:
     for dialect, release in (("1.1", "1.1.21-1.1.el7"), ("2.1", "2.1.5-1.1.el9"), ("3.0", "3.0.2-1.1.el10")):
         assert (
             f"/root/pacemaker-repo-{release}.x86_64.rpm\n" == run(create_simulation(dialect), "ls /root/*.rpm").stdout

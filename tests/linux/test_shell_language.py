@@ -1,4 +1,4 @@
-"""The shell language does what a real bash does with the same line and the same files."""
+"""Compare the shell language with the real bash."""
 
 from __future__ import annotations
 
@@ -131,7 +131,7 @@ LINES = [
 
 
 def real_bash(line: str, folder: Path) -> tuple[str, int]:
-    """What the real bash writes and returns for a line, in a folder with the same files."""
+    """Run a line in the real bash with the test files, and return its stdout and exit status."""
     for name, text in FILES.items():
         (folder / name).write_text(text, encoding="utf-8")
     done = subprocess.run([require_program("bash"), "-c", line], cwd=folder, capture_output=True, text=True, timeout=20)
@@ -140,8 +140,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, int]:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
-def test_a_line_does_what_bash_does(line: str, tmp_path: Path) -> None:
-    """Standard output and exit status agree with the real shell's."""
+def test_stdout_and_exit_status_match_bash(line: str, tmp_path: Path) -> None:
     expected = real_bash(line, tmp_path)
     assert expected == output(line, FILES)
 
@@ -162,21 +161,19 @@ def test_a_line_does_what_bash_does(line: str, tmp_path: Path) -> None:
         ("{ echo a; )", "syntax error near unexpected token `)'"),
     ],
 )
-def test_a_broken_line_is_refused_in_bashs_words(line: str, message: str) -> None:
-    """The message names the token at which parsing stopped; nothing of the line is run."""
+def test_syntax_error_message_matches_bash(line: str, message: str) -> None:
     with pytest.raises(ShellSyntaxError) as refusal:
         parse(line)
     assert message == str(refusal.value)
 
 
-def test_an_unknown_command_is_127() -> None:
-    """bash's text for a name that is in no directory of PATH."""
+def test_unknown_command_exits_with_127() -> None:
     result = run(create_simulation(), "nosuchthing --help")
     assert ("-bash: nosuchthing: command not found", 127) == (result.stderr.splitlines()[0], result.exit)
 
 
-def test_cwd_and_variables_last_from_line_to_line() -> None:
-    """One login shell a node: the next line goes on where the last ended; the other node is apart."""
+def test_shell_state_persists_between_lines() -> None:
+    """Each node has a separate login shell."""
     sim = create_simulation()
     run(sim, "cd /etc; greeting=hello; export greeting; f() { echo f-$1; }; alias la='ls -a'")
     result = run(sim, "pwd; echo $greeting; sh -c 'echo $greeting'; f 1; alias la")
@@ -184,27 +181,23 @@ def test_cwd_and_variables_last_from_line_to_line() -> None:
     assert "/root\n\n" == run(sim, "pwd; echo $greeting", "node2").stdout
 
 
-def test_the_last_status_is_kept() -> None:
-    """$? on the next line is the last line's exit status."""
+def test_exit_status_persists_to_next_line() -> None:
     sim = create_simulation()
     run(sim, "false")
     assert "1\n" == run(sim, "echo $?").stdout
 
 
-def test_commands_in_the_background_are_refused() -> None:
-    """What is not modelled is said to be so, with status 3."""
+def test_background_command_is_reported_as_unsupported() -> None:
     result = run(create_simulation(), "sleep 10 &")
     assert 3 == result.exit
     assert "background" in result.stderr
 
 
-def test_a_loop_without_end_is_stopped() -> None:
-    """A loop ends as if it had been interrupted."""
+def test_infinite_loop_is_interrupted() -> None:
     assert 130 == run(create_simulation(), "while true; do :; done").exit
 
 
-def test_a_node_that_is_off_answers_nothing() -> None:
-    """ssh's words and status."""
+def test_command_on_powered_off_node_fails_like_ssh() -> None:
     from hasim.linux.power import power_off
 
     sim = create_simulation()
@@ -213,8 +206,8 @@ def test_a_node_that_is_off_answers_nothing() -> None:
     assert ("ssh: connect to host node1 port 22: No route to host\n", 255) == (result.stderr, result.exit)
 
 
-def test_a_script_with_a_first_line_runs() -> None:
-    """A text file with the x bit runs in a shell of its own; without it permission is denied."""
+def test_script_with_shebang_requires_execute_permission() -> None:
+    """The script runs in a separate shell, so it does not change the caller's working directory."""
     sim = create_simulation()
     run(sim, "cat > s.sh <<'EOF'\n#!/bin/bash\necho $0 got $1 of $#; cd /\nexit 5\nEOF")
     assert 126 == run(sim, "./s.sh a b").exit

@@ -1,4 +1,4 @@
-"""What is typed into a real shell arrives there as the words that it was made from."""
+"""Tests that quoted commands are parsed back into the original words by the real bash."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.malformed_cibs import TEXTS
 
 
 def read_by_bash(line: str) -> list[str]:
-    """The words that bash makes of a line. It finds no program, whatever the line may hold."""
+    """Return the words into which bash splits a line. PATH is disabled so that no program can run."""
     script = f"PATH=/nowhere; printf '%s\\0' {line}"
     done = subprocess.run(["/bin/bash", "-c", script], capture_output=True, check=True, env={"LC_ALL": "C.UTF-8"})
     return done.stdout.decode().split("\0")[:-1]
@@ -22,7 +22,7 @@ def read_by_bash(line: str) -> list[str]:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
-def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
+def test_control_characters_are_escaped(text: str) -> None:
     require_program("bash")
     line = quote_command("crm", text)
     assert line.isprintable()
@@ -32,12 +32,12 @@ def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
 @pytest.mark.differential
 @settings(max_examples=40, deadline=None)
 @given(st.lists(st.text(st.characters(exclude_characters="\0", exclude_categories=["Cs"])), min_size=1, max_size=5))
-def test_any_words_arrive_as_they_are(words: list[str]) -> None:
+def test_arbitrary_words_round_trip_through_bash(words: list[str]) -> None:
     require_program("bash")
     line = quote_command(*words)
     assert line.isprintable()
     assert read_by_bash(line) == words
 
 
-def test_plain_words_stay_as_a_person_would_type_them() -> None:
+def test_plain_words_are_not_quoted() -> None:
     assert quote_command("crm", "resource", "move", "web-1", "node2") == "crm resource move web-1 node2"

@@ -1,4 +1,4 @@
-"""Whatever is typed, the shell answers: no line makes the simulator itself fail."""
+"""Fuzz tests for the shell and the simulated programs."""
 
 from __future__ import annotations
 
@@ -95,8 +95,7 @@ WORDS = st.sampled_from(
 
 @settings(max_examples=400, deadline=None)
 @given(st.lists(WORDS, max_size=10), st.sampled_from(["", " "]))
-def test_no_line_breaks_the_shell(words: list[str], gap: str) -> None:
-    """Every line gives texts and a status from 0 to 255."""
+def test_random_line_does_not_crash_shell(words: list[str], gap: str) -> None:
     result = run(in_folder({"a.conf": "one\ntwo\n"}), gap.join(words))
     assert 0 <= result.exit <= 255
 
@@ -129,7 +128,6 @@ def test_no_line_breaks_the_shell(words: list[str], gap: str) -> None:
         max_size=4,
     ),
 )
-def test_no_program_breaks_on_its_arguments(name: str, arguments: list[str]) -> None:
-    """Every program answers odd arguments with a status."""
+def test_random_arguments_do_not_crash_programs(name: str, arguments: list[str]) -> None:
     result = run(in_folder({"a.conf": "one\ntwo\n"}), " ".join([name, *arguments]))
     assert 0 <= result.exit <= 255

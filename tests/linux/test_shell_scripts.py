@@ -1,4 +1,4 @@
-"""Shell scripts behave as in the real bash, and what is not simulated is refused."""
+"""Compare shell scripts with the real bash, and check that unsupported features are reported."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ def test_script_snapshot(snapshot: DigestFile) -> None:
         ("expr a : b", "expr"),
     ],
 )
-def test_unsupported_feature_is_refused_by_name(script: str, named: str) -> None:
+def test_unsupported_feature_is_reported(script: str, named: str) -> None:
     result = run(in_folder({"script": f"{script}\necho after\n"}), "chmod +x script; ./script")
     assert (result.stdout, result.exit) == ("", 3)
     assert result.stderr.startswith("not simulated by hasim")

@@ -1,4 +1,4 @@
-"""hasim says where a simulated server differs from a real one."""
+"""Tests for the notices about differences between simulated and real servers."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def cluster(servers: Session) -> Session:
     return servers
 
 
-def test_authentication_through_a_fresh_firewall(servers: Session) -> None:
+def test_host_auth_warns_about_unconfigured_firewall(servers: Session) -> None:
     (notice,) = (line for line in run(servers, AUTH).splitlines() if line.startswith("hasim:"))
     assert re.search(f"node2.*real server would block 2224/tcp.*{ALLOW}", notice)
     assert "filters nothing" in run(servers, "firewall-cmd --list-services", "node2")
@@ -51,7 +51,7 @@ def test_authentication_through_a_fresh_firewall(servers: Session) -> None:
         ("firewall-cmd --add-service=high-availability", False),
     ],
 )
-def test_enforcement_in_a_running_cluster(cluster: Session, line: str, is_blocked: bool) -> None:
+def test_firewall_enforcement_is_announced_and_explained(cluster: Session, line: str, is_blocked: bool) -> None:
     notice = run(cluster, line, "node2")
     assert ("enforce its rules" in notice, ALLOW in notice) == (True, is_blocked)
     run(cluster, "sleep 30")
@@ -60,18 +60,18 @@ def test_enforcement_in_a_running_cluster(cluster: Session, line: str, is_blocke
     assert "firewall on node1" not in text
 
 
-def test_why_names_the_firewall_of_a_peer_in_japanese() -> None:
+def test_why_reports_peer_firewall_in_japanese() -> None:
     session = Session("tutorial", lang="ja")
     run(session, "iptables -A INPUT -p udp -j DROP")
     assert "node1 のファイアウォールが corosync (5405/udp) を遮断" in str(session.why("node2"))
 
 
-def test_crm_bootstrap_and_a_fresh_firewall(servers: Session) -> None:
+def test_crm_cluster_init_reports_unconfigured_firewall(servers: Session) -> None:
     assert "firewalld on node1 was not filtering traffic" in run(servers, "crm cluster init -y")
     assert "would block" not in run(servers, "crm cluster join -y -c node1", "node2")
 
 
-def test_crm_joins_through_a_fresh_firewall(servers: Session) -> None:
+def test_crm_cluster_join_warns_about_blocked_port(servers: Session) -> None:
     run(servers, f"{AUTH} && pcs cluster setup demo node1 --start && sleep 30")
     assert re.search("node1.*would block 5405/udp", run(servers, "crm cluster join -y -c node1", "node2"))
 
@@ -94,7 +94,7 @@ def test_configuration_check_states_its_limits() -> None:
         assert "only the syntax and the directives that hasim simulates" in run(session, line)
 
 
-def test_pcs_makes_the_default_monitor_intervals_of_nginx_unique(cluster: Session) -> None:
+def test_pcs_deduplicates_default_nginx_monitor_intervals(cluster: Session) -> None:
     # pcs 0.11.5 prints the same warning, because the agent declares two monitors with an interval of 60s.
     warning = "Warning: changing a monitor operation interval from 60s to 61 to make the operation unique\n"
     assert warning in run(cluster, "pcs resource create proxy ocf:heartbeat:nginx")

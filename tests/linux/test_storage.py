@@ -1,4 +1,4 @@
-"""Disks that several machines share: volume groups, file systems, and what a lost path or power does to them."""
+"""Tests for LVM and file systems on shared disks, including path and power failures."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ mkdir -p /data
 
 @cache
 def prepared() -> Session:
-    """Two servers with system ids, and a volume group with a file system that the first one has made."""
+    """Return two servers with LVM system IDs and a formatted logical volume created by node1."""
     session = Session("bare")
     for node in session.nodes:
         session.run(node, "sed -i 's/# system_id_source = .*/system_id_source = \"uname\"/' /etc/lvm/lvm.conf")
@@ -66,12 +66,12 @@ def run_output(session: Session, node: str, line: str) -> str:
         ),
     ],
 )
-def test_lvm_answers_as_lvm_2_03_16(line: str, answer: str) -> None:
-    """The answers were taken from the real programs, on a loop device."""
+def test_lvm_output_matches_version_2_03_16(line: str, answer: str) -> None:
+    """The expected output was recorded from the real programs on a loop device."""
     assert run_output(prepared().fork("x"), "node1", line) == answer
 
 
-def test_the_reports_have_the_columns_of_the_real_ones() -> None:
+def test_vgs_and_lvs_print_default_columns() -> None:
     session = prepared().fork("x")
     assert run_output(session, "node1", "vgs").splitlines() == [
         "  VG    #PV #LV #SN Attr   VSize   VFree",
@@ -82,7 +82,7 @@ def test_the_reports_have_the_columns_of_the_real_ones() -> None:
     assert line.rstrip() == "  my_lv my_vg -wi-a----- 452.00m"
 
 
-def test_a_group_with_a_system_id_is_hidden_from_the_others() -> None:
+def test_volume_group_with_system_id_is_hidden_from_other_nodes() -> None:
     session = prepared().fork("x")
     assert run_output(session, "node2", "vgs") == ""
     assert run_output(session, "node2", "vgs my_vg") == (
@@ -90,7 +90,7 @@ def test_a_group_with_a_system_id_is_hidden_from_the_others() -> None:
     )
 
 
-def test_files_are_on_the_volume_not_on_the_machine() -> None:
+def test_files_move_with_logical_volume() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data && echo kept > /data/file")
     assert run_output(session, "node1", "umount /data && ls /data") == ""
@@ -100,7 +100,7 @@ def test_files_are_on_the_volume_not_on_the_machine() -> None:
     assert run_output(session, "node2", "mount /dev/my_vg/my_lv /data && cat /data/file") == "kept\n"
 
 
-def test_a_loss_of_power_keeps_what_was_written_and_activates_nothing() -> None:
+def test_power_loss_keeps_data_and_deactivates_volume() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data && echo kept > /data/file")
     session.fault("power-off", node="node1")
@@ -113,7 +113,7 @@ def test_a_loss_of_power_keeps_what_was_written_and_activates_nothing() -> None:
     )
 
 
-def test_a_machine_without_a_path_to_the_disk_finds_no_group() -> None:
+def test_volume_group_is_not_found_without_disk_path() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data")
     session.fault("disk-lost", node="node1", disk="/dev/sdb")
@@ -122,7 +122,7 @@ def test_a_machine_without_a_path_to_the_disk_finds_no_group() -> None:
     assert "my_vg" in run_output(session, "node1", "vgs")
 
 
-def test_an_active_volume_in_use_stays() -> None:
+def test_busy_volume_cannot_be_deactivated_or_unmounted() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data")
     assert "contains a filesystem in use" in run_output(session, "node1", "vgchange -an my_vg")
@@ -139,8 +139,8 @@ def test_an_active_volume_in_use_stays() -> None:
         ("mkfs.xfs /dev/random", 1),
     ],
 )
-def test_unusual_lines_get_an_answer(line: str, status: int) -> None:
-    """A column without a value, a group where a volume is needed, a mode in letters, a device that is no disk."""
+def test_unusual_arguments_return_expected_status(line: str, status: int) -> None:
+    """Cover empty columns, a group in place of a volume, a symbolic mode, and a non-disk device."""
     session = prepared()
     assert session.run("node1", "pvcreate -y /dev/sdd").exit == 0
     assert session.run("node1", line).exit == status

@@ -1,4 +1,4 @@
-"""systemd: unit files, dependencies and their order, enabling, restarts, and the boot."""
+"""Tests for systemd unit files, dependencies, restarts, and booting."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.support.machines import create_simulation, run
 
 
 def write_unit(sim: Simulation, name: str, service: str, head: str = "") -> None:
-    """Write a unit that runs a program of the base system for ever."""
+    """Write a service unit and create a long-running program for it."""
     text = (
         f"[Unit]\nDescription=The {name} service\n{head}\n[Service]\n{service}\n[Install]\nWantedBy=multi-user.target\n"
     )
@@ -26,7 +26,7 @@ def write_unit(sim: Simulation, name: str, service: str, head: str = "") -> None
 
 
 def get_states(sim: Simulation, *names: str) -> list[str]:
-    """The ActiveState of units."""
+    """Return the ActiveState of each unit."""
     return [systemd.get_state(sim.machines["node1"], f"{name}.service").active for name in names]
 
 
@@ -42,13 +42,13 @@ def get_states(sim: Simulation, *names: str) -> list[str]:
         ("2days", 172_800_000),
     ],
 )
-def test_time_spans(text: str, milliseconds: int | None) -> None:
-    """systemd.time(7): seconds without a unit."""
+def test_parse_time_span_returns_milliseconds(text: str, milliseconds: int | None) -> None:
+    """As in systemd.time(7), the default unit is seconds."""
     assert milliseconds == parse_time_span(text)
 
 
-def test_starting_pulls_in_what_is_required() -> None:
-    """Requires and After: the required unit is started first; stopping it stops the other first."""
+def test_requires_propagates_start_and_stop() -> None:
+    """With After=, the required unit starts first."""
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
@@ -59,8 +59,8 @@ def test_starting_pulls_in_what_is_required() -> None:
     assert ["inactive", "inactive"] == get_states(sim, "low", "high")
 
 
-def test_a_crash_of_what_is_required_stops_nothing() -> None:
-    """Requires passes on explicit stops only; BindsTo passes on every end."""
+def test_crash_propagates_through_binds_to_but_not_requires() -> None:
+    """Requires= propagates only explicit stops."""
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
@@ -69,8 +69,7 @@ def test_a_crash_of_what_is_required_stops_nothing() -> None:
     assert ["failed", "active", "inactive"] == get_states(sim, "low", "loose", "bound")
 
 
-def test_starting_an_active_unit_starts_what_it_lost() -> None:
-    """A start job pulls in the required units even where the unit itself is active already."""
+def test_starting_active_unit_restarts_failed_dependency() -> None:
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
@@ -78,9 +77,8 @@ def test_starting_an_active_unit_starts_what_it_lost() -> None:
     assert ["active", "active"] == get_states(sim, "low", "high")
 
 
-def test_restart_on_failure_waits_and_starts_again() -> None:
-    """Restart=on-failure with RestartSec=70: after SIGKILL the unit is back 70 s later, and those that require it are
-    restarted with it; after a clean stop it stays down."""
+def test_restart_on_failure_waits_for_restart_sec() -> None:
+    """Dependent units are restarted too, and a clean stop does not trigger a restart."""
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
@@ -99,8 +97,8 @@ def test_restart_on_failure_waits_and_starts_again() -> None:
     assert ["inactive"] == get_states(sim, "low")
 
 
-def test_restart_without_a_pause() -> None:
-    """RestartSec=0 is no pause, not the 100 ms without the setting."""
+def test_restart_sec_zero_restarts_immediately() -> None:
+    """An explicit zero overrides the default of 100 ms."""
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
     run(sim, "systemctl start low")
@@ -121,10 +119,10 @@ def test_restart_without_a_pause() -> None:
         ("KillMode=none", ["low", "child"]),
     ],
 )
-def test_what_is_left_after_a_stop_that_takes_too_long(
+def test_kill_mode_determines_survivors_of_stop_timeout(
     settings: str, left: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """systemd.kill(5), for a main process and its child that ignore SIGTERM."""
+    """The main process and its child both ignore SIGTERM. See systemd.kill(5)."""
     monkeypatch.setattr("hasim.linux.process.GRACEFUL", {"low", "child"})
     sim = create_simulation()
     write_unit(sim, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
@@ -136,8 +134,8 @@ def test_what_is_left_after_a_stop_that_takes_too_long(
     assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(sim, "low")
 
 
-def test_commands_around_a_service() -> None:
-    """ExecStartPost and ExecStopPost are run, the latter after a failure too; a oneshot unit is stopped by ExecStop."""
+def test_exec_hooks_run_on_start_and_stop() -> None:
+    """ExecStopPost also runs after a failure, and ExecStop runs when a oneshot unit is stopped."""
     sim = create_simulation()
     log = "\n".join(
         f"{key}=/bin/sh -c 'echo {key} >> /tmp/log'" for key in ("ExecStartPost", "ExecStop", "ExecStopPost")
@@ -149,8 +147,8 @@ def test_commands_around_a_service() -> None:
     assert "ExecStartPost\nExecStop\nExecStopPost\n" == told
 
 
-def test_a_unit_that_always_fails_is_given_up() -> None:
-    """Five starts in ten seconds are the limit."""
+def test_failing_unit_hits_start_limit() -> None:
+    """The default limit is five starts in ten seconds."""
     sim = create_simulation()
     write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
     run(sim, "systemctl start broken")
@@ -160,7 +158,7 @@ def test_a_unit_that_always_fails_is_given_up() -> None:
 
 
 @pytest.mark.parametrize(("settings", "starts"), [("Burst=2", 2), ("Burst=7\nStartLimitIntervalSec=1min", 7)])
-def test_another_limit_of_starts(settings: str, starts: int) -> None:
+def test_start_limit_is_configurable(settings: str, starts: int) -> None:
     sim = create_simulation()
     write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
     run(sim, "systemctl start broken")
@@ -168,8 +166,7 @@ def test_another_limit_of_starts(settings: str, starts: int) -> None:
     assert f"{starts}\n" == run(sim, "journalctl -u broken | grep -c Starting").stdout
 
 
-def test_an_edit_counts_after_daemon_reload() -> None:
-    """The manager keeps what it has read of a unit in use until it is told to read again."""
+def test_unit_edit_takes_effect_after_daemon_reload() -> None:
     sim = create_simulation()
     write_unit(sim, "svc", "ExecStart=/usr/sbin/svc")
     run(sim, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service")
@@ -179,8 +176,7 @@ def test_an_edit_counts_after_daemon_reload() -> None:
     assert "Edited" in run(sim, "systemctl status svc").stdout
 
 
-def test_etc_comes_before_usr_lib() -> None:
-    """A copy in /etc/systemd/system overrides the vendor's unit; a drop-in adds to it."""
+def test_etc_unit_overrides_vendor_unit_and_loads_drop_ins() -> None:
     sim = create_simulation()
     run(
         sim,
@@ -192,8 +188,7 @@ def test_etc_comes_before_usr_lib() -> None:
     assert ("/etc/systemd/system/httpd.service", 1) == (loaded.path, len(loaded.drop_ins))
 
 
-def test_links_are_named_unless_quiet() -> None:
-    """`systemctl enable` and `disable` say which links they made and removed; with -q they say nothing."""
+def test_enable_prints_symlinks_unless_quiet() -> None:
     sim = create_simulation()
     write_unit(sim, "my_svc", "ExecStart=/usr/sbin/my_svc")
     assert "symlink" in run(sim, "systemctl enable my_svc").stderr
@@ -201,8 +196,8 @@ def test_links_are_named_unless_quiet() -> None:
     assert "enabled\n" == run(sim, "systemctl is-enabled my_svc").stdout
 
 
-def test_only_enabled_units_come_back_after_a_boot() -> None:
-    """The boot starts what multi-user.target wants; /run is empty but for the directories of packages."""
+def test_only_enabled_units_start_at_boot() -> None:
+    """Booting also unloads kernel modules and clears /run, except for the directories of packages."""
     sim = create_simulation()
     write_unit(sim, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
     write_unit(sim, "no_svc", "ExecStart=/usr/sbin/no_svc")
@@ -222,8 +217,7 @@ def test_only_enabled_units_come_back_after_a_boot() -> None:
     )
 
 
-def test_reboot_stops_units_in_order_and_boots() -> None:
-    """The connection is lost, and the machine is back with its enabled units."""
+def test_reboot_restarts_enabled_units() -> None:
     sim = create_simulation()
     result = run(sim, "reboot")
     sim.wait(60_000)
@@ -247,14 +241,13 @@ def test_reboot_stops_units_in_order_and_boots() -> None:
         ("1.1", "systemctl frobnicate x", "Unknown operation 'frobnicate'.\n", 1),
     ],
 )
-def test_unknown_units(dialect: str, line: str, stderr: str, status: int) -> None:
-    """Before the packages are installed the unit does not exist."""
+def test_unknown_unit_or_verb_prints_error(dialect: str, line: str, stderr: str, status: int) -> None:
+    """The pacemaker unit does not exist until its package is installed."""
     result = run(create_simulation(dialect), line)
     assert (stderr, status) == (result.stderr, result.exit)
 
 
-def test_questions_about_units() -> None:
-    """is-active and is-enabled print a word and answer with their status."""
+def test_is_active_and_is_enabled_report_state() -> None:
     sim = create_simulation()
     result = run(
         sim,
@@ -263,8 +256,8 @@ def test_questions_about_units() -> None:
     assert "active\n0\ninactive\n3\ndisabled\n1\n" == result.stdout
 
 
-def test_httpd_failing_to_start_is_told() -> None:
-    """A broken configuration fails the start job; the journal has the server's own words."""
+def test_failed_httpd_start_is_reported() -> None:
+    """The start job fails, and the journal contains Apache's error message."""
     sim = create_simulation()
     run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
     result = run(sim, "systemctl start httpd")
@@ -273,8 +266,8 @@ def test_httpd_failing_to_start_is_told() -> None:
     assert "Invalid command 'Nonsense'" in run(sim, "systemctl status httpd; journalctl -u httpd").stdout
 
 
-def test_a_start_that_ends_at_once_fails_once() -> None:
-    """The journal tells one exit, and the status is that of the process."""
+def test_immediate_exit_is_logged_once() -> None:
+    """The unit also records the exit status of the process."""
     sim = create_simulation()
     run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
     unit_text = "[Service]\nType=notify\nRestart=on-failure\nRestartSec=70\nExecStart=/usr/sbin/httpd -DFOREGROUND\n"

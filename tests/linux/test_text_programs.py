@@ -1,4 +1,4 @@
-"""sed, grep and the other text programs do what the real ones do with the same files."""
+"""Compare sed, grep, and other text utilities with the real programs."""
 
 from __future__ import annotations
 
@@ -158,8 +158,7 @@ LINES = [
 
 @pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
-def test_a_program_writes_what_the_real_one_writes(line: str, tmp_path: Path) -> None:
-    """Standard output and exit status agree with the real programs'."""
+def test_stdout_and_exit_status_match_real_programs(line: str, tmp_path: Path) -> None:
     for name, text in FILES.items():
         (tmp_path / name).write_text(text, encoding="utf-8")
     environment = {"LC_ALL": "C", "PATH": "/usr/bin:/bin"}
@@ -169,16 +168,14 @@ def test_a_program_writes_what_the_real_one_writes(line: str, tmp_path: Path) ->
     assert (done.stdout, done.returncode) == output(line, FILES)
 
 
-def test_vi_is_refused_with_a_way_out() -> None:
-    """There is no screen to edit on; the refusal names what to do instead."""
+def test_vi_without_terminal_suggests_alternatives() -> None:
     result = run(in_folder({}), "vi /etc/hosts")
     assert 3 == result.exit
     assert "sed -i" in result.stderr
     assert "%%write node1 /etc/hosts" in result.stderr
 
 
-def test_tail_f_prints_one_screen() -> None:
-    """A program without an end prints what there is and stops."""
+def test_tail_f_prints_existing_content_and_exits() -> None:
     assert "x\ny\n" == run(in_folder({"log": "x\ny\n"}), "tail -f log").stdout
 
 

@@ -1,4 +1,4 @@
-"""The networks, package names and stock files that tutorials assume."""
+"""Tests for the networks, package names, and stock files that tutorials assume."""
 
 from __future__ import annotations
 
@@ -54,12 +54,12 @@ def run(session: Session, line: str, status: int = 0) -> str:
         ("el9", "ping -c1 db.example.local", 3, "not a simulated host"),
     ],
 )
-def test_command(os: str, line: str, status: int, text: str) -> None:
+def test_tutorial_command_returns_expected_status_and_text(os: str, line: str, status: int, text: str) -> None:
     assert text in run(build(os).fork(), line, status)
 
 
 @pytest.mark.parametrize("host", ["8.8.8.8", "www.example.org"])
-def test_the_internet_answers_while_the_gateway_is_reachable(host: str) -> None:
+def test_internet_hosts_respond_only_while_gateway_is_reachable(host: str) -> None:
     session = build("el9", "two-servers").fork()
     assert "internet is not simulated" in run(session, f"ping -c1 {host}")
     run(session, f"pcs property set stonith-enabled=false; {CREATE} ocf:pacemaker:ping host_list={host} clone")
@@ -79,14 +79,14 @@ def test_the_internet_answers_while_the_gateway_is_reachable(host: str) -> None:
         ("ocf:pacemaker:ping host_list='192.168.0.1 node2 1.1.1.1'", ""),
     ],
 )
-def test_a_resource_names_what_the_session_lacks(agent: str, hint: str) -> None:
+def test_resource_for_missing_network_gets_hint(agent: str, hint: str) -> None:
     text = run(build("el9", "two-servers").fork(), f"{CREATE} {agent}")
     assert hint in text
     assert ("hasim: warning" in text) == bool(hint)
 
 
 @pytest.mark.parametrize("interface", [["eth0", "eth1"], "eth0,eth1"])
-def test_arguments_describe_the_second_link(interface: str | list[str]) -> None:
+def test_session_arguments_configure_second_link(interface: str | list[str]) -> None:
     session = Session("bare", os="el9", interface=interface, addresses=SECOND_LINK)
     assert "172.16.5.1/30" in run(session, "ip -br addr show eth1")
     run(session, "ping -c1 172.16.5.2 && nmcli con mod eth1 ipv4.addresses 172.16.5.1/30 && nmcli con reload")
@@ -101,7 +101,7 @@ def test_arguments_describe_the_second_link(interface: str | list[str]) -> None:
         ({"interface": ["eth0", "eth1", "eth2"]}, "interface"),
     ],
 )
-def test_invalid_second_link(arguments: dict[str, Any], message: str) -> None:
+def test_invalid_second_link_is_rejected(arguments: dict[str, Any], message: str) -> None:
     with pytest.raises(ValueError, match=message):
         Session("bare", **arguments)
 
@@ -113,7 +113,7 @@ def test_invalid_second_link(arguments: dict[str, Any], message: str) -> None:
         ("s/ring0_addr: .*/ring0_addr: 10.9.9.1/", "addresses="),
     ],
 )
-def test_a_nodelist_for_other_hosts_names_the_argument(edit: str, hint: str) -> None:
+def test_mismatched_nodelist_suggests_session_argument(edit: str, hint: str) -> None:
     line = f"systemctl stop corosync; sed -i '{edit}' /etc/corosync/corosync.conf; systemctl start corosync"
     assert hint in run(build("el9", "two-servers").fork(), line, 3)
 
@@ -145,7 +145,7 @@ def test_ignored_routing_is_reported(server: str, check: str, edit: str, directi
     assert directive in run(session, f"systemctl start {server}")
 
 
-def test_cluster_health() -> None:
+def test_crm_cluster_health_reports_problems() -> None:
     session = build("sles15", "two-servers").fork()
     assert "All nodes are reachable" in (text := run(session, "crm cluster health"))
     assert "left out" in text

@@ -1,4 +1,4 @@
-"""Nothing that is typed runs away: it ends as on Ctrl-C, soon and within bounds, and the session goes on."""
+"""Tests that runaway commands are interrupted as if by Ctrl-C, and that the session remains usable."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ SLOW_PATTERNS = [
 
 
 @pytest.mark.parametrize("line", ENDLESS)
-def test_what_has_no_end_is_interrupted(line: str) -> None:
+def test_runaway_command_is_interrupted(line: str) -> None:
     sim = in_folder({})
     result = run(sim, line)
     assert (result.exit, result.stderr[-3:]) == (130, "^C\n")
@@ -65,25 +65,25 @@ def test_what_has_no_end_is_interrupted(line: str) -> None:
 
 
 @pytest.mark.parametrize("line", DEEP)
-def test_what_is_nested_without_end_is_refused(line: str) -> None:
+def test_excessive_nesting_is_rejected(line: str) -> None:
     result = run(in_folder({}), line)
     assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")
 
 
 @pytest.mark.parametrize("line", SLOW_PATTERNS)
-def test_no_pattern_is_slow(line: str) -> None:
+def test_pathological_pattern_stays_within_budget(line: str) -> None:
     assert run(in_folder({}), line.format("a" * 1000)).exit != 130
 
 
-def test_an_interrupted_line_ends_the_same_everywhere() -> None:
-    """What an earlier input has found out makes no difference."""
+def test_interruption_point_is_deterministic() -> None:
+    """Caches filled by earlier inputs must not affect the budget."""
     line = "i=0; while true; do i=$((i + 1)); echo a$i | grep -c 'a[0-9]*$' > /dev/null; done"
     sim = in_folder({})
     ends = [run(sim, each).stdout for each in (line, "echo $i", line, "echo $i")]
     assert ends[1] == ends[3] != "\n"
 
 
-def test_a_disk_is_full_some_day() -> None:
+def test_write_fails_when_disk_is_full() -> None:
     sim = in_folder({"f": "x" * 9_000_000})
     assert run(sim, "cp f 1; cp f 2; cp f 3; cp f 4").exit == 0
     result = run(sim, "cat f > 5")
@@ -92,14 +92,14 @@ def test_a_disk_is_full_some_day() -> None:
     assert run(sim, "rm 1 2; cat f > 5").exit == 0
 
 
-def test_time_passes_only_as_far_as_the_events_allow() -> None:
+def test_session_is_usable_after_endless_event_loop() -> None:
     session = Session("tutorial")
     session.run("node1", "while true; do kill -9 $(pidof pacemaker-controld); sleep 5; done")
     assert session.run("node1", "echo on").stdout == "on\n"
     assert session.wait(10).result.exit == 0
 
 
-def test_a_strangers_session_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_untrusted_session_over_budget_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("hasim.session._REPLAY_BUDGET_INPUTS", 3)
     lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "awk \'BEGIN{for(;;);}\'"}'] * 9]
     with pytest.raises(SessionError, match=r"line 4: the session is too large to simulate beyond this line"):

@@ -1,4 +1,4 @@
-"""The quick copy of a value is the copy that dataclasses would make."""
+"""Tests for the fast equivalent of `dataclasses.replace`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from hasim import Session
 from hasim.util.fast_replace import replace
 
 
-def test_a_changed_copy_is_that_of_dataclasses() -> None:
+def test_replace_matches_dataclasses_replace() -> None:
     machine = Session("tutorial").world.machines["node1"]
     copy = replace(machine, booted=7, gateway="")
     assert copy == dataclasses.replace(machine, booted=7, gateway="")
@@ -18,12 +18,12 @@ def test_a_changed_copy_is_that_of_dataclasses() -> None:
     assert machine.booted != 7
 
 
-def test_an_unknown_field_is_refused() -> None:
+def test_unknown_field_raises() -> None:
     with pytest.raises(TypeError, match="'color'"):
         replace(Session("tutorial").world, color="red")
 
 
-def test_a_value_that_does_more_at_its_birth_is_refused() -> None:
+def test_dataclass_with_post_init_is_rejected() -> None:
     @dataclasses.dataclass(frozen=True, slots=True)
     class Checked:
         size: int

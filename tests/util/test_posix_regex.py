@@ -1,4 +1,4 @@
-"""Regular expressions: what they match, as Python's own reading and the real grep say, and in linear time."""
+"""Compare the POSIX regular expression engine with Python's `re` and with the real grep."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PIECES = st.recursive(
 
 
 def longest(pattern: str, text: str) -> tuple[int, int] | None:
-    """Where the longest of the leftmost matches begins and ends, tried end by end with Python's engine."""
+    """Return the span of the leftmost-longest match, by trying each end position with `re`."""
     pattern = pattern.replace("$", r"\Z")
     first = re.search(pattern, text)
     if first is None:
@@ -39,13 +39,13 @@ def longest(pattern: str, text: str) -> tuple[int, int] | None:
 
 @settings(max_examples=300)
 @given(PIECES, st.text("abx.", max_size=8))
-def test_matches_the_leftmost_longest(pattern: str, text: str) -> None:
+def test_search_returns_leftmost_longest_match(pattern: str, text: str) -> None:
     found = compile_pattern(pattern).search(text)
     assert (found and (found.start, found.end)) == longest(pattern, text)
     assert compile_pattern(pattern).is_found_in(text) == (found is not None)
 
 
-def test_groups() -> None:
+def test_match_returns_capture_groups() -> None:
     found = compile_pattern("^(a|(b))-([0-9]+)$").search("a-12")
     assert found is not None
     assert found.groups() == ("a-12", "a", "", "12")
@@ -65,7 +65,7 @@ def test_groups() -> None:
         ("\\d", "7", False),
     ],
 )
-def test_reads_posix_and_nothing_else(pattern: str, text: str, matches: bool) -> None:
+def test_patterns_follow_posix_syntax(pattern: str, text: str, matches: bool) -> None:
     assert compile_pattern(pattern).is_found_in(text) == matches
 
 
@@ -73,7 +73,7 @@ BAD = ["(", "[a", "[[:x:]]", "*a", "a{2", "a{3,2}", "\\", "[b-a]", "((a{255}){25
 
 
 @pytest.mark.parametrize("pattern", BAD)
-def test_what_is_no_pattern_is_an_error(pattern: str) -> None:
+def test_invalid_pattern_raises(pattern: str) -> None:
     with pytest.raises(PatternError):
         compile_pattern(pattern)
 
@@ -89,7 +89,7 @@ TYPED = {
 
 @pytest.mark.differential
 @pytest.mark.parametrize(("option", "pattern"), [(name, one) for name, (_, found) in TYPED.items() for one in found])
-def test_finds_what_the_real_grep_finds(option: str, pattern: str) -> None:
+def test_find_all_matches_real_grep(option: str, pattern: str) -> None:
     program = [require_program("grep"), option, "-on", "--", pattern]
     done = subprocess.run(program, input="\n".join(TEXTS) + "\n", capture_output=True, text=True, check=False)
     expression = compile_pattern(pattern, TYPED[option][0], count=lambda work: None)
@@ -97,24 +97,24 @@ def test_finds_what_the_real_grep_finds(option: str, pattern: str) -> None:
     assert [line for line in found if not line.endswith(":")] == done.stdout.splitlines()
 
 
-def test_replacing_leaves_no_empty_match_behind_another() -> None:
+def test_replace_skips_empty_match_after_previous_match() -> None:
     assert compile_pattern("a*").replace("baaac", lambda match: "x") == ("xbxcx", 3)
 
 
-def test_awk_has_escapes_in_brackets() -> None:
+def test_awk_syntax_allows_escapes_in_brackets() -> None:
     assert compile_pattern("[\\t\\]]", AWK).is_found_in("]")
     assert not compile_pattern("[\\t]", AWK).is_found_in("t")
 
 
 @pytest.mark.parametrize("grammar", [RegexSyntax(), EGREP, AWK])
-def test_no_pattern_takes_long(grammar: RegexSyntax) -> None:
+def test_pathological_patterns_take_linear_time(grammar: RegexSyntax) -> None:
     work: list[int] = []
     assert compile_pattern("(a+)+$x", grammar, count=work.append).search("a" * 20_000) is None
     assert compile_pattern("(a|a)*b", grammar, count=work.append).search("a" * 20_000) is None
-    assert 0 < sum(work) < 100 * 20_000  # linear in the length of the text
+    assert 0 < sum(work) < 100 * 20_000  # The work is linear in the length of the text.
 
 
-def test_the_work_is_counted() -> None:
+def test_backtracking_work_is_counted() -> None:
     work: list[int] = []
     compile_pattern("(a*)*\\1b", count=work.append).search("a" * 12)
     assert sum(work) > 500

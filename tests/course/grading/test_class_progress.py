@@ -49,7 +49,7 @@ def test_table_is_sorted_by_idle_time() -> None:
     assert len(lines[2]) < 120
 
 
-def test_class_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_class_command_prints_progress_table(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "taro").mkdir()
     home = tmp_path / "hanako" / "hasim-lessons"
     home.mkdir(parents=True)
@@ -66,7 +66,9 @@ def test_class_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> No
 
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no FIFOs or devices")
 @pytest.mark.parametrize("command", ["class", "grade"])
-def test_unusable_files_get_their_own_rows(command: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_unusable_files_are_reported_per_learner(
+    command: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     reasons = {
         "fifo": "not a regular file",
         "zero": "not a regular file",

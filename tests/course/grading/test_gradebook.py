@@ -20,7 +20,7 @@ def built(points: int, *, work: str = "", misconception: str = "") -> SessionGra
     return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
-def test_lowest_session_counts() -> None:
+def test_lowest_score_of_multiple_sessions_is_used() -> None:
     sessions = (built(50, work="1"), built(100, work="2"), SessionGrade("", "exam/find", points=33))
     heading, row = rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
@@ -80,5 +80,5 @@ def test_full_width_formula_is_escaped(name: str) -> None:
     assert rows(LearnerGrades(name, (), ()))[1][0] == f"'{name}"
 
 
-def test_japanese_output() -> None:
+def test_header_is_translated_to_japanese() -> None:
     assert rows(lang="ja")[0][0] == "学習者"

@@ -72,7 +72,9 @@ def test_session_without_exercise_is_ignored(tmp_path: Path) -> None:
     assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing submitted",))
 
 
-def test_endless_sessions_of_one_learner_are_cut_short(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remaining_sessions_are_skipped_after_repeated_timeouts(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(runner, "CHILD", "import time; time.sleep(600)")
     monkeypatch.setattr(runner, "TIMEOUT_FACTOR", 0.01)
     (tmp_path / "taro").mkdir()
@@ -82,7 +84,7 @@ def test_endless_sessions_of_one_learner_are_cut_short(tmp_path: Path, monkeypat
     assert [remark.split()[1] for remark in remarks] == ["used"] * 3 + ["not"] * 2
 
 
-def test_one_file_per_answer_scores_nothing(tmp_path: Path) -> None:
+def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     quiz = get_exercise("failover/one-more")
     start = quiz.setup.create_session("en", quiz.name)
     (tmp_path / "taro").mkdir()

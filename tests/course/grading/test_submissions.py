@@ -51,7 +51,7 @@ def test_unreadable_folder_is_reported(tmp_path: Path) -> None:
     assert submission == LearnerSubmission("hanako", (), ("cannot be read: Permission denied (hanako)",))
 
 
-def test_explicit_learner_folders(tmp_path: Path) -> None:
+def test_learner_folders_can_be_listed_explicitly(tmp_path: Path) -> None:
     paths = [put(tmp_path / name / "a.jsonl") for name in ("hanako", "taro")]
     assert find_submissions([str(path.parent) for path in paths]) == [
         LearnerSubmission(path.parent.name, (path,)) for path in paths

@@ -1,4 +1,4 @@
-"""Lesson 2: building a cluster."""
+"""Lesson 2: solutions."""
 
 from typing import Final
 

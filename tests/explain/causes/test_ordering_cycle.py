@@ -21,7 +21,7 @@ order first-a Optional: a:start b:stop symmetrical=false
 property stonith-enabled=false no-quorum-policy=ignore
 rsc_defaults resource-stickiness=1
 """
-REAL = [  # of Pacemaker 2.1.5, without the resource c
+REAL = [  # The log of Pacemaker 2.1.5 for this configuration without resource c.
     (
         "warning: Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=3, "
         "Source=/var/lib/pacemaker/pengine/pe-input-2.bz2): Terminated"
@@ -46,7 +46,7 @@ def standby(text: str) -> Session:
 
 
 @pytest.mark.parametrize("resource", ["a", "b"])
-def test_cycle_constraints_are_named(resource: str) -> None:
+def test_explanation_lists_constraints_in_cycle(resource: str) -> None:
     explanation = standby(CIRCLE).why(resource)
     assert ["circle"] == [cause.key for cause in explanation.causes]
     assert explanation.causes[0].elements == ("apart", "first-a")
@@ -85,7 +85,7 @@ def test_remedy_lists_stopped_resources() -> None:
     assert remedies["apart"].effects == ()
 
 
-def test_cycle_between_clones_is_named() -> None:
+def test_cycle_between_clones_is_explained() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
     session = parse_config(
         CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
@@ -96,7 +96,7 @@ def test_cycle_between_clones_is_named() -> None:
     assert "b" in cause.fields["chain"]
 
 
-def test_only_a_real_cycle_needs_networkx(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_networkx_is_imported_only_for_cycles(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "networkx", None)
     acyclic = standby(CIRCLE.replace("order first-a Optional: a:start b:stop symmetrical=false\n", ""))
     assert "apart" in str(acyclic.why("b"))

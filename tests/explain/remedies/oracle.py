@@ -11,7 +11,7 @@ from hasim.cib.xml import parse_xml
 from tests.support.scheduler_oracle import run_real
 
 _NEWER = re.compile(r'name="fencing-(enabled|action|timeout)"')
-"""Options that 3.0 calls by a new name, which the real program at hand may not know yet."""
+"""Options that were renamed in Pacemaker 3.0, whose new names the installed version may not recognize."""
 
 
 def simulate_placement(cib: Cib, path: Path) -> dict[str, set[str]]:

@@ -22,7 +22,7 @@ from tests.support.known_differences import find_unexplained_differences
 from tests.support.scheduler_oracle import query_real, query_simulated
 
 SAMPLE = 5
-"""Test every nth recorded case."""
+"""The stride at which regression cases are sampled."""
 
 
 @pytest.fixture(scope="module")
@@ -55,7 +55,7 @@ def has_only_known_differences(simulator: str, path: Path) -> bool:
 
 
 @pytest.mark.differential
-def test_generated_clusters(simulator: str, tmp_path: Path) -> None:
+def test_remedies_work_on_generated_clusters(simulator: str, tmp_path: Path) -> None:
     asked = offered = 0
     path = tmp_path / "cib.xml"
 
@@ -83,7 +83,7 @@ def test_generated_clusters(simulator: str, tmp_path: Path) -> None:
 
 @pytest.mark.differential
 @pytest.mark.usefixtures("simulator")
-def test_recorded_clusters(tmp_path: Path) -> None:
+def test_remedies_work_on_regression_cases(tmp_path: Path) -> None:
     """Skip cases in which the real program already disagrees without the remedy."""
     names = list_cases()[::SAMPLE]
     if not names:

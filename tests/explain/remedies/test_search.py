@@ -53,7 +53,7 @@ def test_offline_node_can_be_started() -> None:
     assert result.remedies[0].changes[0].node == "n2"
 
 
-def test_ticket_and_capacity_remedies() -> None:
+def test_ticket_and_capacity_remedies_are_offered() -> None:
     ticket = '<rsc_ticket id="t" rsc="a" ticket="gold" loss-policy="stop"/>'
     result = find_remedies(cib(primitive("a"), ticket), NOW, "a", "n1")
     assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"ticket", "drop"}

@@ -152,12 +152,12 @@ def test_satisfied_placement_has_no_remedies(start: Session) -> None:
 
 
 def test_preference_score_is_minimal(states: dict[str, Session]) -> None:
-    """Both members stick with 50, so 101 is what it takes."""
+    """Both group members have a stickiness of 50, so the preference must be at least 101."""
     lines = [change.crm for remedy in search(states["sticky"], "vip", "node2").remedies for change in remedy.changes]
     assert "crm configure location web-on-node2 web 101: node2" in lines
 
 
-def test_unknown_names(start: Session) -> None:
+def test_unknown_resource_or_node_raises(start: Session) -> None:
     with pytest.raises(KeyError, match="no such resource"):
         search(start, "nothing", "node1")
     with pytest.raises(KeyError, match="no such node"):

@@ -32,10 +32,10 @@ from tests.support.score_corpus import corpus
 
 SCORE = re.compile(r"(\S+) allocation score on (\S+): (\S+)")
 KINDS = frozenset(CauseKind) - {
-    CauseKind.LIMIT,  # the other instances of a clone
-    CauseKind.MULTIPLE_ACTIVE,  # what runs twice is being stopped, whatever is configured
-    CauseKind.REMOVED,  # what is not configured cannot be taken out
-    CauseKind.CAPACITY,  # counts after the scores that the real program prints
+    CauseKind.LIMIT,  # Caused by the other instances of a clone.
+    CauseKind.MULTIPLE_ACTIVE,  # A multiply active resource is stopped regardless of the configuration.
+    CauseKind.REMOVED,  # A removed resource has no configuration left to remove.
+    CauseKind.CAPACITY,  # Applied after the scores that the real program prints.
     CauseKind.FLOOR,
     CauseKind.LAUNCHER,
 }
@@ -85,7 +85,7 @@ class BreakdownVerifier:
             return
         after = schedule(changed, now, explain=True)
         updated = ScoreIndex(after.scores).get_breakdown(breakdown.resource, breakdown.node)
-        if updated.score != actual:  # instances are numbered differently by the older program
+        if updated.score != actual:  # Older Pacemaker versions number clone instances differently.
             assert decision.cluster.resource(breakdown.resource).in_clone is not None, (str(breakdown), cause, actual)  # type: ignore[union-attr]
             self.tally[cause.kind, "other version"] += 1
             return
@@ -142,7 +142,7 @@ def verifier(tmp_path: Path) -> BreakdownVerifier:
 
 
 @pytest.mark.differential
-def test_handwritten_clusters(verifier: BreakdownVerifier) -> None:
+def test_terms_match_crm_simulate_on_handwritten_clusters(verifier: BreakdownVerifier) -> None:
     for cib in corpus().values():
         verifier.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)
     shown = {kind for (kind, verdict), count in verifier.tally.items() if verdict == "as predicted" and count}
@@ -152,7 +152,7 @@ def test_handwritten_clusters(verifier: BreakdownVerifier) -> None:
 
 
 @pytest.mark.differential
-def test_generated_clusters(verifier: BreakdownVerifier) -> None:
+def test_terms_match_crm_simulate_on_generated_clusters(verifier: BreakdownVerifier) -> None:
     @make_settings(60)
     @given(clusters(ClusterFeatures(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
     def check(cib: Cib, chance: random.Random) -> None:
@@ -166,7 +166,7 @@ def test_generated_clusters(verifier: BreakdownVerifier) -> None:
 
 @pytest.mark.differential
 @pytest.mark.unpublished
-def test_recorded_clusters(verifier: BreakdownVerifier) -> None:
+def test_terms_match_crm_simulate_on_recorded_clusters(verifier: BreakdownVerifier) -> None:
     recorded = [*list_recordings("real-cluster", "*/cib.xml"), *list_recordings("pacemaker-cts", "xml/*.xml")[::9]]
     chance = random.Random(1)
     for path in recorded:

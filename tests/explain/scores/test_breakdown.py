@@ -31,7 +31,7 @@ def test_terms_add_up_to_scheduler_score(session: Session, resource: str, node: 
     assert breakdown.score == sum_of(breakdown.causes)
 
 
-def test_failure_of_dependent_is_named(session: Session) -> None:
+def test_breakdown_includes_failure_of_dependent(session: Session) -> None:
     text = str(session.why("vip", "node1"))
     assert text.startswith("vip on node1: -INFINITY")
     assert "httpd" in text
@@ -43,7 +43,7 @@ def test_every_cause_kind_has_a_message(lang: str) -> None:
     assert all(translate(f"cause.{kind}", lang, id="", resource="") for kind in CauseKind)
 
 
-def test_unknown_names(session: Session) -> None:
+def test_unknown_resource_or_node_raises(session: Session) -> None:
     cib = session.cib()
     assert cib is not None
     with pytest.raises(KeyError, match="no such resource"):

@@ -1,4 +1,4 @@
-"""A learner's journey in a real browser: break the cluster by clicking, see it fail over, take it back."""
+"""Browser tests for failover and undo on the Board."""
 
 from typing import Any
 
@@ -10,7 +10,7 @@ pytestmark = pytest.mark.browser
 
 
 def panels(lab_page: Any) -> None:
-    """Ask why, type a command, look at the events and go back: each tab follows the session."""
+    """Check that the explanation, terminal, events, and inputs tabs stay in sync with the session."""
     page, lang = lab_page.page, lab_page.lang
     lab_page.open_tab("explain")
     lab_page.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
@@ -27,12 +27,12 @@ def panels(lab_page: Any) -> None:
 
 
 def places(lab_page: Any) -> list[Any]:
-    """Where the buttons are that are clicked several times in a row."""
+    """Return the bounding boxes of the buttons that are clicked repeatedly."""
     return [lab_page.page.locator(f".hasim-act-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
 
 @pytest.mark.parametrize(("lang", "size"), [("en", (1440, 900)), ("ja", (1280, 720))])
-def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[int, int], lab_page: Any) -> None:
+def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[int, int], lab_page: Any) -> None:
     lab_page.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
     lab_page.lab(lang=lang)
     lab_page.board()
@@ -56,22 +56,22 @@ LINES = """() => {
   const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
   return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
 }"""
-"""Whether the film plays, its present frame, and how many lines of its list can be read."""
+"""JavaScript that returns the playback state, the current frame index, and the number of visible events."""
 PLAYING = f"""() =>
   document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
   && document.querySelector('.hs-playback li:nth-child(3)')
   && [({LINES})(), document.querySelector('.hs-view').getBoundingClientRect().top
     - document.querySelector('.hs-caption').getBoundingClientRect().top]"""
-"""The same with the space that the caption takes, while the animation shows the failed resource."""
+"""JavaScript that also returns the caption height, while the animation shows the failed resource."""
 
 
-def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(lab_page: Any) -> None:
+def test_animation_can_be_skipped_and_replayed(lab_page: Any) -> None:
     page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
     lab_page.lab()
     lab_page.board()
     (_, at, told), high = lab_page.click_and_observe(".hasim-act-kill", PLAYING)
-    assert told == at + 1  # the list does not give away the end
+    assert told == at + 1  # Future events are not listed yet.
     page.keyboard.press("Escape")
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
@@ -88,14 +88,14 @@ def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(lab_page:
     page.wait_for_selector(".hs-events:not([open]) summary:focus")
     page.keyboard.press("Space")
     lab_page.click_and_observe(".hs-replay", PLAYING)
-    lab_page.runs("httpd", "node1", "1/3")  # to its end
+    lab_page.runs("httpd", "node1", "1/3")  # Wait for the animation to finish.
     page.click(".hs-events summary")
     page.click(".hs-playback [data-frame='0']")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-resource.dead[data-key=httpd]")
 
 
 @pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
-def test_notebook_7_and_voila_show_the_same(where: str, lang: str, lab_page: Any) -> None:
+def test_board_works_in_notebook_7_and_voila(where: str, lang: str, lab_page: Any) -> None:
     getattr(lab_page, where)(lang=lang)
     lab_page.board()
     for _ in range(3):
@@ -107,8 +107,8 @@ def test_notebook_7_and_voila_show_the_same(where: str, lang: str, lab_page: Any
     lab_page.photograph(f"{where}-terminal")
 
 
-def test_why_leads_to_the_statement_and_to_what_it_would_take(lab_page: Any) -> None:
-    """Open the statement behind a line, choose a node, and carry the first offer out."""
+def test_explanation_shows_source_and_applies_remedy(lab_page: Any) -> None:
+    """Expand the configuration statement of a cause, select a node, and apply the first remedy."""
     lab_page.lab(lang="ja")
     lab_page.board()
     for _ in range(3):

@@ -1,4 +1,4 @@
-"""The running clock in a browser."""
+"""Browser tests for the real-time clock."""
 
 import pytest
 
@@ -14,7 +14,7 @@ def wait_for_ticks(lab_page: LabPage) -> None:
     lab_page.page.wait_for_function(f"(start) => {TIME} > start + 900", arg=lab_page.page.evaluate(TIME))
 
 
-def test_crm_mon_notices_a_kill_in_the_other_terminal(lab_page: LabPage) -> None:
+def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab()

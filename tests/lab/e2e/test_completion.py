@@ -1,4 +1,4 @@
-"""Tab and Shift-Tab in a `%%on` cell, in JupyterLab itself."""
+"""Browser tests for completion and inspection in `%%on` cells."""
 
 from typing import Any
 
@@ -32,14 +32,14 @@ def press(page: Any, source: str, key: str) -> None:
 
 
 def taken(page: Any, word: str) -> list[str]:
-    """Take the first of what is offered, once that is the word; all that was offered."""
+    """Wait until `word` is the first completion, accept it, and return all completions."""
     page.wait_for_function("([s, t]) => document.querySelector(s)?.innerText === t", arg=[OFFERED, word])
     offered = page.locator(OFFERED).all_inner_texts()
     page.keyboard.press("Enter")
     return [str(each) for each in offered]
 
 
-def test_tab_completes_and_shift_tab_explains(lab_page: Any) -> None:
+def test_tab_completes_and_shift_tab_shows_help(lab_page: Any) -> None:
     lab_page.lab(BOARD, "%%on node1\nhostname")
     lab_page.board()
     page = lab_page.page

@@ -1,4 +1,4 @@
-"""Clicking in the picture, in a real browser: what is chosen offers what can be done with it."""
+"""Browser tests for the context menus of the diagram."""
 
 from typing import Any
 
@@ -8,7 +8,7 @@ pytestmark = pytest.mark.browser
 
 
 @pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
-def test_machines_resources_and_paths_are_broken_where_they_are_seen(where: str, lang: str, lab_page: Any) -> None:
+def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, lab_page: Any) -> None:
     getattr(lab_page, where)(lang=lang)
     lab_page.board()
     lab_page.choose("resource:httpd@node1", "kill:httpd")
@@ -28,7 +28,7 @@ def test_machines_resources_and_paths_are_broken_where_they_are_seen(where: str,
     lab_page.page.wait_for_selector(".hasim-why .hasim-cause")
 
 
-def test_the_keyboard_reaches_everything_in_the_picture(lab_page: Any) -> None:
+def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     lab_page.lab()
     lab_page.board()
     keys = lab_page.page.keyboard
@@ -54,7 +54,7 @@ def test_the_keyboard_reaches_everything_in_the_picture(lab_page: Any) -> None:
     assert lab_page.focused() in ("resource:httpd@node1", "")
 
 
-def test_a_click_anywhere_on_a_machine_is_about_it_and_one_on_what_runs_there_about_that(lab_page: Any) -> None:
+def test_click_selects_innermost_node_or_resource(lab_page: Any) -> None:
     lab_page.lab()
     lab_page.board()
     node = lab_page.page.locator(".hs-node[data-node=node2]")
@@ -80,7 +80,7 @@ for one in names[:2]:
 PLACES = "() => [...document.querySelectorAll('.hs-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
 
 
-def test_many_machines_show_who_hears_whom_and_stay_where_they_are(lab_page: Any) -> None:
+def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     lab_page.lab(ROOMS)
     lab_page.board()
     lab_page.shows(".hs-network", "node1")

@@ -1,4 +1,4 @@
-"""The cluster stays beside the text: after a reload, a restarted kernel, in a second tab, and on another day."""
+"""Browser tests for restoring the docked Board after a reload, a kernel restart, or a shutdown."""
 
 from collections.abc import Callable
 from typing import Any
@@ -18,7 +18,7 @@ END = """async () => {
 
 
 def present(page: Any) -> None:
-    """The picture shows the kernel's present moment, at rest."""
+    """Wait until the diagram is idle and shows the kernel's current simulation time."""
     page.wait_for_selector("[data-hasim-stage]")
     page.keyboard.press("Escape")
     title, time = browser.evaluate_in_kernel(page, TRUTH)[0]
@@ -26,12 +26,12 @@ def present(page: Any) -> None:
 
 
 def failures(page: Any) -> int:
-    """How often httpd has failed, in the kernel of the page."""
+    """Return the number of httpd failures in the kernel's session."""
     return int(browser.evaluate_in_kernel(page, "len(session.timeline().fail_counts)"))
 
 
 def survives(page: Any) -> None:
-    """A reload, a second tab's view of it, and a restarted kernel leave the learner with the same cluster."""
+    """Check that the cluster state is preserved across a page reload and a kernel restart."""
     present(page)
     assert failures(page) == 1
     page.reload()
@@ -46,15 +46,16 @@ def survives(page: Any) -> None:
 
 
 @pytest.mark.parametrize("front_end", ["lab", "notebook_7"])
-def test_it_comes_back(lab_page: LabPage, front_end: str) -> None:
+def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, front_end: str) -> None:
     open_in: Callable[..., None] = getattr(lab_page, front_end)
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     open_in(browser.BOARD, KILL)
     survives(lab_page.page)
-    lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]  # Notebook 7's own, at each start
+    # Notebook 7 raises this error at every start.
+    lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]
 
 
-def test_on_another_day_one_click_goes_on(lab_page: LabPage) -> None:
+def test_session_resumes_with_one_click_after_shutdown(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD, KILL)
     present(lab_page.page)
@@ -68,7 +69,7 @@ def test_on_another_day_one_click_goes_on(lab_page: LabPage) -> None:
     assert failures(lab_page.page) == 1
 
 
-def test_a_second_tab_shows_the_same(lab_page: LabPage) -> None:
+def test_second_browser_tab_shows_same_state(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD, KILL)
     present(lab_page.page)
@@ -83,6 +84,6 @@ def test_a_second_tab_shows_the_same(lab_page: LabPage) -> None:
     other.close()
 
 
-def test_a_cell_without_a_cluster_says_which_one_makes_it(lab_page: LabPage) -> None:
+def test_magic_without_session_shows_setup_hint(lab_page: LabPage) -> None:
     lab_page.lab(KILL)
     assert "This notebook has no cluster yet" in lab_page.page.inner_text(".jp-OutputArea-output")

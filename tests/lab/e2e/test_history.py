@@ -1,4 +1,4 @@
-"""Time travel in a real browser: play what was recorded, jump, fork, and two branches side by side."""
+"""Browser tests for history playback, navigation, and branch comparison."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from scripts import browser
 pytestmark = pytest.mark.browser
 
 
-def test_play_jump_fork_and_compare(lab_page: Any) -> None:
+def test_history_can_be_played_forked_and_compared(lab_page: Any) -> None:
     page = lab_page.page
     lab_page.lab(lang="en")
     lab_page.board()

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.browser
 
 RENDERED = """() => ![...document.querySelectorAll('.hasim-page')].some((page) =>
   page.offsetParent && page.querySelector('[class="lm-Widget"]:empty, [aria-busy=true]'))"""
-"""Whether ipywidgets has replaced all placeholders in the open panel."""
+"""JavaScript that returns whether ipywidgets has replaced all placeholders in the open panel."""
 SETTLED = "() => !document.getAnimations().some((each) => each instanceof CSSTransition)"
 
 
@@ -63,7 +63,7 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
 FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input')"
 
 
-def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(lab_page: LabPage) -> None:
+def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPage) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size({"width": 1280, "height": 720})
     lab_page.lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')

@@ -1,4 +1,4 @@
-"""A teacher's hour in a real browser: scenes, hide and reveal, large type; and a journey by keyboard only."""
+"""Browser tests for lecture scenes, hidden results, large text, and keyboard shortcuts."""
 
 import json
 from typing import Any
@@ -29,7 +29,7 @@ board
 """
 
 
-def test_a_script_is_shown_hidden_revealed_and_taken_back(lab_page: Any) -> None:
+def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     page = lab_page.page
     lab_page.lab(CELL, lang="ja")
     lab_page.board()
@@ -41,7 +41,7 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(lab_page: Any) -> None
     page.click(".hasim-script-next")
     page.wait_for_selector(".hs-question")
     lab_page.photograph("teach-hidden")
-    lab_page.runs("httpd", "node1")  # as it was before
+    lab_page.runs("httpd", "node1")  # The previous state is still shown.
     assert page.query_selector(".hs-playback li") is None
     page.click(".hasim-script-reveal")
     lab_page.runs("httpd", "node2")
@@ -50,11 +50,11 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(lab_page: Any) -> None
     lab_page.runs("httpd", "node1")
 
 
-def test_a_whole_lesson_by_keyboard_only(lab_page: Any) -> None:
+def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.lab(CELL, lang="en")
     lab_page.board()
-    page.focus(".hasim-cluster-view")  # a learner tabs there
+    page.focus(".hasim-cluster-view")  # A learner would reach the view with the Tab key.
     keys.press("?")
     lab_page.shows(".hasim-keys", "next event")
     lab_page.photograph("keys")

@@ -1,4 +1,4 @@
-"""A learner asks what takes the cluster down, by keyboard alone, looks at a finding, and comes back."""
+"""Browser tests for the outage search panel."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from tests.lab.lab_page import LabPage
 
 
 @pytest.mark.browser
-def test_what_takes_it_down_is_found_and_played(lab_page: LabPage) -> None:
+def test_outage_is_found_and_replayed_by_keyboard(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1280, "height": 720})
     lab_page.lab(lang="ja")
     lab_page.board()
@@ -22,12 +22,12 @@ def test_what_takes_it_down_is_found_and_played(lab_page: LabPage) -> None:
     lab_page.photograph("weakness-found")
     page.keyboard.press("Enter")
     lab_page.shows(".hasim-outages-stop", translate("weak.go_on", "ja"))
-    for _ in range(3):  # the failover table, close, the first finding
+    for _ in range(3):  # Tab past the failover table and the close button to the first finding.
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")
     lab_page.runs("httpd", "node2")
     lab_page.runs("httpd", "node1")
-    page.reload()  # the search and its findings live in the kernel
+    page.reload()  # The search state is stored in the kernel.
     page.wait_for_function(browser.READY)
     page.wait_for_selector(".hasim-outages-back")
     lab_page.photograph("weakness-played")

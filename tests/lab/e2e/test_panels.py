@@ -10,7 +10,7 @@ from tests.lab.terminal_pane import PaneDriver
 pytestmark = pytest.mark.browser
 
 
-def test_the_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
+def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     lab_page.lab(lang="en")
     lab_page.board()
     page = lab_page.page
@@ -35,7 +35,7 @@ def test_the_configuration_is_edited_previewed_and_applied(lab_page: Any) -> Non
     lab_page.runs("httpd", "node1")
 
 
-def test_an_event_leads_to_its_moment_and_logs_show_what_is_new(lab_page: Any) -> None:
+def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> None:
     lab_page.lab(lang="ja")
     lab_page.board()
     page = lab_page.page
@@ -62,7 +62,7 @@ def test_an_event_leads_to_its_moment_and_logs_show_what_is_new(lab_page: Any) -
     lab_page.photograph("logs")
 
 
-def test_a_dashboard_has_the_same_at_hand(lab_page: Any) -> None:
+def test_panels_work_in_voila(lab_page: Any) -> None:
     lab_page.voila()
     lab_page.board()
     page = lab_page.page

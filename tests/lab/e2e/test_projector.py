@@ -1,4 +1,4 @@
-"""A demonstration on a projector: each scene of each lecture is wholly in view, and the keys belong to the lecture."""
+"""Browser tests for the layout and keyboard handling of full-screen lectures."""
 
 from typing import Any
 
@@ -12,7 +12,7 @@ pytestmark = pytest.mark.browser
 
 SIZES = ((1280, 720), (1920, 1080))
 SMALLEST = 0.02
-"""Height of the type in the picture, as a part of the window's: beside a screenful of text it gets no smaller."""
+"""The minimum font size in the diagram, as a fraction of the window height."""
 
 CUT_OFF = """async (smallest) => {
   await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
@@ -37,7 +37,7 @@ CUT_OFF = """async (smallest) => {
 }"""
 
 
-def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(lab_page: Any) -> None:
+def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.lab("1 + 1", "2 + 2")
     lab_page.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
@@ -57,12 +57,12 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(lab_page: 
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
-    page.click(".jp-Notebook .cm-content >> nth=0")  # the notebook can be used again
+    page.click(".jp-Notebook .cm-content >> nth=0")  # The notebook accepts input again.
     page.wait_for_selector(".jp-Notebook .cm-focused")
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_every_scene_is_wholly_in_view(lang: str, lab_page: Any) -> None:
+def test_every_scene_fits_in_viewport(lang: str, lab_page: Any) -> None:
     page = lab_page.page
     lab_page.lab("from hasim.lab import demo", lang=lang)
     found = {}
@@ -70,11 +70,11 @@ def test_every_scene_is_wholly_in_view(lang: str, lab_page: Any) -> None:
         lab_page.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
         page.wait_for_selector(".hasim-fullscreen .hs-diagram:visible")
         if lang == "ja":
-            page.keyboard.press("b")  # notes in both languages, which take more room
+            page.keyboard.press("b")  # Show notes in both languages, which needs more space.
         last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.controller.lecture.scenes), 0, False)")
         while hidden or position < last:
             page.keyboard.press("PageDown")
-            # The key and the query travel separately, so ask until the key has arrived.
+            # The key press and the query use separate channels, so poll until the state changes.
             states = (
                 browser.evaluate_in_kernel(page, "(board.controller.lecture.position, board.hidden)")
                 for _ in range(2000)

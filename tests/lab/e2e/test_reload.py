@@ -1,4 +1,4 @@
-"""Long lines wrap, and a reload keeps the place, the outputs and the answers without a manual save."""
+"""Browser tests for line wrapping and for restoring the scroll position, outputs, and answers on reload."""
 
 from typing import Any
 
@@ -28,7 +28,7 @@ DELAY_MODEL_POLLS = """{
     return setTimer(callback, isPoll ? 5000 : ms, ...rest);
   };
 }"""
-"""Makes ipywidgets miss the arrival of the widget models, as it does on a busy page."""
+"""JavaScript that makes ipywidgets miss the arrival of the widget models, as it does on a busy page."""
 
 
 def reload_and_check_place(page: Any) -> None:
@@ -39,7 +39,7 @@ def reload_and_check_place(page: Any) -> None:
     page.wait_for_function(f"{IS_ACTIVE} && {IS_IN_PLACE}")
 
 
-def test_reload_keeps_place_outputs_and_answers(lab_page: LabPage) -> None:
+def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
@@ -53,7 +53,7 @@ def test_reload_keeps_place_outputs_and_answers(lab_page: LabPage) -> None:
     lab_page.read_saved("Your answer: node2", "~]# pkill -9 httpd", "<figure")
     assert not record.is_visible()
     page.wait_for_function(IS_ACTIVE)
-    page.dispatch_event(".jp-Notebook", "wheel")  # The notebook stops following the result.
+    page.dispatch_event(".jp-Notebook", "wheel")  # Stop the notebook from auto-scrolling to the result.
     page.wait_for_function(f"{IS_IN_PLACE} || void ({NOTEBOOK}.outerNode.scrollTop += {OFFSET} + 20)")
 
     page.add_init_script(DELAY_MODEL_POLLS)

@@ -1,4 +1,4 @@
-"""Journeys in a real browser: a kernel that dies, a session passed on, a report, one's own cluster."""
+"""Browser tests for resuming, sharing, exporting, and importing sessions."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ pytestmark = pytest.mark.browser
 
 
 def restart(lab_page: Any) -> None:
-    """The kernel dies and a new one takes its place."""
+    """Restart the kernel and wait until it is ready."""
     lab_page.page.evaluate(RESTART)
     lab_page.page.wait_for_function(browser.READY)
 
 
 def downloaded(lab_page: Any, link: str, target: Path) -> str:
-    """What the browser saves when a link is clicked."""
+    """Click a download link and return the content of the file."""
     with lab_page.page.expect_download() as waiting:
         lab_page.page.click(link)
     waiting.value.save_as(target)
@@ -49,7 +49,7 @@ def test_running_all_cells_again_offers_to_resume(lab_page: Any) -> None:
     lab_page.page.wait_for_selector(".hasim-resume", state="hidden")
 
 
-def test_a_session_is_passed_on_as_link_file_and_report(lab_page: Any, tmp_path: Path) -> None:
+def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Path) -> None:
     lab_page.lab(lang="ja")
     lab_page.board()
     page = lab_page.page
@@ -76,7 +76,7 @@ def test_a_session_is_passed_on_as_link_file_and_report(lab_page: Any, tmp_path:
     page.wait_for_selector(".hs-node[data-node=z]")
 
 
-def test_ones_own_cluster_is_pasted_and_broken(lab_page: Any, tmp_path: Path) -> None:
+def test_pasted_configuration_is_imported_and_fails_over(lab_page: Any, tmp_path: Path) -> None:
     lab_page.lab(lang="en")
     lab_page.board()
     page = lab_page.page
@@ -99,7 +99,7 @@ def test_ones_own_cluster_is_pasted_and_broken(lab_page: Any, tmp_path: Path) ->
     lab_page.photograph("own-static")
 
 
-def test_bring_alone_in_voila(lab_page: Any) -> None:
+def test_import_cluster_works_in_voila(lab_page: Any) -> None:
     lab_page.voila("from hasim.lab import import_cluster\nimport_cluster(lang='en')")
     lab_page.page.fill(".hasim-import-text textarea", OWN)
     lab_page.page.click(".hasim-import-go")

@@ -72,7 +72,8 @@ def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     lab_page.page.wait_for_selector(".hasim-predict [role=status]")
     assert "node2" in lab_page.page.locator("figure.hasim-result img:visible").get_attribute("alt")
     lab_page.shows(".hs-headline", "moved to node2")
-    lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")  # not repeated
+    # The caption is not shown twice.
+    lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")
     assert "httpd: node1 → stopped → node2;" in read_plot(lab_page)
     saved = json.loads(lab_page.save())["cells"][1]["outputs"][-1]["data"]
     assert "image/png" in saved

@@ -22,7 +22,7 @@ HOLD_REQUESTS = """() => {
     return held.map(([, data]) => (typeof data === 'string' ? data : new TextDecoder().decode(data))).join();
   };
 }"""
-"""Holds back all messages to the kernel until `releaseRequests` is called, which returns their text."""
+"""JavaScript that queues all messages to the kernel until `releaseRequests` sends them and returns their text."""
 BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
   .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
 
@@ -84,7 +84,7 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     pane.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
 
 
-def test_keyboard_editor_theme_and_reload(lab_page: LabPage) -> None:
+def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1280, "height": 720})
     lab_page.lab(lang="ja")
@@ -145,7 +145,7 @@ def check_local_echo(page: Any, pane: PaneDriver) -> None:
 def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
     match step:
         case article.Type(_, line, expect):
-            if expect:  # An earlier command may have printed the same.
+            if expect:  # Clear the screen, in case an earlier command printed the same text.
                 pane.focus()
                 press(pane.page, "Control+l")
             pane.run(line)
@@ -161,7 +161,7 @@ def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
             pane.wait_for_text(text)
 
 
-def test_article_from_bare_servers_to_unmove(lab_page: LabPage) -> None:
+def test_article_commands_work_in_browser_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))

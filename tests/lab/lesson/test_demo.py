@@ -15,17 +15,17 @@ ALL = list_demos()
 
 
 def script(name: str) -> tuple[Session, list[LectureScene]]:
-    """A fresh session, and the scenes."""
+    """Return the session and the scenes of a new demo."""
     board = demo(name, lang="en")
     return board.session, board.controller.lecture.scenes
 
 
-def test_each_lesson_has_its_lecture() -> None:
+def test_every_lesson_has_demo() -> None:
     assert set(ALL) == LESSONS
 
 
 @pytest.mark.parametrize("name", ALL)
-def test_a_lecture_has_few_scenes_with_a_note_in_each_language(name: str) -> None:
+def test_scenes_are_few_and_have_short_translated_notes(name: str) -> None:
     _, scenes = script(name)
     assert 4 <= len(scenes) <= 8
     for scene in scenes:

@@ -20,7 +20,7 @@ def page(panel: ExercisePanel) -> str:
 
 
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
-def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
+def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
     assert "" == page(panel)
     panel.check()
@@ -92,7 +92,7 @@ def test_exception_is_shown_in_result_area(monkeypatch: pytest.MonkeyPatch) -> N
     assert "AttributeError" in page(panel)
 
 
-def test_an_exam_gives_no_hints() -> None:
+def test_hints_can_be_disabled() -> None:
     panel = exercise("failover/bring-back", lang="en", hints=False)
     verdict = panel.check()
     assert verdict.hint
@@ -106,7 +106,7 @@ def test_exam_number_is_saved() -> None:
     assert '"exam": 2' in two.session.dumps()
 
 
-def test_an_answer_is_in_the_autosave_and_is_graded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_quiz_answer_is_autosaved_and_graded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     panel = exercise("failover/one-more", lang="en")
     assert panel._answers is not None

@@ -22,7 +22,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
     page.wait_for_selector("button.hasim-act-undo:disabled:visible")
     solution = [dict(entry) for entry in cases()["incidents/network-is-fine"].right]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
-    page.click(".hasim-exercise-check")  # which makes the exercise's own cell the active one
+    page.click(".hasim-exercise-check")  # This also activates the exercise's cell.
     done = page.locator(".hasim-verdict", has_text=translate("exercise.done", "en"))
     done.wait_for()
     page.keyboard.press("Shift+Enter")
@@ -37,7 +37,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
 
 @pytest.mark.browser
 @pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
-def test_cells_work_on_the_exercise_that_the_learner_went_back_to(lab_page: LabPage, chosen_by: str) -> None:
+def test_cells_act_on_selected_exercise(lab_page: LabPage, chosen_by: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab('from hasim.lab import exercise\nexercise("failover/bring-back")', 'exercise("failover/one-more")')
     front = ".hasim-dock-bar [aria-pressed='true']"

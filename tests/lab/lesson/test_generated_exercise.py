@@ -1,4 +1,4 @@
-"""The panel for generated exercises."""
+"""Tests for the panel of generated exercises."""
 
 from pathlib import Path
 

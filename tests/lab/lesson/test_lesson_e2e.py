@@ -14,7 +14,7 @@ ANSWERS = {"location": "node3", "wish": "node1", "ban": "200 or more", "move": "
 
 
 def cells(lang: str) -> dict[str, str]:
-    """The lesson's code cells by their ids."""
+    """Return the lesson's code cells by ID."""
     notebook = json.loads((NOTEBOOKS / lang / LESSON).read_text(encoding="utf-8"))
     return {cell["id"]: "".join(cell["source"]) for cell in notebook["cells"] if cell["cell_type"] == "code"}
 
@@ -28,7 +28,7 @@ def hint(exercise: str, name: str, lang: str) -> str:
 
 
 @pytest.mark.browser
-def test_a_learner_goes_through_lesson_5(lab_page: LabPage) -> None:
+def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
     lab_page.lesson(LESSON, "en")
     verdicts = []
     for cell, source in cells("en").items():

@@ -27,7 +27,7 @@ def test_work_is_saved_restored_and_graded(tmp_path: Path, monkeypatch: pytest.M
     assert exercise(task, lang="ja").check().done
 
 
-def test_defects_are_not_shown_as_failures() -> None:
+def test_authoring_errors_are_not_shown_as_learner_failures() -> None:
     with pytest.raises(ExerciseError, match="'htpd'"):
         exercise(TaskExercise("mine/a", "A", "", [TaskGoal("runs", lambda s: s.running()["htpd"])]))
     with pytest.raises(ExerciseError, match="scores/home"):

@@ -39,7 +39,7 @@ LEAVING = {
 
 @pytest.fixture(scope="module")
 def notebook() -> nbformat.NotebookNode:
-    """A notebook that was run from its first cell to its last."""
+    """A notebook in which all cells have been executed."""
     cells = [f"{BOARD}board = Board(session, autosave=False)\nboard", *CELLS.values()]
     made = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
     nbclient.NotebookClient(made, timeout=120, kernel_name="python3").execute()
@@ -67,7 +67,8 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
     assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in films[:3])
 
 
-def test_an_exported_notebook_has_them_all(notebook: nbformat.NotebookNode) -> None:
+def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
     assert page.count('class="hasim-result"') == len(LEAVING)
-    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(LEAVING) - 1  # All but the cell's own plot.
+    # The plot that a cell draws itself is the exception.
+    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(LEAVING) - 1

@@ -1,4 +1,4 @@
-"""Tab and Shift-Tab in a `%%on` cell, through IPython's own completer."""
+"""Tests for completion and inspection in `%%on` cells, using IPython's completer."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ def shell(session: Session, monkeypatch: pytest.MonkeyPatch) -> InteractiveShell
 
 
 def offers(shell: Any, cell: str) -> list[str]:
-    """What the notebook would offer where the cell holds a bar, the text before the word's beginning left out."""
+    """Return the completions at the cursor position, which is marked with "|"."""
     cursor = cell.index("|")
     text = cell.replace("|", "", 1)
     with provisionalcompleter():
         return [each.text for each in shell.Completer.completions(text, cursor)]
 
 
-def test_commands_options_names_and_paths(shell: InteractiveShell) -> None:
+def test_commands_options_names_and_paths_are_completed(shell: InteractiveShell) -> None:
     assert offers(shell, "%%on node1\ncrm_mo|") == ["crm_mon"]
     assert "--show-node-attributes" in offers(shell, "%%on node1\ncrm_mon -1 --show|")
     assert offers(shell, "%%on node1\ncrm_resource --move --node no|") == ["node1", "node2"]
@@ -44,16 +44,16 @@ def test_commands_options_names_and_paths(shell: InteractiveShell) -> None:
     assert offers(shell, "%%on node1\ncat /etc/coros|") == ["/etc/corosync/"]
 
 
-def test_the_first_line_takes_nodes(shell: InteractiveShell) -> None:
+def test_magic_line_completes_node_names(shell: InteractiveShell) -> None:
     assert offers(shell, "%%on no|\ncrm_mon -1") == ["node1", "node2"]
 
 
-def test_python_cells_are_left_alone(shell: InteractiveShell) -> None:
+def test_python_completion_is_unaffected(shell: InteractiveShell) -> None:
     assert "print" in offers(shell, "prin|")
     assert "httpd" not in offers(shell, "ht|")
 
 
-def test_help_on_the_word_at_the_cursor(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_help_describes_word_at_cursor(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     cell = "%%on node1\ncrm_mon -1 --inactive"
     assert "show inactive resources" in completion.get_help(cell, len(cell) - 3)
@@ -63,13 +63,13 @@ def test_help_on_the_word_at_the_cursor(session: Session, monkeypatch: pytest.Mo
 
 
 class Kernel:
-    """What of a kernel is asked for help."""
+    """A stub of ipykernel's inspection interface."""
 
     def do_inspect(self, code: str, cursor_pos: int, detail_level: int = 0) -> dict[str, object]:
         return {"found": False, "asked": code}
 
 
-def test_the_kernel_gives_that_help_and_else_its_own(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_inspect_shows_command_help_or_falls_back_to_kernel(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     kernel: Any = Kernel()
     completion._patch_inspect(kernel)
@@ -80,14 +80,14 @@ def test_the_kernel_gives_that_help_and_else_its_own(session: Session, monkeypat
 
 
 class BrowserKernel:
-    """JupyterLite's kernel answers under another name than ipykernel's."""
+    """A stub of JupyterLite's kernel, whose inspection method has a different name."""
 
     def inspect(self, code: str, cursor_pos: int, detail_level: int) -> dict[str, object]:
-        """What it would say."""
+        """Return a reply that echoes the inspected code."""
         return {"asked": code}
 
 
-def test_help_in_a_browsers_kernel_and_in_one_that_gives_none(shell: InteractiveShell) -> None:
+def test_inspect_patch_supports_jupyterlite_and_unknown_kernels(shell: InteractiveShell) -> None:
     kernel = BrowserKernel()
     completion._patch_inspect(kernel)
     assert kernel.inspect("%%on node1\ncrm_mon", 13, 0)["found"]

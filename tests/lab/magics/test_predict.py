@@ -85,11 +85,11 @@ DELAY_TIMERS = """() => {
   const schedule = window.setTimeout;
   window.setTimeout = (callback, delay, ...rest) => schedule(callback, delay || 200, ...rest);
 }"""
-"""On a busy page, key presses overtake timers. This makes them do so on any machine."""
+"""JavaScript that delays timers so that key presses overtake them, as they do on a busy page."""
 
 
 @pytest.mark.browser
-def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(lab_page: Any) -> None:
+def test_shift_enter_is_blocked_until_prediction_is_answered(lab_page: Any) -> None:
     page, press = lab_page.page, lab_page.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
     lab_page.lesson("01-failover.ipynb", "en")
@@ -98,7 +98,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(lab_page: Any) -> 
     page.click(".jp-Notebook .jp-MarkdownCell")
     page.evaluate(DELAY_TIMERS)
     for index, (node, right) in enumerate((("node1", "node2"), ("node2", "nowhere"))):
-        for _ in range(7):  # more than there are cells up to the question
+        for _ in range(7):  # More than the number of cells before the question.
             press("Shift+Enter")
         question = page.locator(".hasim-unanswered")
         question.wait_for()
@@ -108,7 +108,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(lab_page: Any) -> 
         if node == "node1":
             assert not explained.is_visible()
             question.get_by_role("button", name=right, exact=True).click()
-        else:  # by keyboard; "nowhere" is the first answer
+        else:  # Answer with the keyboard. "nowhere" is the first choice.
             press("Tab")
             press("Enter")
         verdict = page.locator(".hasim-predict-cell").nth(index).locator(".hasim-predict [role=status]")
@@ -118,13 +118,13 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(lab_page: Any) -> 
         )
         explained.wait_for()
     verdict.click()  # Clicking the result must not ask again.
-    press("Shift+Enter")  # the text below the question
+    press("Shift+Enter")  # Skip the Markdown cell below the question.
     press("Shift+Enter")
     page.locator("[data-mime-type='application/vnd.jupyter.stdout']", has_text="1 packets transmitted").wait_for()
 
 
 @pytest.mark.browser
-def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(lab_page: Any) -> None:
+def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     page = lab_page.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
     lab_page.lesson("09-quorum.ipynb", "en")
@@ -137,7 +137,7 @@ def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(lab_page: Any)
         page.wait_for_function(browser.READY)
     question.get_by_role("button", name="node1", exact=True).click()
     page.locator(".hasim-predict [role=status]").wait_for()
-    page.keyboard.press("Shift+Enter")  # the text below the question
+    page.keyboard.press("Shift+Enter")  # Skip the Markdown cell below the question.
     page.keyboard.press("Shift+Enter")
     page.wait_for_function("() => document.querySelectorAll('.jp-CodeCell')[2].innerText.startsWith('[3]')")
     assert question.count() == 0
@@ -176,7 +176,7 @@ def test_invalid_question_raises_before_the_cell_runs(
         predict.predict(line, "session.kill('httpd')")
 
 
-def test_question_may_name_a_resource_that_the_cell_creates(start: Session) -> None:
+def test_question_can_refer_to_resource_created_by_cell(start: Session) -> None:
     predict.check_names(ClusterQuestion("where", "db"), start, "crm configure primitive db Dummy")
     predict.check_names(ClusterQuestion("downtime", "web"), start, "")
     for question in (ClusterQuestion("where", "node1"), ClusterQuestion("online", node="httpd")):

@@ -1,4 +1,4 @@
-"""Autosave: what was done is in a file at once, and a Board made again offers it."""
+"""Tests for autosaving and resuming sessions."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
 
 
 def make(folder: str, scenario: str = "bare", lang: str = "en") -> Board:
-    """A Board as a new kernel would make it."""
+    """Create a Board as if in a new kernel."""
     autosave_place._boards_per_cell.clear()
     return Board(Session(scenario, lang=lang), autosave=folder)
 
@@ -42,11 +42,11 @@ def bar(board: Board) -> str:
     return str(board.view._autosave_bar._text.value)
 
 
-def test_nothing_is_kept_outside_a_notebook_unless_asked_for(folder: str) -> None:
+def test_autosave_is_off_by_default_outside_notebook(folder: str) -> None:
     assert Board(Session("bare")).controller.autosave is None
 
 
-def test_each_input_is_in_the_file_at_once_also_one_from_a_cell(folder: str) -> None:
+def test_each_input_is_saved_immediately(folder: str) -> None:
     board = make(folder)
     assert files(folder) == []
     board.session.run("node1", "hostname")
@@ -59,7 +59,7 @@ def test_each_input_is_in_the_file_at_once_also_one_from_a_cell(folder: str) -> 
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_board_made_again_offers_to_resume(folder: str, lang: str) -> None:
+def test_new_board_offers_to_resume(folder: str, lang: str) -> None:
     board = make(folder, lang=lang)
     board.session.wait(1)
     board.session.wait(2)
@@ -77,7 +77,7 @@ def test_a_board_made_again_offers_to_resume(folder: str, lang: str) -> None:
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
-def test_all_branches_come_back(folder: str) -> None:
+def test_resume_restores_all_branches(folder: str) -> None:
     board = make(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
@@ -102,7 +102,7 @@ def test_all_branches_come_back(folder: str) -> None:
     assert third.controller.autosave.resumable.current_name == "other"
 
 
-def test_predictions_come_back_too(folder: str) -> None:
+def test_resume_restores_predictions(folder: str) -> None:
     board = make(folder, "tutorial")
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.session.wait(1)
@@ -117,14 +117,14 @@ def test_predictions_come_back_too(folder: str) -> None:
     assert (again.controller.prediction_log.graded, again.controller.prediction_log.pending) == ([], ())
 
 
-def test_nonsense_among_kept_predictions_is_left_out() -> None:
+def test_invalid_saved_predictions_are_ignored() -> None:
     ledger = PredictionLog()
     ledger.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
     ledger.load_json("x")
     assert [each.question.resource for each in ledger.pending] == ["a"]
 
 
-def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: str) -> None:
+def test_declining_resume_backs_up_previous_session(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     again = make(folder)
@@ -138,7 +138,7 @@ def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: 
     assert "earlier-1" in bar(again)
 
 
-def test_going_on_without_a_choice_is_a_fresh_start_that_loses_nothing(folder: str) -> None:
+def test_ignoring_resume_offer_backs_up_previous_session(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     again = make(folder)
@@ -149,7 +149,7 @@ def test_going_on_without_a_choice_is_a_fresh_start_that_loses_nothing(folder: s
     }
 
 
-def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
+def test_rerunning_same_inputs_creates_no_backup(folder: str) -> None:
     board = make(folder)
     for seconds in (1, 2):
         board.session.wait(seconds)
@@ -165,7 +165,7 @@ def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
-def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_session_with_different_setup_is_offered_and_backed_up(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
     board = make(folder)
     board.session.wait(1)
@@ -180,9 +180,7 @@ def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, mo
     }
 
 
-def test_resuming_a_session_that_began_differently_brings_its_machines(
-    folder: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_resume_restores_nodes_of_different_setup(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
     board = make(folder)
     board.open(Session("two-servers", nodes=["a", "b", "c"]))
@@ -196,7 +194,7 @@ def test_resuming_a_session_that_began_differently_brings_its_machines(
     assert again.controller.outcome.error == ""
 
 
-def test_opening_another_session_keeps_the_present_one_in_a_file_of_its_own(folder: str) -> None:
+def test_opening_session_backs_up_current_session(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     before = board.session.dumps()
@@ -208,7 +206,7 @@ def test_opening_another_session_keeps_the_present_one_in_a_file_of_its_own(fold
 
 
 @pytest.mark.parametrize("damage", ["nonsense\n", '{"hasim": 1, "scenario": "bare"}\n{"wait": "x"\n{"wait": 1}\n'])
-def test_a_file_that_cannot_be_read_is_set_aside(folder: str, damage: str) -> None:
+def test_unreadable_file_is_backed_up(folder: str, damage: str) -> None:
     board = make(folder)
     board.session.wait(1)
     (name,) = files(folder)
@@ -219,7 +217,7 @@ def test_a_file_that_cannot_be_read_is_set_aside(folder: str, damage: str) -> No
     assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
 
 
-def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
+def test_file_with_invalid_inputs_is_backed_up(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     (name,) = files(folder)
@@ -234,7 +232,7 @@ def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
     assert text in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
 
 
-def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
+def test_truncated_last_line_is_skipped_and_reported(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     (name,) = files(folder)
@@ -247,7 +245,7 @@ def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
     assert again.session.dumps() == board.session.dumps()
 
 
-def test_a_folder_that_cannot_be_written_is_told_and_the_board_goes_on(folder: str) -> None:
+def test_unwritable_folder_disables_autosave_with_message(folder: str) -> None:
     board = make(f"{folder}/missing")
     board.power("node1", False)
     assert "Autosave is off" in bar(board)
@@ -256,8 +254,8 @@ def test_a_folder_that_cannot_be_written_is_told_and_the_board_goes_on(folder: s
 
 @settings(max_examples=25, deadline=None)
 @given(st.lists(st.tuples(st.integers(0, 2), st.sampled_from(["run", "wait", "undo", "fork", "resume", "afresh"]))))
-def test_kernels_of_one_notebook_lose_nothing_of_each_other(steps: list[tuple[int, str]]) -> None:
-    """Whatever each of them does and when, what each one did is whole in some file, and each knows in which."""
+def test_concurrent_kernels_do_not_overwrite_each_other(steps: list[tuple[int, str]]) -> None:
+    """For any interleaving of actions, each kernel's session is saved completely in some file."""
     with TemporaryDirectory() as folder:
         path = f"{folder}/notebook.cell.hasim.jsonl"
         kernels = [kernel(path) for _ in range(3)]
@@ -286,14 +284,14 @@ def test_kernels_of_one_notebook_lose_nothing_of_each_other(steps: list[tuple[in
 
 
 def kernel(path: str) -> tuple[BoardController, Autosave]:
-    """A Board's session and its autosave, as in a kernel that knows nothing of any other."""
+    """Create a controller and its autosave as if in a separate kernel."""
     _autosaves_by_path.clear()
     verbs = BoardController(Session("bare"), "en")
     return verbs, Autosave(verbs, path, PredictionLog())
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_board_says_that_another_kernel_has_the_file(folder: str, lang: str) -> None:
+def test_file_conflict_with_other_kernel_is_reported(folder: str, lang: str) -> None:
     board = make(folder, lang=lang)
     _autosaves_by_path.clear()
     other = make(folder, lang=lang)
@@ -308,8 +306,8 @@ def test_a_board_says_that_another_kernel_has_the_file(folder: str, lang: str) -
     assert bar(board) == ""
 
 
-def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> None:
-    """The beginning is taken up, and the whole file stays."""
+def test_resume_stops_at_invalid_step_and_reports_it(folder: str) -> None:
+    """The steps before the invalid one are replayed, and the original file is preserved."""
     board = make(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
@@ -325,7 +323,7 @@ def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> Non
     assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
 
 
-def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
+def test_diverging_replay_is_reported(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     board.session.wait(2)
@@ -339,7 +337,7 @@ def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
     assert "Starting at step 2" in bar(again)
 
 
-def test_two_boards_of_a_kernel_have_two_files(folder: str) -> None:
+def test_each_board_has_separate_file(folder: str) -> None:
     first = make(folder)
     second = Board(Session("bare"), autosave=folder)
     first.session.wait(1)
@@ -348,7 +346,7 @@ def test_two_boards_of_a_kernel_have_two_files(folder: str) -> None:
 
 
 class Shell:
-    """IPython, as far as it is asked where it is."""
+    """A stub of the IPython shell that provides the working directory and the current cell."""
 
     kernel = object()
 
@@ -370,24 +368,24 @@ def where(monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str
     return choose_autosave_path(None, HEAD)
 
 
-def test_the_file_is_beside_the_notebook_and_named_after_its_cell(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_autosave_path_depends_on_notebook_and_cell(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     first = where(monkeypatch, folder, "en/01-failover.ipynb", "a", "1")
     assert first is not None
     assert Path(first).parent == Path(folder) / ".hasim"
     assert Path(first).name.startswith("01-failover.")
-    assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2") == first  # the cell is run again
+    assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2") == first  # The same cell is run again.
     others = [
-        where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2"),  # a second Board in the same cell
+        where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2"),  # A second Board in the same cell.
         where(monkeypatch, folder, "en/01-failover.ipynb", "b", "3"),
         where(monkeypatch, folder, "en/02-quorum.ipynb", "a", "4"),
     ]
     assert len({first, *others}) == 4
-    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})  # the kernel was restarted
+    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})  # Simulate a kernel restart.
     assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "9") == first
 
 
-def test_a_notebook_with_another_name_finds_its_session(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_renamed_notebook_finds_its_autosave(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     for name in ("mine", "yours"):
         Path(folder, f"{name}.ipynb").touch()
@@ -396,7 +394,7 @@ def test_a_notebook_with_another_name_finds_its_session(folder: str, monkeypatch
     assert Path(str(where(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text(encoding="utf-8") == "mine"
 
 
-def test_notebooks_of_one_name_do_not_meet_in_a_shared_folder(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_same_named_notebooks_do_not_collide_in_shared_folder(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", folder)
     paths = {where(monkeypatch, f"/somewhere/{lang}", f"{lang}/01.ipynb", "a", lang) for lang in LANGUAGES}
     assert len(paths) == 2
@@ -404,14 +402,14 @@ def test_notebooks_of_one_name_do_not_meet_in_a_shared_folder(folder: str, monke
 
 
 @pytest.mark.parametrize("setting", ["off", "0", "No"])
-def test_it_can_be_switched_off(folder: str, monkeypatch: pytest.MonkeyPatch, setting: str) -> None:
+def test_environment_variable_disables_autosave(folder: str, monkeypatch: pytest.MonkeyPatch, setting: str) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", setting)
     assert where(monkeypatch, folder, "a.ipynb", "a", "1") is None
     assert choose_autosave_path(False, HEAD) is None
     assert choose_autosave_path(True, HEAD) is not None
 
 
-def test_in_voila_nothing_is_kept_unless_asked_for(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_autosave_is_off_by_default_in_voila(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     monkeypatch.setenv("SERVER_SOFTWARE", "voila/0.5")
     assert where(monkeypatch, folder, "a.ipynb", "a", "1") is None

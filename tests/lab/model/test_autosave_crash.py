@@ -1,4 +1,4 @@
-"""A process that keeps a session is killed at random moments: every input that was finished comes back."""
+"""Tests that autosave preserves every completed input when the process is killed at a random time."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ pytestmark = [
 SEED = 20260503
 KILLS, KERNEL_KILLS = 200, 10
 State = tuple[tuple[Any, ...], tuple[Any, ...]]
-"""The inputs done and those taken back."""
+"""The inputs in the history and on the redo stack."""
 
 
 def interventions(seed: int) -> list[tuple[str, int]]:
-    """What one process does, one after the other, for as long as it lives."""
+    """Return a seeded random sequence of actions and their arguments."""
     chance = random.Random(seed)
     words = ["run", "write", "wait", "wait", "undo", "redo", "travel"]
     return [(chance.choice(words), chance.randrange(1, 30)) for _ in range(400)]
@@ -56,7 +56,7 @@ def state(session: Session) -> State:
 
 
 def live(start: Session, folder: str, seed: int, said: int) -> None:
-    """The life of a process: it says after each intervention that it has finished it."""
+    """Run actions in the child process, and write one byte to a pipe after each has completed."""
     autosave_place._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
     for intervention, number in interventions(seed):
@@ -65,7 +65,7 @@ def live(start: Session, folder: str, seed: int, said: int) -> None:
     time.sleep(60)
 
 
-def test_a_process_killed_at_200_random_moments_loses_nothing(tmp_path: Path) -> None:
+def test_killed_process_loses_no_completed_input(tmp_path: Path) -> None:
     print(f"seed {SEED}")
     chance = random.Random(SEED)
     start = Session("bare")
@@ -87,7 +87,7 @@ def test_a_process_killed_at_200_random_moments_loses_nothing(tmp_path: Path) ->
 
 
 def _killed(start: Session, folder: str, seed: int, after: float) -> int:
-    """How many interventions a process had finished when it was killed."""
+    """Start a child process, kill it after a delay, and return the number of actions that it completed."""
     listen, said = os.pipe()
     child = os.fork()
     if child == 0:
@@ -118,7 +118,7 @@ def _kept(folder: Path) -> autosave_journal.JournalContents | None:
 
 
 def _resumes(start: Session, folder: str, expected: State) -> None:
-    """A new Board offers it, and resuming leads there."""
+    """Check that a new Board resumes to the expected state."""
     autosave_place._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
     if expected == ((), ()):
@@ -153,7 +153,7 @@ print(json.dumps([[step.input.to_json() for step in steps] for steps in stacks])
 """
 
 
-def test_a_kernel_killed_at_10_random_moments_loses_nothing(tmp_path: Path) -> None:
+def test_killed_kernel_loses_no_completed_input(tmp_path: Path) -> None:
     manager_module = pytest.importorskip("jupyter_client.manager")
     print(f"seed {SEED}")
     chance = random.Random(SEED)
@@ -216,8 +216,8 @@ def _execute(client: Any, code: str) -> str:
     return "".join(printed)
 
 
-def test_the_two_halves_of_this_test_agree() -> None:
-    """What is compared above can differ: a state after one intervention more is another state."""
+def test_crash_comparison_distinguishes_states() -> None:
+    """Successive actions produce different states, so the crash tests above can fail."""
     start = Session("bare")
     states = [_after(start, 1, count) for count in range(12)]
     assert len({json.dumps(each) for each in states}) > 6

@@ -1,4 +1,4 @@
-"""The running clock of a Board."""
+"""Tests for the Board's real-time clock."""
 
 import asyncio
 from collections.abc import Callable
@@ -17,7 +17,7 @@ Wait = Callable[[Board, float], None]
 
 @pytest.fixture
 def wait(monkeypatch: pytest.MonkeyPatch) -> Wait:
-    """A function that lets real time appear to pass, in ticks of half a second."""
+    """A function that advances the mocked wall clock in ticks of half a second."""
     now = [0.0]
     monkeypatch.setattr(clock, "monotonic", lambda: now[0])
     monkeypatch.setattr(TimerLoop, "play", lambda *_: None)
@@ -31,7 +31,7 @@ def wait(monkeypatch: pytest.MonkeyPatch) -> Wait:
     return wait
 
 
-def test_failure_is_noticed_at_the_next_monitor(board: Board, wait: Wait) -> None:
+def test_failure_is_detected_by_next_monitor(board: Board, wait: Wait) -> None:
     board.controller.toggle_clock()
     wait(board, 2)
     board.kill("httpd")
@@ -44,7 +44,7 @@ def test_failure_is_noticed_at_the_next_monitor(board: Board, wait: Wait) -> Non
     assert [step.input.is_tick for step in board.session.history] == [True, False, True]
 
 
-def test_diagram_shows_the_present_with_the_latest_headline(board: Board, wait: Wait) -> None:
+def test_diagram_shows_current_time_and_latest_headline(board: Board, wait: Wait) -> None:
     board.controller.toggle_clock()
     board.kill("httpd")
     headlines = []
@@ -85,12 +85,12 @@ def test_undo_reverts_the_last_command_and_pauses(board: Board, wait: Wait) -> N
     board.controller.toggle_clock()
     wait(board, 1)
     assert (board.session.time, board.session.can_redo) == (2, False)
-    board.session.undo()  # as from a cell
+    board.session.undo()  # Bypass the Board, as a cell would.
     wait(board, 1)
     assert (board.session.can_redo, board.controller.clock_running) == (True, False)
 
 
-def test_time_stands_still_during_a_cell(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_clock_does_not_advance_while_cell_runs(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
     board.controller.toggle_clock()
     with monkeypatch.context() as patch:
         patch.setattr(CELL, "is_running", True)
@@ -100,7 +100,7 @@ def test_time_stands_still_during_a_cell(board: Board, wait: Wait, monkeypatch: 
     assert board.session.time == clock.MAX_TICK
 
 
-def test_forgotten_clock_pauses(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_clock_pauses_after_inactivity(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(clock, "IDLE_MINUTES", 0.5)
     board.controller.toggle_clock()
     wait(board, 20)
@@ -112,7 +112,7 @@ def test_forgotten_clock_pauses(board: Board, wait: Wait, monkeypatch: pytest.Mo
     assert "of inactivity" in board.controller.outcome.error
 
 
-def test_error_ends_the_task(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_error_stops_clock(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def fail(_: float) -> None:
         raise RuntimeError("broken model")
 

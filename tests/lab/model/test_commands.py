@@ -1,4 +1,4 @@
-"""Every verb as commands: both families of tools do the same, and the model knows each of them."""
+"""Tests that the commands for each Board action are simulated and equivalent across tools."""
 
 import pytest
 
@@ -23,7 +23,7 @@ SAME_AS_NOTHING = (
     ("target-role", "Started"),
     ("is-managed", "true"),
 )
-"""What one family of tools says and the other leaves out; it means the same."""
+"""Default values, which some tools write explicitly and others omit."""
 NEEDS_A_STOPPED_NODE = ("clearstate",)
 
 
@@ -49,7 +49,7 @@ def test_verb_keys_are_unique() -> None:
 
 
 @pytest.mark.parametrize(("kind", "command"), CASES, ids=[f"{kind}-{each.key}" for kind, each in CASES])
-def test_a_verb_does_the_same_by_each_family_of_tools(session: Session, kind: str, command: Verb) -> None:
+def test_verb_has_same_effect_with_every_tool(session: Session, kind: str, command: Verb) -> None:
     given = words(kind, command)
     lines = format_lines(command, given, session.dialect)
     assert lines
@@ -67,7 +67,7 @@ def test_a_verb_does_the_same_by_each_family_of_tools(session: Session, kind: st
 
 
 def state(session: Session) -> object:
-    """Where things run and as what, and what the configuration says, by value: ids and roles' older names aside."""
+    """Return the placement, roles, and configuration values, ignoring nvpair IDs and legacy role names."""
     view, cib = session.view("node1"), session.cib("node1")
     assert view is not None
     assert cib is not None
@@ -76,7 +76,7 @@ def state(session: Session) -> object:
         (each.get("name") or "", elder.get(each.get("value") or "", each.get("value") or ""))
         for each in cib.configuration.walk()
         if each.tag == "nvpair" and (each.get("name"), each.get("value")) not in SAME_AS_NOTHING
-        if each.get("name") != "last-lrm-refresh"  # a time: one of the tools takes a second longer to start
+        if each.get("name") != "last-lrm-refresh"  # This timestamp depends on the startup time of the tool.
     )
     constraints = [each.id for each in cib.constraints.children]
     return session.running(), view.resources, view.failcounts, view.nodes, pairs, constraints
@@ -102,13 +102,13 @@ BY_ANOTHER_NAME = {
     "ready": "pcs node attribute",
     "clearstate": "pcs stonith confirm",
 }
-"""Verbs that the table calls differently from what is said of a change: two commands of pcs do the same."""
+"""Verbs for which the translator chooses a different but equivalent pcs command."""
 
 
 @pytest.mark.parametrize(
     ("kind", "command"), [case for case in CASES if case[1].pcs], ids=[f"{k}-{c.key}" for k, c in CASES if c.pcs]
 )
-def test_pcs_says_what_is_said_of_the_change_itself(kind: str, command: Verb) -> None:
+def test_pcs_template_matches_translated_command(kind: str, command: Verb) -> None:
     session = Session("two-servers", configure=CONFIGURATION)
     given = words(kind, command)
     lines = format_lines(command, given, session.dialect)

@@ -1,4 +1,4 @@
-"""What can be done with what was chosen in the picture."""
+"""Tests for the context menu items of the diagram."""
 
 import pytest
 
@@ -14,7 +14,7 @@ def keys(board: Board, pick: str) -> list[str]:
     return [offer.key for offer in list_menu_items(board.controller, Selection.parse(pick))]
 
 
-def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
+def test_node_menu_depends_on_node_state(board: Board) -> None:
     assert keys(board, "node:node1") == [
         "kill:httpd",
         "kill:vip",
@@ -32,7 +32,7 @@ def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
     assert keys(board, "node:node1") == ["power-on", "why"]
 
 
-def test_a_resource_is_killed_moved_with_its_group_and_released(board: Board) -> None:
+def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
     assert keys(board, "resource:httpd@node1") == ["why", "kill:httpd", "cleanup", "move:node2", "force:node2"]
     board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
@@ -41,7 +41,7 @@ def test_a_resource_is_killed_moved_with_its_group_and_released(board: Board) ->
     assert "unmove" not in keys(board, "resource:httpd@node2")
 
 
-def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
+def test_link_and_host_faults_can_be_injected_and_repaired(board: Board) -> None:
     for pick, broken, mended in (
         ("link:node1|node2", "cut", "heal"),
         ("link:node1|192.168.0.1", "unreachable:node1", "reachable:node1"),
@@ -57,7 +57,7 @@ def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_everything_in_the_picture_offers_something_that_works(start: Session, lang: str) -> None:
+def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     found = get_selectable(board)
     assert {Selection.parse(pick).kind for pick in found} == {"node", "resource", "host"}
@@ -68,23 +68,23 @@ def test_everything_in_the_picture_offers_something_that_works(start: Session, l
             board.controller.reset()
 
 
-def test_what_runs_nowhere_can_be_asked_about(board: Board) -> None:
+def test_stopped_resource_offers_explanation(board: Board) -> None:
     board.view.run_menu_item("host:192.168.0.1", "host-down")
     assert "resource:httpd" in get_selectable(board)
     assert keys(board, "resource:httpd")[0] == "why"
 
 
-def test_an_offer_that_is_gone_does_nothing(board: Board) -> None:
+def test_stale_menu_item_is_ignored(board: Board) -> None:
     board.view.run_menu_item("node:node1", "power-on")
     board.view.run_menu_item("resource:nothing@node1", "why")
     assert board.session.history == ()
 
 
-def test_nonsense_from_the_page_is_shown_as_an_error(board: Board) -> None:
+def test_invalid_selection_shows_error(board: Board) -> None:
     board.view._handle_input({"selection": "nonsense"})
     assert "nonsense" in board.controller.outcome.error
 
 
-def test_a_pick_reads_as_it_is_written() -> None:
+def test_selection_string_round_trips() -> None:
     for text in ("node:node1", "resource:httpd@node1", "resource:httpd", "host:10.0.0.1", "link:a|b"):
         assert str(Selection.parse(text)) == text

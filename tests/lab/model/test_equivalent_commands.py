@@ -1,4 +1,4 @@
-"""The last command in other words: each does the same, and the History tab shows it."""
+"""Tests for the equivalents of the last command in other tools."""
 
 import pytest
 
@@ -29,16 +29,14 @@ from hasim.session import Session
         ("kill -9 $(pidof httpd)", (("shell", "kill -9 $(pidof httpd)"),)),
     ],
 )
-def test_whatever_way_it_was_typed_it_is_said_in_all_ways(
-    start: Session, line: str, said: tuple[tuple[str, str], ...]
-) -> None:
+def test_command_is_translated_to_all_tools(start: Session, line: str, said: tuple[tuple[str, str], ...]) -> None:
     session = start.fork("")
     session.run("node1", line)
     session.settle()
     assert find_last_equivalents(session) == said
 
 
-def test_a_fault_is_said_in_python_and_a_saved_file_not_at_all(start: Session) -> None:
+def test_fault_has_python_equivalent_and_write_has_none(start: Session) -> None:
     session = start.fork("")
     assert find_last_equivalents(session) == ()
     session.run("node1", "hostname")

@@ -1,4 +1,4 @@
-"""A lecture: prepared scenes one after the other, hidden and revealed, taken back, and the keys."""
+"""Tests for lecture scenes, hidden results, and keyboard shortcuts."""
 
 from pathlib import Path
 from typing import Any
@@ -30,7 +30,7 @@ def board(start: Session) -> Board:
     return Board(start.fork(""), script=SCRIPT)
 
 
-def test_each_next_shows_a_scene_and_back_takes_it_back(board: Board) -> None:
+def test_next_and_previous_scene_apply_and_revert_inputs(board: Board) -> None:
     assert [len(scene.inputs) for scene in board.controller.lecture.scenes] == [0, 2, 2]
     board.controller.lecture.next_scene()
     assert "Here is a web server." in board.view._note.value
@@ -51,7 +51,7 @@ def test_each_next_shows_a_scene_and_back_takes_it_back(board: Board) -> None:
     assert board.session.world == after
 
 
-def test_one_undo_takes_a_whole_scene_back_and_the_script_follows(board: Board) -> None:
+def test_undo_reverts_whole_scene_and_updates_position(board: Board) -> None:
     for _ in range(3):
         board.controller.lecture.next_scene()
     board.undo()
@@ -61,8 +61,8 @@ def test_one_undo_takes_a_whole_scene_back_and_the_script_follows(board: Board) 
     assert board.controller.lecture.position == 1
 
 
-def test_one_key_goes_through_a_lecture_and_leads_back_to_it(board: Board) -> None:
-    """A presenter's remote has little more than that key."""
+def test_page_down_advances_reveals_and_returns_to_script(board: Board) -> None:
+    """Presentation remotes typically send only Page Up and Page Down."""
 
     def press() -> tuple[int, bool, bool]:
         board.view._handle_input({"key": "PageDown"})
@@ -81,7 +81,7 @@ def test_one_key_goes_through_a_lecture_and_leads_back_to_it(board: Board) -> No
     assert press() == (3, False, False)
 
 
-def test_back_takes_back_what_was_done_beside_the_script_first(board: Board) -> None:
+def test_previous_scene_first_reverts_off_script_steps(board: Board) -> None:
     board.controller.lecture.next_scene()
     board.controller.lecture.next_scene()
     board.hidden = False
@@ -94,7 +94,7 @@ def test_back_takes_back_what_was_done_beside_the_script_first(board: Board) -> 
     assert board.controller.lecture.position == 1
 
 
-def test_what_is_done_again_is_a_scene_again(board: Board) -> None:
+def test_redoing_step_returns_to_script(board: Board) -> None:
     for _ in range(3):
         board.controller.lecture.next_scene()
     board.controller.seek_by(-1)
@@ -103,7 +103,7 @@ def test_what_is_done_again_is_a_scene_again(board: Board) -> None:
     assert (board.controller.lecture.position, board.controller.lecture.is_off_script) == (3, False)
 
 
-def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
+def test_bilingual_mode_shows_notes_and_captions_in_both_languages(board: Board) -> None:
     board.controller.lecture.next_scene()
     board.view._handle_input({"key": "b"})
     assert "Here is" in board.view._note.value
@@ -114,14 +114,14 @@ def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
     assert "故障" in board.view.cluster_widget.view_data["translation"]
 
 
-def test_a_film_marks_what_runs_elsewhere_now(board: Board) -> None:
+def test_animation_marks_moved_resources_unless_hidden(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert board.view.cluster_widget.view_data["moved"] == {"vip": "node1", "httpd": "node1"}
     board.hidden = True
     assert board.view.cluster_widget.view_data["moved"] == {}
 
 
-def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
+def test_escape_closes_panel_then_leaves_large_mode(board: Board) -> None:
     board.large = True
     assert DOCK.get_state()["large"]
     board.view._handle_input({"key": "w"})
@@ -132,8 +132,8 @@ def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
     assert not DOCK.get_state()["large"]
 
 
-def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) -> None:
-    """The page is not told it in any widget: nobody finds it in an element or an attribute."""
+def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> None:
+    """No widget state contains the result, so it cannot be found by inspecting the DOM."""
     board.controller.lecture.next_scene()
     assert "httpd" in get_items(board)["node1"]
     board.view.panels.open("script")
@@ -163,12 +163,12 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
     assert len(shown["frames"]) > 2
 
 
-def test_hidden_menus_and_other_words_tell_nothing(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_hidden_result_disables_menus_and_commands_panel(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     opened: list[str] = []
     monkeypatch.setattr(board.view._listener, "show_menu", lambda pick, *_: opened.append(pick))
     board.hidden = True
     board.view.open_menu("node:node1")
-    assert opened == ["node:node1"]  # nothing was done since it could be seen
+    assert opened == ["node:node1"]  # The state has not changed since it was last visible.
     board.move("httpd", "node2")
     board.view.open_menu("node:node1")
     assert opened == ["node:node1"]
@@ -179,7 +179,7 @@ def test_hidden_menus_and_other_words_tell_nothing(board: Board, monkeypatch: py
     assert board.view.panels.open("commands").commands.lines
 
 
-def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -> None:
+def test_failed_kill_is_reported_only_after_reveal(board: Board) -> None:
     board.hidden = True
     board.controller.call_from_widget(board.kill, "httpd", "node2")
     absent = translate("session.not_running_on", board.lang, resource="httpd", node="node2")
@@ -189,7 +189,7 @@ def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -
     assert absent in board.view._log.value
 
 
-def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
+def test_toolbar_does_not_reveal_hidden_placement(board: Board) -> None:
     target = board.view.toolbar._node
     board.hidden = True
     board.standby("node1")
@@ -199,14 +199,14 @@ def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_notes_are_in_the_learners_language_where_there_are_two(start: Session, lang: str) -> None:
+def test_notes_use_board_language(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
     board.controller.lecture.next_scene()
     assert {"en": "Here is", "ja": "これが"}[lang] in board.view._note.value
     assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.view.panels.open("script")._list.value
 
 
-def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: Path) -> None:
+def test_session_file_without_notes_is_split_into_scenes(start: Session, tmp_path: Path) -> None:
     session = start.fork("")
     session.run("node1", "crm node standby node1")
     session.settle()
@@ -218,7 +218,7 @@ def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: 
     assert [len(scene.inputs) for scene in board.controller.lecture.scenes] == [3, 1]
 
 
-def test_a_file_can_be_loaded_on_the_board(start: Session) -> None:
+def test_script_panel_loads_and_validates_file(start: Session) -> None:
     board = Board(start.fork(""))
     assert board.view._lecture_bar.widget.layout.display == "none"
     panel = board.view.panels.open("script")
@@ -243,7 +243,7 @@ def load(panel: Any, text: str) -> None:
     panel._loaded({"new": ({"name": "script.jsonl", "content": memoryview(text.encode())},)})
 
 
-def test_a_scene_that_fails_is_shown_as_an_error(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failing_scene_shows_error(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(data: object) -> None:
         raise RuntimeError("the model stumbled")
 
@@ -253,19 +253,19 @@ def test_a_scene_that_fails_is_shown_as_an_error(board: Board, monkeypatch: pyte
     assert "the model stumbled" in board.view._log.value
 
 
-def test_nonsense_in_a_script_is_named_with_its_line() -> None:
+def test_invalid_script_error_includes_line_number() -> None:
     with pytest.raises(SessionError, match=r"2: .*node7"):
         parse_scenes([{"settle": True}, {"at": "node7", "run": "true"}], ("node1", "node2"))
 
 
-def test_large_type_is_on_the_page_and_on_the_buttons(board: Board) -> None:
+def test_large_mode_toggles_css_class(board: Board) -> None:
     board.large = True
     assert "hasim-large" in board.view.widget._dom_classes
     board.large = False
     assert "hasim-large" not in board.view.widget._dom_classes
 
 
-def test_every_key_means_one_thing(board: Board) -> None:
+def test_shortcut_keys_are_unique(board: Board) -> None:
     assert len(HANDLED_KEYS) == len(set(HANDLED_KEYS))
     assert set(PANEL_KEYS.values()) <= set(PANELS)
     assert all(len(each.keys) for each in SHORTCUTS)
@@ -277,13 +277,13 @@ def test_every_key_works_and_is_listed(start: Session, lang: str) -> None:
     listed = board.view.panels.open("keys").widget.value
     for key in HANDLED_KEYS:
         if key in ("p", "l", "x"):
-            continue  # they need an event loop
+            continue  # These keys need an event loop.
         assert key in DIGITS or f">{key}<" in listed or f"{key} " in listed or f" {key}" in listed
         board.view._handle_input({"key": key})
         assert board.controller.outcome.error == "", key
 
 
-def test_keys_do_what_the_buttons_do(board: Board) -> None:
+def test_shortcuts_trigger_board_actions(board: Board) -> None:
     board.standby("node1")
     for key, done in (("u", 0), ("r", 2), ("ArrowLeft", 1), ("ArrowRight", 2)):
         board.view._handle_input({"key": key})

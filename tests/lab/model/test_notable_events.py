@@ -1,4 +1,4 @@
-"""Which moments are of interest, and where a jump goes."""
+"""Tests for finding and seeking to notable events."""
 
 import pytest
 
@@ -24,7 +24,7 @@ def jumps(board: Board, forth: bool, kind: str = "") -> list[int]:
     return found
 
 
-def test_jumps_stop_where_something_happened_and_nowhere_else(board: Board) -> None:
+def test_seek_stops_only_at_notable_steps(board: Board) -> None:
     board.controller.seek(0)
     forth = jumps(board, forth=True)
     for moment, step in enumerate(board.session.history, 1):
@@ -37,7 +37,7 @@ def test_jumps_stop_where_something_happened_and_nowhere_else(board: Board) -> N
     assert [*jumps(board, forth=False)][::-1] == [each for each in forth if each < 9]
 
 
-def test_a_jump_may_ask_for_one_kind(board: Board) -> None:
+def test_seek_can_filter_by_event_kind(board: Board) -> None:
     board.controller.seek(0)
     counts = jumps(board, forth=True, kind="fail-count")
     worlds = [step.world for step in board.session.history]
@@ -48,7 +48,7 @@ def test_a_jump_may_ask_for_one_kind(board: Board) -> None:
     assert jumps(board, forth=True, kind="fencing") == []
 
 
-def test_the_log_says_what_a_jump_found(board: Board) -> None:
+def test_seek_logs_found_event(board: Board) -> None:
     board.controller.seek_notable(False, "fail-count")
     board.controller.seek_notable(True, "fail-count")
     assert "(go to step 9 of 9)" in board.controller.outcome.lines or board.controller.outcome.lines == [
@@ -61,5 +61,5 @@ def test_the_log_says_what_a_jump_found(board: Board) -> None:
     assert board.controller.outcome.lines == ["There are no more notable events in that direction."]
 
 
-def test_the_list_names_what_is_of_interest(board: Board) -> None:
+def test_history_list_marks_notable_events(board: Board) -> None:
     assert "● fail count change" in board.view.panels.open("inputs")._list.value

@@ -1,4 +1,4 @@
-"""Playing time: step by step in the event loop, stopped by a second press, by the end, or by any other step."""
+"""Tests for history playback."""
 
 import asyncio
 import threading
@@ -19,7 +19,7 @@ def board(start: Session) -> Board:
     return made
 
 
-def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Board) -> None:
+def test_playback_replays_redo_stack_and_stops(board: Board) -> None:
     async def watch() -> list[int]:
         seen = []
         board.controller.toggle_replay()
@@ -36,7 +36,7 @@ def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Bo
     assert threading.active_count() == threads
 
 
-def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> None:
+def test_toggle_or_other_action_stops_playback(board: Board) -> None:
     async def twice() -> None:
         board.controller.player.interval = 60
         board.controller.toggle_replay()
@@ -54,7 +54,7 @@ def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> Non
     asyncio.run(twice())
 
 
-def test_the_buttons_stop_what_they_began(board: Board) -> None:
+def test_replay_button_toggles_playback(board: Board) -> None:
     panel = board.view.panels.open("inputs")
 
     async def watch() -> None:

@@ -1,4 +1,4 @@
-"""The diagram shows scores only for a resource that the user has pointed at."""
+"""Tests that the diagram shows scores only for the selected resource."""
 
 from hasim import Session
 from hasim.lab import Board
@@ -18,7 +18,7 @@ def test_scores_follow_the_selection_until_they_are_hidden() -> None:
     assert board.controller.selected == "vip"
     board.controller.selected = "web"
     assert get_title(board) == "Score of web"
-    board.view.cluster_widget.scores = {}  # as the page does
+    board.view.cluster_widget.scores = {}  # Simulate the front end hiding the scores.
     board.kill("httpd")
     assert get_title(board) == ""
 

@@ -1,4 +1,4 @@
-"""The time that an input let pass can be gone through event by event, in a branch of its own."""
+"""Tests for splitting a wait into single events on a new branch."""
 
 from dataclasses import fields
 from typing import Any
@@ -23,7 +23,7 @@ DEEDS: list[dict[str, Any]] = [
     {"wait": 7.5},
 ]
 UNSEEN = {"records", "agenda", "dormant", "number", "stacks"}
-"""Of a world, how its events are numbered and which monitors sleep: that depends on where inputs begin."""
+"""World fields that depend on the input boundaries, such as event numbers and dormant monitors."""
 
 
 def seen(session: Session) -> dict[str, Any]:
@@ -33,9 +33,7 @@ def seen(session: Session) -> dict[str, Any]:
 
 @settings(deadline=None, max_examples=15)
 @given(st.lists(st.sampled_from(DEEDS), min_size=1, max_size=3), st.sampled_from([{"settle": True}, {"wait": 45}]))
-def test_the_same_is_seen_however_the_time_is_divided(
-    interventions: list[dict[str, Any]], last: dict[str, Any]
-) -> None:
+def test_split_wait_preserves_records_and_state(interventions: list[dict[str, Any]], last: dict[str, Any]) -> None:
     session = Session("tutorial")
     for intervention in (*interventions, last):
         session.apply(intervention)
@@ -52,7 +50,7 @@ def test_the_same_is_seen_however_the_time_is_divided(
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_branch_waits_at_its_beginning_and_the_first_one_stays(lang: str) -> None:
+def test_split_creates_branch_and_leaves_original_unchanged(lang: str) -> None:
     verbs = BoardController(Session("tutorial", lang=lang), lang)
     verbs.kill("httpd", "node1")
     main, moment = verbs.session, len(verbs.session.history)
@@ -66,10 +64,10 @@ def test_the_branch_waits_at_its_beginning_and_the_first_one_stays(lang: str) ->
     verbs.seek_by(1)
     verbs.switch_branch(verbs.branches.names[0])
     verbs.split_last_wait()
-    assert name in verbs.outcome.error  # there is that branch already
+    assert name in verbs.outcome.error  # The branch already exists.
 
 
-def test_where_no_time_passed_nothing_is_begun() -> None:
+def test_split_without_elapsed_time_creates_no_branch() -> None:
     verbs = BoardController(Session("tutorial"), "en")
     verbs.split_last_wait()
     verbs.session.apply(KILL)

@@ -1,4 +1,4 @@
-"""Each click stands for the commands that a person would type."""
+"""Tests for the shell commands that Board actions run."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -29,17 +29,17 @@ from hasim.tools.equivalents.verbs import CRM, get_verb
         (lambda board: board.unmove("web"), "crm resource clear web"),
     ],
 )
-def test_the_verbs_are_crm_commands_on_a_node_that_answers(do: Callable[[BoardController], None], line: str) -> None:
+def test_actions_run_crm_commands_on_available_node(do: Callable[[BoardController], None], line: str) -> None:
     board = BoardController(Session("tutorial"), "en")
     do(board)
     assert board.session.history[0].input.to_json() == create_run_action("node1", line).data
 
 
-def test_a_verb_is_said_as_the_installed_crm_knows_it() -> None:
+def test_command_depends_on_crmsh_version() -> None:
     assert get_verb("resource.clear").format(CRM, {"target": "web"}, "1.1") == "crm resource unmove web"
 
 
-def test_a_class_that_types_pcs_clicks_pcs(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_actions_use_pcs_when_configured(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
     board = BoardController(Session("tutorial"), "en")
     board.standby("node2")
@@ -49,7 +49,7 @@ def test_a_class_that_types_pcs_clicks_pcs(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.parametrize(("cwd", "shown"), [("/root", "~"), ("/etc/httpd", "httpd"), ("/", "/")])
-def test_a_command_is_shown_with_the_prompt_of_its_shell(cwd: str, shown: str) -> None:
+def test_command_description_includes_shell_prompt(cwd: str, shown: str) -> None:
     here: Any = SimpleNamespace(machines={"node1": SimpleNamespace(shell=SimpleNamespace(cwd=cwd))})
     assert (
         create_run_action("node1", "crm resource cleanup web").describe(here)
@@ -57,7 +57,7 @@ def test_a_command_is_shown_with_the_prompt_of_its_shell(cwd: str, shown: str) -
     )
 
 
-def test_a_power_button_is_a_fault_with_words() -> None:
+def test_power_action_is_fault_with_translated_note() -> None:
     assert create_power_action("node1", False, "en").data == {"fault": "power-off", "node": "node1"}
     assert create_power_action("node1", True, "ja").note == "（node1 の電源を入れる）"
 
@@ -77,7 +77,7 @@ primitive unit systemd:chronyd
 primitive address ocf:heartbeat:IPaddr2 params ip=192.168.0.210
 property stonith-enabled=false no-quorum-policy=ignore
 """
-"""Resources that live by a file, a process with a pid file, a unit and an address."""
+"""Resources that are backed by a state file, a PID file, a systemd unit, and an IP address."""
 
 
 @pytest.fixture(scope="module")
@@ -87,7 +87,7 @@ def daemons() -> Session:
     return session
 
 
-def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> None:
+def test_break_command_depends_on_resource_type(daemons: Session) -> None:
     node = {name: nodes[0] for name, nodes in daemons.running().items()}
     lines = {name: build_break_command(element(daemons, name), node[name], daemons.world) for name in node}
     assert lines == {
@@ -98,7 +98,7 @@ def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> No
     }
 
 
-def test_what_a_resource_lives_by_is_taken_away(daemons: Session) -> None:
+def test_break_command_stops_resource(daemons: Session) -> None:
     for name, nodes in daemons.running().items():
         session = daemons.fork(name)
         line = build_break_command(element(session, name), nodes[0], session.world)
@@ -109,14 +109,14 @@ def test_what_a_resource_lives_by_is_taken_away(daemons: Session) -> None:
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_apache_is_killed_by_the_pid_file_that_its_configuration_names(dialect: str) -> None:
+def test_apache_is_killed_using_configured_pid_file(dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
     line = build_break_command(element(session, "httpd"), "node1", session.world)
     assert line == "kill -9 $(cat /var/run/httpd/httpd.pid)"
     assert build_break_command(element(session, "httpd"), "node2", session.world) is None
 
 
-def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:
+def test_signal_command_disambiguates_processes_with_same_name() -> None:
     session = Session("two-servers")
     machine = session.world.machines["node1"]
     assert (
@@ -148,7 +148,7 @@ def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:
         ("", []),
     ],
 )
-def test_a_cell_is_split_where_a_shell_would_start_a_new_command(cell: str, expected: list[str]) -> None:
+def test_split_commands_follows_shell_syntax(cell: str, expected: list[str]) -> None:
     assert split_commands(cell) == expected
 
 

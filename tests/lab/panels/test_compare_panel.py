@@ -1,4 +1,4 @@
-"""Two branches side by side: all that differs is named, and nothing else."""
+"""Tests for comparing two branches."""
 
 import sys
 from unittest.mock import patch
@@ -22,13 +22,13 @@ DEEDS = (
 )
 
 
-def test_a_session_does_not_differ_from_itself_or_its_fork(start: Session) -> None:
+def test_identical_sessions_have_no_differences(start: Session) -> None:
     assert diff_sessions(start, start, "en") == []
     assert diff_sessions(start, start.fork("twin"), "en") == []
 
 
 @pytest.mark.parametrize(("kind", "interventions"), DEEDS, ids=[kind for kind, _ in DEEDS])
-def test_what_was_done_in_one_is_named(start: Session, kind: str, interventions: list[dict[str, object]]) -> None:
+def test_change_is_detected_symmetrically(start: Session, kind: str, interventions: list[dict[str, object]]) -> None:
     other = start.fork("other")
     for intervention in interventions:
         other.apply(intervention)
@@ -41,7 +41,7 @@ def test_what_was_done_in_one_is_named(start: Session, kind: str, interventions:
     }
 
 
-def test_a_changed_statement_is_shown_as_crm_shows_it(start: Session) -> None:
+def test_configuration_difference_uses_crm_syntax(start: Session) -> None:
     other = start.fork("other")
     other.run("node1", "crm configure property no-quorum-policy=stop")
     (found,) = [each for each in diff_sessions(start, other, "en") if each.kind == "configuration"]
@@ -52,7 +52,7 @@ def test_a_changed_statement_is_shown_as_crm_shows_it(start: Session) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: str) -> None:
+def test_panel_highlights_differences_between_branches(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     board.controller.fork_branch("what if")
     board.standby("node1")
@@ -69,7 +69,7 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
     assert not plot.call_args.kwargs["highlight"]
 
 
-def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_comparison_falls_back_to_text_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     board.controller.fork_branch("other")
     monkeypatch.setitem(sys.modules, "matplotlib", None)
     html = board.view.panels.open("compare")._shown.value
@@ -77,7 +77,7 @@ def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyP
     assert "httpd runs on node1" in html
 
 
-def test_one_branch_alone_is_not_compared(board: Board) -> None:
+def test_single_branch_shows_notice(board: Board) -> None:
     assert "only one branch" in board.view.panels.open("compare")._shown.value
 
 

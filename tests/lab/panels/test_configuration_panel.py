@@ -1,4 +1,4 @@
-"""Editing the configuration on the Board: a preview first, then one step that a session file can carry."""
+"""Tests for editing, previewing, and applying the configuration on the Board."""
 
 import pytest
 
@@ -18,7 +18,7 @@ def edit(panel: ConfigurationPanel, old: str, new: str) -> None:
     panel._text.value = panel._text.value.replace(old, new)
 
 
-def test_nothing_is_stored_before_a_preview_and_apply(board: Board) -> None:
+def test_edit_is_stored_only_after_preview_and_apply(board: Board) -> None:
     panel = opened(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     assert panel._apply.disabled
@@ -33,7 +33,7 @@ def test_nothing_is_stored_before_a_preview_and_apply(board: Board) -> None:
     assert panel._apply.disabled
 
 
-def test_applying_is_one_undo_and_inputs_of_the_session(board: Board) -> None:
+def test_apply_is_recorded_as_single_undo_step(board: Board) -> None:
     panel = opened(board)
     edit(panel, "group web vip httpd", "group web vip httpd meta target-role=Stopped")
     panel._preview.click()
@@ -50,7 +50,7 @@ def test_applying_is_one_undo_and_inputs_of_the_session(board: Board) -> None:
     assert "target-role" not in panel._text.value
 
 
-def test_what_is_refused_cannot_be_applied_and_the_text_stays(board: Board) -> None:
+def test_invalid_edit_disables_apply_and_keeps_text(board: Board) -> None:
     panel = opened(board)
     edit(panel, "group web", "grupe web")
     panel._preview.click()
@@ -62,7 +62,7 @@ def test_what_is_refused_cannot_be_applied_and_the_text_stays(board: Board) -> N
     assert panel._found.value == ""
 
 
-def test_an_edit_after_the_preview_needs_another_one(board: Board) -> None:
+def test_edit_after_preview_disables_apply(board: Board) -> None:
     panel = opened(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     panel._preview.click()
@@ -70,7 +70,7 @@ def test_an_edit_after_the_preview_needs_another_one(board: Board) -> None:
     assert panel._apply.disabled
 
 
-def test_an_edited_text_survives_what_happens_meanwhile(board: Board) -> None:
+def test_unsaved_edit_survives_cluster_changes(board: Board) -> None:
     panel = opened(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     board.kill("httpd", "node1")
@@ -85,7 +85,7 @@ def test_an_edited_text_survives_what_happens_meanwhile(board: Board) -> None:
     assert "standby=off" in panel._text.value
 
 
-def test_the_xml_view_is_edited_in_the_same_way(board: Board) -> None:
+def test_xml_can_be_edited_and_applied(board: Board) -> None:
     panel = opened(board)
     panel._form.value = "xml"
     edit(panel, 'name="migration-threshold" value="3"', 'name="migration-threshold" value="2"')
@@ -95,7 +95,7 @@ def test_the_xml_view_is_edited_in_the_same_way(board: Board) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_without_a_cluster_there_is_nothing_to_edit(lang: str) -> None:
+def test_editing_is_disabled_without_cluster(lang: str) -> None:
     board = Board(Session("bare", dialect="1.1"), lang=lang)
     panel = opened(board)
     assert panel._text.value == ""

@@ -1,4 +1,4 @@
-"""The event log on the Board: filters, and the way from an event to its moment."""
+"""Tests for filtering and navigating the Board's event log."""
 
 import pytest
 
@@ -24,7 +24,7 @@ def panel(board: Board) -> EventsPanel:
 
 
 def shown(panel: EventsPanel) -> int:
-    """How many rows there are."""
+    """Return the number of displayed rows."""
     return int(panel._table.html.count("data-value"))
 
 
@@ -42,7 +42,9 @@ def shown(panel: EventsPanel) -> int:
         ({"text": "no such words"}, lambda record: False),
     ],
 )
-def test_events_pass_all_filters(board: Board, panel: EventsPanel, filters: dict[str, str], passes: object) -> None:
+def test_filters_select_matching_events(
+    board: Board, panel: EventsPanel, filters: dict[str, str], passes: object
+) -> None:
     for name, value in filters.items():
         panel._filters[name].value = value
     records = board.session.records()
@@ -54,7 +56,7 @@ def test_events_pass_all_filters(board: Board, panel: EventsPanel, filters: dict
     assert f"{len(chosen)} of {len(records)} events" in panel._table.html
 
 
-def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: EventsPanel) -> None:
+def test_event_click_seeks_and_marks_later_events_undone(board: Board, panel: EventsPanel) -> None:
     every = list(iter_event_rows(board.session))
     first = next(each for each in every if each.record.kind == "fail-count")
     panel._table.hear({"value": str(first.moment)})
@@ -69,6 +71,6 @@ def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: E
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_events_are_told_in_the_learners_language(start: Session, lang: str) -> None:
+def test_events_use_board_language(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     assert {"en": "fail count of httpd", "ja": "フェイルカウント"}[lang] in board.view.panels.open("events")._table.html

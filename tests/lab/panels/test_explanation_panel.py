@@ -1,4 +1,4 @@
-"""The Board answers "why?": bills that add up, the statement behind each line, and what stops a resource."""
+"""Tests for the explanation panel, its score breakdowns, and its remedies."""
 
 import re
 from html import unescape
@@ -37,7 +37,7 @@ def plain(html: str) -> str:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_failure_behind_a_move_is_on_the_bill_with_its_statement(failed_over: Session, lang: str) -> None:
+def test_breakdown_shows_failure_and_source_statement(failed_over: Session, lang: str) -> None:
     text = plain(render_answer(failed_over, "vip", lang))
     assert describe_fact(CauseDetail.of("threshold", count=3, threshold=3), lang) in text
     assert "rsc_defaults rsc-options: resource-stickiness=INFINITY migration-threshold=3" in text
@@ -45,7 +45,7 @@ def test_the_failure_behind_a_move_is_on_the_bill_with_its_statement(failed_over
     assert text.count("group web vip httpd") >= 1
 
 
-def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) -> None:
+def test_panel_refreshes_only_while_open(start: Session) -> None:
     board = Board(start.fork("test"))
     asked: list[str] = []
     board.why("httpd")
@@ -63,7 +63,7 @@ def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) ->
     assert asked == ["refresh"]
 
 
-def test_a_panel_that_fails_says_so(start: Session) -> None:
+def test_refresh_error_is_shown_until_next_success(start: Session) -> None:
     board = Board(start.fork("test"))
     board.why("httpd")
 
@@ -89,9 +89,7 @@ def test_a_panel_that_fails_says_so(start: Session) -> None:
         ),
     ],
 )
-def test_what_stops_a_resource_is_named_with_its_statement(
-    start: Session, line: str, said: str, statement: str
-) -> None:
+def test_stopped_resource_shows_cause_and_statement(start: Session, line: str, said: str, statement: str) -> None:
     session = start.fork("test")
     session.run("node1", line)
     session.settle()
@@ -101,7 +99,7 @@ def test_what_stops_a_resource_is_named_with_its_statement(
     assert statement in shown.partition("Possible fixes:")[0]
 
 
-def test_without_a_gateway_the_rule_is_named(start: Session) -> None:
+def test_lost_gateway_shows_location_rule(start: Session) -> None:
     session = start.fork("test")
     session.fault("host-down", host="192.168.0.1")
     session.settle()
@@ -111,7 +109,7 @@ def test_without_a_gateway_the_rule_is_named(start: Session) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_without_a_cluster_there_is_nothing_to_ask(lang: str) -> None:
+def test_panel_opens_without_cluster(lang: str) -> None:
     session = Session("bare", dialect="1.1")
     assert render_answer(session, None, lang)
     board = Board(session, lang=lang)
@@ -119,14 +117,14 @@ def test_without_a_cluster_there_is_nothing_to_ask(lang: str) -> None:
     assert board.view.panels.open("why").widget in board.view.panels._pages["why"].children
 
 
-def test_options_are_found_where_they_are_set(start: Session) -> None:
+def test_statement_index_finds_source_of_option(start: Session) -> None:
     origins = StatementIndex(start.cib())  # type: ignore[arg-type]
     assert origins.find_by_option("migration-threshold", "ping:0").startswith("rsc_defaults")
     assert origins.find_by_option("no-such-option", "vip") == ""
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_line_leads_to_its_statement_in_the_configuration_around_it(failed_over: Session, lang: str) -> None:
+def test_source_statement_is_highlighted_in_context(failed_over: Session, lang: str) -> None:
     html = render_answer(failed_over, "vip", lang)
     assert "<b>migration-threshold=3</b>" in html
     before, _, after = html.partition("<b>migration-threshold=3</b>")
@@ -135,13 +133,13 @@ def test_a_line_leads_to_its_statement_in_the_configuration_around_it(failed_ove
     assert "property" in context
 
 
-def test_the_chosen_node_comes_first(failed_over: Session) -> None:
+def test_assigned_node_is_listed_first(failed_over: Session) -> None:
     heads = re.findall(r'hasim-bill"[^>]*><b>(.*?)</b>', render_answer(failed_over, "vip", "en"))
     assert [head.split(":")[0] for head in heads] == ["vip on node2", "vip on node1"]
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Session, lang: str) -> None:
+def test_remedy_can_be_applied_in_place_or_on_branch(failed_over: Session, lang: str) -> None:
     board = Board(failed_over.fork("test"), lang=lang, autosave=False)
     board.why("httpd")
     view = board.view.panels.open("why")._remedies
@@ -164,7 +162,7 @@ def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Sess
     assert board.controller.outcome.error == ""
 
 
-def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
+def test_remedy_powers_on_target_node(start: Session) -> None:
     board = Board(start.fork("test"), autosave=False)
     board.power("node2", on=False)
     board.why("httpd")
@@ -175,8 +173,8 @@ def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
     assert "httpd is already running or about to start on node2" in plain(view._page.value)
 
 
-def test_in_japanese_nothing_is_left_in_english() -> None:
-    """What stands in the brackets ［］ are the scheduler's own words, as in its logs."""
+def test_japanese_explanations_contain_no_english() -> None:
+    """Text in full-width brackets is quoted from the scheduler's log, and is not translated."""
     for name, cib in corpus().items():
         for resource in list_primitives(cib, NOW):
             found = compare_scores(cib, NOW, resource)
@@ -188,7 +186,7 @@ def test_in_japanese_nothing_is_left_in_english() -> None:
                 assert find_english(re.sub("［.*?］", "", text)) == [], (name, text)
 
 
-def test_every_reason_of_the_scheduler_is_known() -> None:
+def test_every_scheduler_reason_has_message_key() -> None:
     for cib in corpus().values():
         for action in schedule(cib, NOW).actions:
             assert not action.reason or get_reason_key(action.reason), action.reason
@@ -197,9 +195,7 @@ def test_every_reason_of_the_scheduler_is_known() -> None:
 @pytest.mark.parametrize(
     ("tools", "line"), [("crm", "crm resource cleanup httpd"), ("pcs", "pcs resource cleanup httpd")]
 )
-def test_the_answer_speaks_the_tools_of_the_class(
-    start: Session, tools: str, line: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_remedies_use_configured_tool(start: Session, tools: str, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", tools)
     board = Board(start.fork("test"), autosave=False)
     for node in ("node1", "node2"):
@@ -215,7 +211,7 @@ def test_the_answer_speaks_the_tools_of_the_class(
     assert all(each.startswith(line) for each in typed)
 
 
-def test_explains_the_requested_name_until_another_resource_is_selected(failed_over: Session) -> None:
+def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
     panel = board.view.panels.open("why")
     assert "httpd reached its migration threshold on node1" in plain(panel._answer.value)

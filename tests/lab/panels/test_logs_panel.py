@@ -1,4 +1,4 @@
-"""The logs of the machines on the Board."""
+"""Tests for the Board's log viewer."""
 
 import pytest
 
@@ -18,7 +18,7 @@ def panel(board: Board) -> LogsPanel:
     return found
 
 
-def test_the_journal_and_every_log_file_can_be_read(board: Board, panel: LogsPanel) -> None:
+def test_journal_and_all_log_files_are_readable(board: Board, panel: LogsPanel) -> None:
     for node in board.session.nodes:
         panel._node.value = node
         machine = board.session.world.machines[node]
@@ -30,7 +30,7 @@ def test_the_journal_and_every_log_file_can_be_read(board: Board, panel: LogsPan
     assert "/var/log/cluster/corosync.log" in dict(panel._file.options)
 
 
-def test_what_the_last_step_added_is_marked_until_the_next(board: Board, panel: LogsPanel) -> None:
+def test_lines_from_last_step_are_highlighted(board: Board, panel: LogsPanel) -> None:
     before = str(board.session.world.machines["node1"].journal)
     board.kill("httpd", "node1")
     added = str(board.session.world.machines["node1"].journal).removeprefix(before).splitlines()
@@ -40,7 +40,7 @@ def test_what_the_last_step_added_is_marked_until_the_next(board: Board, panel: 
     assert 'class="hasim-new"' not in panel._shown.html
 
 
-def test_lines_are_filtered(panel: LogsPanel, board: Board) -> None:
+def test_text_filter_is_case_insensitive(panel: LogsPanel, board: Board) -> None:
     board.kill("httpd", "node1")
     panel._text.value = "TRANSITION"
     lines = str(board.session.world.machines["node1"].journal).splitlines()
@@ -50,7 +50,7 @@ def test_lines_are_filtered(panel: LogsPanel, board: Board) -> None:
     assert "No lines match." in panel._shown.html
 
 
-def test_who_does_not_follow_keeps_what_is_shown(panel: LogsPanel, board: Board) -> None:
+def test_view_is_frozen_while_follow_is_off(panel: LogsPanel, board: Board) -> None:
     panel._follow.value = False
     shown = panel._shown.html
     board.kill("httpd", "node1")
@@ -59,7 +59,7 @@ def test_who_does_not_follow_keeps_what_is_shown(panel: LogsPanel, board: Board)
     assert panel._shown.html != shown
 
 
-def test_the_disk_of_a_machine_that_is_off_can_still_be_read(panel: LogsPanel, board: Board) -> None:
+def test_log_files_of_powered_off_node_are_readable(panel: LogsPanel, board: Board) -> None:
     panel._file.value = "/var/log/cluster/corosync.log"
     board.power("node1", False)
     assert "its disk" in panel._shown.html

@@ -16,7 +16,7 @@ def httpd(board: Board) -> list[str]:
     return board.session.running()["httpd"]
 
 
-def test_the_slider_moves_along_the_history_and_keeps_the_future(board: Board) -> None:
+def test_slider_seeks_without_discarding_later_steps(board: Board) -> None:
     for _ in range(3):
         board.kill("httpd", "node1")
     slider = board.view.panels.open("inputs")._slider
@@ -29,7 +29,7 @@ def test_the_slider_moves_along_the_history_and_keeps_the_future(board: Board) -
     assert board.session.world is after
 
 
-def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> None:
+def test_branches_have_independent_undo_history(board: Board) -> None:
     main = board.session
     board.kill("httpd", "node1")
     board.kill("httpd", "node1")
@@ -52,7 +52,7 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
 
 
 @pytest.mark.parametrize(("name", "why"), [(" ", "Enter a name for the branch"), ("main", "already")])
-def test_a_branch_needs_a_name_of_its_own(board: Board, name: str, why: str) -> None:
+def test_blank_or_duplicate_branch_name_is_rejected(board: Board, name: str, why: str) -> None:
     board.controller.fork_branch(name)
     assert why in board.controller.outcome.error
     assert board.controller.branches.names == ("main",)
@@ -66,7 +66,7 @@ def test_node_menu_cuts_and_heals_any_link_of_a_larger_cluster() -> None:
     assert not board.session.world.network.cuts
 
 
-def test_tab_widget_and_controller_follow_each_other(board: Board) -> None:
+def test_tab_widget_and_controller_stay_in_sync(board: Board) -> None:
     tabs = board.view.panels._tabs
     assert (board.controller.tab, tabs.titles) == (
         "plots",
@@ -91,13 +91,13 @@ def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, la
     assert [state["description"] for state in disabled if not state["tooltip"]] == []
 
 
-def test_clicks_with_an_open_panel_make_no_new_widgets(board: Board) -> None:
+def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
     def click() -> None:
         board.standby("node1")
         board.undo()
 
     def grown(key: str) -> int:
-        """How many widgets come with another click and another opening of a panel that was open before."""
+        """Return the number of widgets created by repeating an action and reopening the panel."""
         board.view.panels.open(key)
         click()
         before = len(widget._instances)

@@ -31,7 +31,7 @@ def test_plot_follows_each_step_and_undo(board: Board) -> None:
     assert request_plot(board)["src"] == before["src"]
 
 
-def test_nothing_is_drawn_until_the_page_asks(board: Board) -> None:
+def test_plot_is_rendered_only_on_request(board: Board) -> None:
     with patch.object(board.view.plots, "_render") as render:
         board.standby("node1")
     render.assert_not_called()

@@ -1,4 +1,4 @@
-"""The dialogs that save, open and import, and the import form without a Board."""
+"""Tests for the save, open, and import dialogs, and for the standalone import form."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def board(request: pytest.FixtureRequest) -> Board:
 
 
 def content(html: str) -> tuple[str, str]:
-    """(name, content) of the file behind a download link."""
+    """Return the name and content of the file in a download link."""
     found = re.search(r'href="data:[^"]*;base64,([^"]*)" download="([^"]*)"', html)
     assert found is not None
     return found[2], b64decode(found[1]).decode()
@@ -35,13 +35,13 @@ def opened(board: Board, key: str) -> Any:
     return board.view.panels.open(key)
 
 
-def test_the_session_can_be_downloaded_as_it_is_now(board: Board) -> None:
+def test_download_contains_current_session(board: Board) -> None:
     panel = opened(board, "save")
     board.power("node1", False)
     assert content(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
 
 
-def test_a_link_leads_another_board_to_the_same_place(board: Board) -> None:
+def test_link_restores_session_on_another_board(board: Board) -> None:
     board.power("node1", False)
     panel = opened(board, "save")
     panel._make_link()
@@ -53,10 +53,10 @@ def test_a_link_leads_another_board_to_the_same_place(board: Board) -> None:
     assert other.session.nodes == board.session.nodes
     assert kernel.get_session() is other.session
     board.undo()
-    assert panel._link.layout.display == "none"  # it was of another moment
+    assert panel._link.layout.display == "none"  # The link is stale after the undo.
 
 
-def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
+def test_oversized_link_shows_error(board: Board) -> None:
     for number in range(30):
         board.session.write("node1", "/root/x", str([hash((number, each)) for each in range(60)]))
     board.controller.refresh()
@@ -66,7 +66,7 @@ def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
     assert 'role="alert"' in panel._hint.value
 
 
-def test_a_report_has_the_predictions(board: Board) -> None:
+def test_report_includes_predictions(board: Board) -> None:
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
     board.controller.prediction_log.reveal(board.session)
@@ -78,7 +78,7 @@ def test_a_report_has_the_predictions(board: Board) -> None:
     assert {"en": "1 of 1 correct", "ja": "1 問中 1 問正解"}[board.lang] in page
 
 
-def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
+def test_opened_file_replaces_nodes(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
     panel = opened(board, "save")
@@ -99,7 +99,7 @@ def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
         '{"hasim": 1}\n{"at": "nobody", "run": "ls"}',
     ],
 )
-def test_what_cannot_be_opened_changes_nothing(board: Board, text: str) -> None:
+def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None:
     session = board.session
     panel = opened(board, "save")
     panel._paste.value = text
@@ -108,13 +108,13 @@ def test_what_cannot_be_opened_changes_nothing(board: Board, text: str) -> None:
     assert board.session is session
 
 
-def test_a_file_that_is_no_text_is_told(board: Board) -> None:
+def test_binary_upload_shows_error(board: Board) -> None:
     panel = opened(board, "save")
     panel._uploaded({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
     assert 'role="alert"' in panel._note.value
 
 
-def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> None:
+def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
     panel = opened(board, "import")
     panel.box._text.value = OWN
     panel.box._on_paste()
@@ -130,7 +130,7 @@ def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> Non
     assert view.failcounts["sap"]
 
 
-def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: Board) -> None:
+def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
     session = board.session
     panel = opened(board, "import")
     panel.box.load(STATIC)
@@ -148,7 +148,7 @@ def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: 
 
 
 @pytest.mark.parametrize(("text", "said"), [("totem {\n}\n", "corosync.conf"), ("<cib", "XML"), (" ", "")])
-def test_what_is_no_configuration_is_said(board: Board, text: str, said: str) -> None:
+def test_invalid_configuration_shows_error(board: Board, text: str, said: str) -> None:
     panel = opened(board, "import")
     panel.box._text.value = text
     panel.box._on_paste()
@@ -156,7 +156,7 @@ def test_what_is_no_configuration_is_said(board: Board, text: str, said: str) ->
     assert said in panel.box._told.value
 
 
-def test_bring_makes_a_board_below_the_box(tmp_path: Path) -> None:
+def test_import_cluster_shows_board_below_form(tmp_path: Path) -> None:
     file = tmp_path / "my.xml"
     file.write_text(OWN, encoding="utf-8")
     for source in (file, str(file), OWN):
@@ -170,7 +170,7 @@ def test_bring_makes_a_board_below_the_box(tmp_path: Path) -> None:
     assert made.board.session.nodes == ("one",)
 
 
-def test_bring_alone_waits_for_something(tmp_path: Path) -> None:
+def test_import_cluster_has_no_board_without_live_configuration(tmp_path: Path) -> None:
     assert import_cluster(lang="en").board is None
     assert import_cluster(STATIC, lang="en").board is None
     with pytest.raises(OSError, match="missing"):

@@ -1,4 +1,4 @@
-"""The kernel side of the terminal panes."""
+"""Tests for the kernel side of the terminal panes."""
 
 from typing import Any
 

@@ -9,7 +9,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("edition", ["en", "en-pcs"])]
 
 
-def test_outage_is_half_an_interval_on_average_and_at_most_one(lessons: LessonRunner, edition: str) -> None:
+def test_outage_averages_half_and_peaks_at_one_interval(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "20-tuning.ipynb")
     (table,) = (cell.outputs[0].data["text/plain"] for cell in notebook.cells if cell.id == "sweep")
     rows = [[float(value) for value in line.split()] for line in table.splitlines()[2:]]
@@ -21,7 +21,7 @@ def test_outage_is_half_an_interval_on_average_and_at_most_one(lessons: LessonRu
     assert "not running on any node" in get_cell_output(notebook, "two-crashes")
 
 
-def test_agent_is_idempotent_and_a_failed_stop_blocks_it(lessons: LessonRunner, edition: str) -> None:
+def test_agent_is_idempotent_and_failed_stop_blocks_resource(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "21-ocf-agent.ipynb")
     assert re.findall(r"(?m)^\w+: (\d)$", get_cell_output(notebook, "by-hand")) == list("7000007")
     assert get_cell_output(notebook, "crash").rstrip(".\n").endswith(" is 1")

@@ -1,4 +1,4 @@
-"""What the living picture is told: a film of what is new, or a still of where one went back to."""
+"""Tests for the animation data that is sent to the cluster view."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_first_frame_of_a_long_command_does_not_show_its_end(board: Board) -> No
     assert gc.isenabled()
 
 
-def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
+def test_step_is_animated_and_undo_is_not(board: Board) -> None:
     assert board.view.cluster_widget.view_data["skip_animation"]
     board.kill("httpd", "node1")
     shown = board.view.cluster_widget.view_data
@@ -43,7 +43,7 @@ def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
     assert board.view.cluster_widget.view_data["frames"] == shown["frames"]
 
 
-def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) -> None:
+def test_first_frame_is_sent_before_animation_is_complete(board: Board) -> None:
     seen: list[tuple[int, bool, str]] = []
 
     def follow(event: dict[str, object]) -> None:
@@ -58,9 +58,7 @@ def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) ->
     assert text == same != ""
 
 
-def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
-    start: Session, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_animation_error_is_shown_and_step_still_completes(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     board = Board(start.fork(""))
 
     def broken(*_: object) -> None:
@@ -76,9 +74,7 @@ def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_after_undo(
-    start: Session, lang: str
-) -> None:
+def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     assert board.view.cluster_widget.view_data["labels"]["hint"] == translate("live.hint", lang)
     for node in ("node1", "node2"):

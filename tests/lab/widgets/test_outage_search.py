@@ -1,4 +1,4 @@
-"""What takes the Board's cluster down: found in small steps beside everything else, and played in a branch."""
+"""Tests for the Board's background outage search."""
 
 import asyncio
 from collections.abc import Callable
@@ -14,19 +14,19 @@ from hasim.session import Session
 
 
 async def until(true: Callable[[], object]) -> None:
-    """Wait for something that happens for certain; the limit only ends a test that would hang."""
+    """Wait until a condition is true. The timeout only prevents the test from hanging."""
     async with asyncio.timeout(600):
         while not true():
             await asyncio.sleep(0)
 
 
 def searched(board: Board, enough: int) -> None:
-    """Press the button, and stop when so many findings are there."""
+    """Start the search, and stop it after the given number of findings."""
 
     async def search() -> None:
         board.view._handle_input({"key": "x"})
         assert board.view.outage_search.search is not None
-        assert board.view.outage_search.search.analysis is None  # the click itself is over before the search begins
+        assert board.view.outage_search.search.analysis is None  # The handler returns before the search starts.
         await until(lambda: len(rows(board)) >= enough)
         board.view.outage_search.toggle()
         assert not board.view.outage_search.search.is_running
@@ -35,7 +35,7 @@ def searched(board: Board, enough: int) -> None:
 
 
 def rows(board: Board) -> list[Any]:
-    """The findings on the screen: a text and a button each."""
+    """Return the text and the button of each displayed finding."""
     box = board.view.outage_search._box
     return [each.children for each in box._found.children] if box is not None else []
 
@@ -46,7 +46,7 @@ def stands(board: Board) -> str:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_findings_come_with_their_cause_and_the_session_is_left_alone(start: Session, lang: str) -> None:
+def test_findings_include_cause_and_leave_session_unchanged(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     searched(board, 1)
     assert board.session.world is start.world
@@ -57,14 +57,14 @@ def test_findings_come_with_their_cause_and_the_session_is_left_alone(start: Ses
     assert translate("check.why.unfenced", lang, blind=names) in text
 
 
-def test_a_finding_is_played_in_a_branch_and_the_way_back_leaves_no_trace(board: Board) -> None:
+def test_finding_is_replayed_on_temporary_branch(board: Board) -> None:
     searched(board, 1)
     before = board.session
     rows(board)[0][1].click()
     assert board.session is not before
     assert [["node1", "node2"]] * 2 == [board.session.running()[name] for name in ("vip", "httpd")]
     assert "node1" in board.view.animator.animation.summary
-    board.undo()  # one step, as everything that is done on the Board
+    board.undo()  # The replay is a single undo step.
     assert ["node1"] == board.session.running()["vip"]
     assert board.view.outage_search._box is not None
     board.view.outage_search._box._back.click()
@@ -72,7 +72,7 @@ def test_a_finding_is_played_in_a_branch_and_the_way_back_leaves_no_trace(board:
     assert ("main",) == board.controller.branches.names
 
 
-def test_a_finding_is_about_the_moment_of_the_search(board: Board) -> None:
+def test_finding_is_replayed_from_state_at_search_time(board: Board) -> None:
     searched(board, 1)
     board.standby("node1")
     assert "09:00:00" in stands(board)
@@ -80,7 +80,7 @@ def test_a_finding_is_about_the_moment_of_the_search(board: Board) -> None:
     assert ["node1", "node2"] == board.session.running()["httpd"]
 
 
-def test_a_stopped_search_goes_on_where_it_was(board: Board) -> None:
+def test_stopped_search_can_be_resumed(board: Board) -> None:
     searched(board, 1)
     hunt = board.view.outage_search.search
     assert hunt is not None
@@ -96,7 +96,7 @@ def test_a_stopped_search_goes_on_where_it_was(board: Board) -> None:
     assert done == hunt.analysis.failover_table[: len(done)]
 
 
-def test_the_failover_table_is_one_click_away(board: Board) -> None:
+def test_failover_table_can_be_shown(board: Board) -> None:
     searched(board, 1)
     box = board.view.outage_search._box
     assert box is not None
@@ -104,7 +104,7 @@ def test_the_failover_table_is_one_click_away(board: Board) -> None:
     assert "<td>node1 loses power</td><td>to node2, 3 s</td>" in box._effects.value
 
 
-def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
+def test_search_is_unavailable_while_result_is_hidden(board: Board) -> None:
     searched(board, 1)
     page = board.view.panels._pages["outages"]
     board.view.panels.open("outages")
@@ -116,7 +116,7 @@ def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
     assert board.view.outage_search.search is None
 
 
-def test_an_error_stands_where_the_findings_do(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(_: Session) -> None:
         raise RuntimeError("the search stumbled")
 
@@ -131,7 +131,7 @@ def test_an_error_stands_where_the_findings_do(board: Board, monkeypatch: pytest
     assert "RuntimeError: the search stumbled" in stands(board)
 
 
-def test_without_a_service_there_is_nothing_to_take_down() -> None:
+def test_search_without_services_is_inconclusive() -> None:
     board = Board(Session("bare"))
 
     async def search() -> None:
@@ -145,7 +145,7 @@ def test_without_a_service_there_is_nothing_to_take_down() -> None:
     assert "INCONCLUSIVE" in stands(board)
 
 
-def test_a_cluster_that_no_single_fault_takes_down_is_told_so() -> None:
+def test_cluster_without_single_point_of_failure_passes() -> None:
     board = Board(parse_config(choose_cluster(1).text).create_session())
 
     async def search() -> None:

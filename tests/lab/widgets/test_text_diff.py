@@ -1,4 +1,4 @@
-"""What has changed between two texts."""
+"""Tests for line-based text diffs."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -9,14 +9,14 @@ TEXTS = st.lists(st.text("ab <&", max_size=4), max_size=8).map("\n".join)
 
 
 @given(TEXTS, TEXTS)
-def test_both_texts_can_be_read_out_of_their_difference(before: str, after: str) -> None:
+def test_both_texts_can_be_reconstructed_from_diff(before: str, after: str) -> None:
     lines = diff_lines(before, after)
     assert [each.text for each in lines if each.sign != "+"] == before.splitlines()
     assert [each.text for each in lines if each.sign != "-"] == after.splitlines()
     assert all(0 <= a < b <= len(each.text) for each in lines for a, b in each.marks)
 
 
-def test_a_changed_line_marks_what_differs() -> None:
+def test_changed_line_marks_differing_characters() -> None:
     assert diff_lines("keep\nvalue=3", "keep\nvalue=25") == [
         DiffLine(" ", "keep"),
         DiffLine("-", "value=3", ((6, 7),)),
@@ -24,7 +24,7 @@ def test_a_changed_line_marks_what_differs() -> None:
     ]
 
 
-def test_html_shows_signs_and_a_little_around_each_change() -> None:
+def test_html_shows_signs_and_context_lines() -> None:
     before = "\n".join(f"<{number}>" for number in range(20))
     shown = render_diff(diff_lines(before, before.replace("<10>", "<ten>")))
     assert "- &lt;<b>10</b>&gt;" in shown
