@@ -53,10 +53,10 @@ if TYPE_CHECKING:
     import networkx as nx
     import pandas as pd
 
+    from hasim.engine import EventRecord
     from hasim.explain import ScoreBreakdown
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
-    from hasim.linux.world import EventRecord
     from hasim.plotting.accessor import PlotAccessor
     from hasim.replay.timeline import Timeline, TimelineBuilder
 

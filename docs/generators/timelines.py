@@ -21,7 +21,7 @@ from hasim.cluster.status.records import (
     OperationStartRecord,
     PanicRecord,
 )
-from hasim.linux.world import EventRecord
+from hasim.engine import EventRecord
 from hasim.session import Session
 
 Data = dict[str, Any]

@@ -8,6 +8,7 @@ from typing import Any
 
 from hasim.cluster.daemons.daemon_state import NodeDaemonStates
 from hasim.cluster.sbd.disk import SbdDisk
+from hasim.engine import EventRecord
 from hasim.linux import mutable_world, world
 
 
@@ -54,7 +55,7 @@ class World(world.World):
     stub_agents: frozenset[str] = frozenset()
     imported_status: ImportedStatus = ImportedStatus()
     disks: Mapping[str, SbdDisk] = field(default_factory=dict)
-    setup_transitions: tuple[world.EventRecord, ...] = ()
+    setup_transitions: tuple[EventRecord, ...] = ()
     has_implicit_pcsd: bool = False
 
 

@@ -13,8 +13,8 @@ from hasim.cluster.status.http_client import OK, request_page
 from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
 from hasim.course.exercise import NoClusterError
+from hasim.engine import EventRecord
 from hasim.linux.time_formats import get_timezone
-from hasim.linux.world import EventRecord
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session

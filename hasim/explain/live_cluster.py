@@ -13,6 +13,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import this_with
+from hasim.engine import EventRecord
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_node
@@ -22,7 +23,6 @@ from hasim.i18n import format_list, translate
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import passes_firewalls
 from hasim.linux.time_formats import get_timezone
-from hasim.linux.world import EventRecord
 
 PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 

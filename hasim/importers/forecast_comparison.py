@@ -28,9 +28,9 @@ from hasim.cluster.status.records import (
 from hasim.core.failcount import LAST_PREFIX, PREFIX
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.engine import EventRecord
 from hasim.i18n import format_list, translate
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
-from hasim.linux.world import EventRecord
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.recorded_status import (
     find_agentless_resources,

@@ -6,16 +6,16 @@ import re
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
+from hasim.engine import on
 from hasim.linux.events import MachineBooted
-from hasim.linux.mutable_world import on
 from hasim.linux.power import power_off, power_reset
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.filesystem import FileSystem
     from hasim.linux.machine import Machine
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 ROOT, SYSRQ_TRIGGER = "/proc/sys", "/proc/sysrq-trigger"
 CONF, CONF_DIRECTORY = "/etc/sysctl.conf", "/etc/sysctl.d"

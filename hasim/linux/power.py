@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from hasim.engine import on
 from hasim.linux.events import BootCompletionDue, MachineBooted, MachineOff, NetworkChanged, ShutdownCheckDue
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.kernel_modules import list_boot_modules, with_modules
 from hasim.linux.log import syslog
 from hasim.linux.machine import LoginShell, Machine, PowerState, SELinuxMode
-from hasim.linux.mutable_world import on
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import list_boot_units
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 BOOT_MS = 25_000
 """The time from power-on until the enabled units are started."""

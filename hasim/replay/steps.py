@@ -25,7 +25,7 @@ from hasim.tools.runtime.shell_runner import CommandResult, run_line, write_file
 from hasim.util.execution_budget import BudgetExceeded, limit_execution, spend
 
 if TYPE_CHECKING:
-    from hasim.linux.world import EventRecord
+    from hasim.engine import EventRecord
 
 
 _EMPTY_RESULT = CommandResult("", "", 0)

@@ -17,8 +17,8 @@ from hasim.cluster.status.records import (
 )
 from hasim.core.scheduler import Decision, Transition
 from hasim.core.scheduler.transition import GraphAction
+from hasim.engine import EventRecord
 from hasim.i18n import translate
-from hasim.linux.world import EventRecord
 from hasim.session import Session
 from hasim.views.labels import abbreviate_list
 from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language

@@ -8,7 +8,7 @@ import pytest
 
 from hasim import Session
 from hasim.cluster.status.event_text import describe_kind, describe_record, list_kinds, translate_record
-from hasim.linux.world import EventRecord
+from hasim.engine import EventRecord
 from tests.support import DATA
 from tests.support.clusters import after, commit, fault, servers
 from tests.support.untranslated_text import find_english

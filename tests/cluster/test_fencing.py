@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Dialect, Element
-from hasim.cluster import EventRecord, Simulation, World, find_running, read_statuses, settle
+from hasim.cluster import Simulation, World, find_running, read_statuses, settle
 from hasim.cluster.fencing.devices import parse_host_map
 from hasim.cluster.live_cluster import LiveCluster
+from hasim.engine import EventRecord
 from tests.support.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
 
 BASE = """\

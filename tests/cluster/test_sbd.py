@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.linux.world import EventRecord
+from hasim.engine import EventRecord
 from tests.support.sbd import cluster, run
 
 DUMMY = "primitive d ocf:pacemaker:Dummy op monitor interval=10s"

@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from hasim.cluster import ScheduledEvent, Simulation, on
+from hasim.cluster import Simulation
+from hasim.engine import ScheduledEvent, on
 from tests.support.clusters import fault, servers, tutorial
 
 seen: list[tuple[int, str]] = []

@@ -1,12 +1,12 @@
 """OCF agents that are shell scripts on a simulated machine.
 
-The shell belongs to a higher layer, which installs itself with :func:`set_script_runner`.
+The shell belongs to a higher layer, so scripts are passed to it as a `ScriptRequest`.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
@@ -75,14 +75,11 @@ class ScriptRun:
     steps: int = 0
 
 
-ScriptRunner = Callable[[Simulation, str, ScriptCommand, Any], ScriptRun]
-"""A function ``(sim, node, command, continuation)``; the continuation is None for the first run."""
-_runners: list[ScriptRunner] = []
+class ScriptRequest(NamedTuple):
+    """A request to start a script or, with a ``continuation``, to resume it. The handler returns a `ScriptRun`."""
 
-
-def set_script_runner(runner: ScriptRunner) -> None:
-    """Set the function that runs agent scripts."""
-    _runners[:] = [runner]
+    command: ScriptCommand
+    continuation: Any = None
 
 
 class ScratchCluster(Simulation):
@@ -129,7 +126,7 @@ class ScriptAgent(ResourceAgent):
         command, before, continuation = call.progress or _Progress(_build_command(call), call.machine, None)
         if continuation is None and not call.machine.files.is_file(command.path):
             return ActionResult(NOT_INSTALLED, after=0)
-        run = _runners[0](call.sim, call.node, command, continuation)
+        run: ScriptRun = call.sim.request(ScriptRequest(command, continuation), call.node)
         charge(run.steps // _CHARGED_SHARE)
         if run.continuation is not None:
             return ActionPending(_RUNNING, run.delay, _Progress(command, before, run.continuation))
@@ -208,7 +205,7 @@ def _run_on_copy(machine: Machine, command: ScriptCommand) -> ScriptRun:
     for cached_command, cached_machine, run in tuple(_recent_runs):
         if cached_command == command and _is_equivalent(machine, cached_machine):
             return run
-    run = _runners[0](ScratchCluster(machine), machine.name, command, None)
+    run: ScriptRun = ScratchCluster(machine).request(ScriptRequest(command), machine.name)
     _recent_runs.appendleft((command, machine, run))
     return run
 

@@ -12,11 +12,10 @@ from hasim.cluster.daemons.daemon_log import log_corosync
 from hasim.cluster.daemons.daemon_state import CorosyncState, NodeDaemonStates, update_stack
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import MachineOff, NetworkChanged, ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted
 from hasim.linux.log import syslog
-from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 STARTUP = 400

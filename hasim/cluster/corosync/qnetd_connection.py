@@ -17,6 +17,7 @@ from hasim.cluster.corosync.votequorum import recalculate_quorum
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_state import update_stack
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import (
     MachineOff,
     NetworkChanged,
@@ -25,9 +26,7 @@ from hasim.linux.events import (
     ProcessStarted,
 )
 from hasim.linux.log import syslog
-from hasim.linux.mutable_world import on
 from hasim.linux.process import find_pids, finish
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 STARTUP = 100

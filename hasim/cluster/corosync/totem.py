@@ -18,10 +18,9 @@ from hasim.cluster.daemons.daemon_log import log_corosync
 from hasim.cluster.daemons.daemon_state import CorosyncState, KnownPeer, update_stack
 from hasim.cluster.status.records import MembershipRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.mutable_world import on
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 LEAVE = 60

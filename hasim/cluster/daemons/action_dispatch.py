@@ -23,8 +23,7 @@ from hasim.cluster.remote.router_node import find_router_node, is_linked
 from hasim.cluster.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.cluster.world import Simulation
 from hasim.core.scheduler.transition import GraphAction
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
 MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})

@@ -20,10 +20,9 @@ from hasim.cluster.daemons.operation_history import describe_rc
 from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.fencing.state import FenceOperation, FencePhase
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.services.exec_lines import EXEC_FAILED, run_command
 from hasim.linux.time_formats import to_local_time
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 SENT = 10

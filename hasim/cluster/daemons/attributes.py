@@ -22,8 +22,7 @@ from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.remote.router_node import find_router_node, is_remote
 from hasim.cluster.status.records import AttributeRecord, FailCountRecord
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
 FAIL_COUNT = "fail-count-"

@@ -15,8 +15,8 @@ from hasim.cib import Unsupported
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_state import update_stack
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import Data, Handler, on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
+from hasim.linux.mutable_world import Data, Handler
 
 
 def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:

@@ -16,9 +16,8 @@ from hasim.cluster.daemons.executor import NOT_CONNECTED, OperationResult
 from hasim.cluster.daemons.exit_log import format_recovery_exit
 from hasim.cluster.daemons.pacemakerd import FATAL, log_child
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import finish
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 IPC_TIMEOUT = 5000

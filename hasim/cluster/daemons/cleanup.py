@@ -14,8 +14,7 @@ from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.status.records import CleanupRecord
 from hasim.cluster.world import Simulation
 from hasim.core.scheduler.transition import PrimitiveReference
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 
 REPLY = 40
 """Time in ms from a request to the controller's reply."""

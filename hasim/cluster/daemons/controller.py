@@ -29,10 +29,9 @@ from hasim.cluster.daemons.pacemakerd import daemon_name, fail_controller, get_c
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.support.settings import NEWER_NAMES
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import finish
 from hasim.linux.time_formats import get_timezone
-from hasim.linux.world import ScheduledEvent
 
 STARTUP, RETRY = 130, 1100
 """Time in ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""

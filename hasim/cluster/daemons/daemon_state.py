@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from hasim.cluster.fencing.state import FencerState
     from hasim.cluster.sbd.state import SbdDaemon
     from hasim.cluster.world import Simulation
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import Handler
-    from hasim.linux.world import ScheduledEvent
 
 
 @dataclass(frozen=True, slots=True)

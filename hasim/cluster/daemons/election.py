@@ -28,8 +28,7 @@ from hasim.cluster.daemons.transition_engine import abort, fail_actions_on
 from hasim.cluster.remote.router_node import is_remote
 from hasim.cluster.status.records import DcElectionRecord, FailCountRecord, JoinRecord, NodeLossRecord, QuorumRecord
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 
 ELECTION = 30
 """Time in ms from the first vote to the result of the election."""

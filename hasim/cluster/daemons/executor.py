@@ -31,9 +31,8 @@ from hasim.cluster.daemons.daemon_state import (
 )
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.packages.executables import AGENTS
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 COMPLETE, CANCELLED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8

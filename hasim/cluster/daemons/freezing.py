@@ -17,9 +17,8 @@ from hasim.cluster.daemons.liveness import start_liveness_checks
 from hasim.cluster.daemons.operation_history import store_result
 from hasim.cluster.daemons.pacemakerd import RESPAWN, ROLES, get_daemon_role
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
 
 FREEZABLE_SERVICES = frozenset({"httpd", "apache2", "sbd"})
 """The other programs whose models react to SIGSTOP."""

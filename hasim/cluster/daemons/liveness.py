@@ -11,9 +11,8 @@ from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_state import update_stack
 from hasim.cluster.daemons.pacemakerd import ROLES, daemon_name, get_child_pid, log
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import KILL, kill
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 INTERVAL, TIMEOUT = 1000, 2000

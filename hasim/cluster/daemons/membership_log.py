@@ -10,7 +10,7 @@ from hasim.cluster.daemons.pacemakerd import daemon_name, get_child_pid
 
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
-    from hasim.linux.world import ScheduledEvent
+    from hasim.engine import ScheduledEvent
 
 OTHERS = ("attrd", "fenced", "based")
 

@@ -15,11 +15,10 @@ from hasim.cluster.daemons.transition_engine import abort, confirm, schedule_rec
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import ProcessEnded
-from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL
 from hasim.linux.services.httpd import PROCESS_NAMES
-from hasim.linux.world import ScheduledEvent
 
 COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 """Non-recurring operations whose failures increment the fail count."""

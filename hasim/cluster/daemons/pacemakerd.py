@@ -15,11 +15,10 @@ from hasim.cluster.daemons.daemon_state import AttrdState, ExecutorState, Pacema
 from hasim.cluster.daemons.exit_log import format_lost_connection, format_recovery_exit
 from hasim.cluster.status.records import KillRecord, PanicRecord, WatchdogRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted, ProcessTimer
-from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import KILL, TERM, finish, kill, spawn
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")

@@ -35,10 +35,9 @@ from hasim.core.scheduler.decision import Decision, schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scheduler.transition import GraphAction, Synapse
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.engine import ScheduledEvent, on
 from hasim.i18n import translate
-from hasim.linux.mutable_world import on
 from hasim.linux.time_formats import get_timezone
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 RECHECK = 900_000

@@ -8,9 +8,8 @@ from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.fencing.operation import GAVE_UP, finish
 from hasim.cluster.fencing.state import FencerState, sync_history
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import ProcessEnded, ProcessStarted
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 LOST_STATUS = 1

@@ -21,10 +21,9 @@ from hasim.cluster.remote.connection import record_fencing
 from hasim.cluster.status.records import FencedAliveRecord, PanicRecord
 from hasim.cluster.world import Simulation
 from hasim.core.scheduler.transition import GraphAction
-from hasim.linux.mutable_world import on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 EXTERNAL = 1000

@@ -40,8 +40,7 @@ from hasim.cluster.status.records import (
     FenceSuccessRecord,
 )
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
 AGENT = "fence_watchdog"

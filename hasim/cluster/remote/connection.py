@@ -23,8 +23,7 @@ from hasim.cluster.remote import daemon
 from hasim.cluster.remote.router_node import is_linked, is_remote
 from hasim.cluster.status.records import JoinRecord, NodeLossRecord
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
 NOT_CONNECTED = 8

@@ -8,10 +8,9 @@ from hasim.cluster.daemons.daemon_state import ExecutorState, RemotedState, upda
 from hasim.cluster.remote.router_node import find_router_node, is_linked
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
-from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 NAMES = ("pacemaker-remoted", "pacemaker_remoted")

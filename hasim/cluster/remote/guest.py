@@ -13,16 +13,15 @@ from ipaddress import IPv4Address, IPv4Network
 
 from hasim.cluster.daemons.daemon_state import NodeDaemonStates
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import MachineOff, ProcessEnded, ProcessStarted
 from hasim.linux.log import syslog
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, PowerState
-from hasim.linux.mutable_world import on
 from hasim.linux.network.reachability import is_address, lookup_hosts_file
 from hasim.linux.packages.base_image import install
 from hasim.linux.power import power_off, power_on, without_power
 from hasim.linux.process import Process, finish
 from hasim.linux.services.libvirt import MOVED
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 INSIDE = "inside"

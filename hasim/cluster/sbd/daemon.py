@@ -10,14 +10,13 @@ from hasim.cluster.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeout
 from hasim.cluster.sbd.state import NONE, SbdDaemon, SbdSettings, read_settings
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.linux import mutable_world as linux
 from hasim.linux.events import ProcessEnded, ProcessReady, ProcessTimer
 from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.log import syslog
-from hasim.linux.mutable_world import on
 from hasim.linux.process import TERM, finish, spawn
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
-from hasim.linux.world import ScheduledEvent
 from hasim.util.fast_replace import replace
 
 STARTUP = 50

@@ -21,11 +21,10 @@ from hasim.cluster.sbd.state import SbdDaemon
 from hasim.cluster.status.cluster_status import ClusterStatus, read_cib_status
 from hasim.cluster.status.records import PanicRecord, WatchdogRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.i18n import translate
-from hasim.linux.mutable_world import on
 from hasim.linux.power import power_off, power_reset
 from hasim.linux.process import finish, spawn
-from hasim.linux.world import ScheduledEvent
 
 PACEMAKER, CLUSTER = "pcmk", "cluster"
 """The names of the two watchers; those of the disks have the disks' paths as names."""

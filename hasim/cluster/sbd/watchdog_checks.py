@@ -16,8 +16,7 @@ from hasim.cluster.daemons.election import put_property
 from hasim.cluster.sbd.state import read_sysconfig
 from hasim.cluster.status.records import FatalErrorRecord
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
-from hasim.linux.world import ScheduledEvent
+from hasim.engine import ScheduledEvent, on
 
 OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
 """The cluster property, by its old name and that of Pacemaker 3."""

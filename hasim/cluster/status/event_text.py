@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from hasim.cib.score import format_score
 from hasim.cluster.status import records
+from hasim.engine import EventRecord
 from hasim.i18n import translate
 from hasim.linux.storage.drbd import SplitBrainRecord
-from hasim.linux.world import EventRecord
 
 
 def describe_record(record: EventRecord, lang: str = "en") -> str:

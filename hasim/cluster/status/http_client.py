@@ -16,10 +16,9 @@ from hasim.cluster.daemons import events
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
-from hasim.linux.mutable_world import on
+from hasim.engine import EventRecord, ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
 from hasim.linux.services.servers.config import HttpRequest
-from hasim.linux.world import EventRecord, ScheduledEvent
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.cib import Cib
-from hasim.linux.world import EventRecord
+from hasim.engine import EventRecord
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,10 +7,10 @@ from html import escape
 import ipywidgets as widgets
 
 from hasim.cluster.status.event_text import describe_kind, describe_record
+from hasim.engine import EventRecord
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options, update_traits
-from hasim.linux.world import EventRecord
 from hasim.session import Session
 from hasim.views.palette import THEME
 

@@ -8,17 +8,17 @@ from html import escape, unescape
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
+from hasim.engine import on
 from hasim.linux.events import MachineBooted, NetworkChanged, UnitChanged
 from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.mutable_world import on
 from hasim.linux.network.packet_filter import SERVICES, FilterRule, parse_rule
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.filesystem import FileSystem
     from hasim.linux.machine import Machine, ZoneSettings
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 ZONES = ("block", "dmz", "drop", "external", "home", "internal", "public", "trusted", "work")
 FIREWALLD = "/etc/firewalld"

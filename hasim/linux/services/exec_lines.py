@@ -1,15 +1,13 @@
 """Execution of a unit's Exec lines.
 
-Daemons are registered by program path. Other commands go to the shell, which installs itself with
-:func:`set_runner`
-to avoid an import cycle.
+Daemons are registered by program path. Other commands are passed to the shell as a `UnitCommand` request.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.linux.process import spawn
 from hasim.linux.services.unitfile import UnitFile
@@ -39,11 +37,15 @@ class LaunchRequest:
     environment: Mapping[str, str]
 
 
+class UnitCommand(NamedTuple):
+    """A request to run a short command, such as ExecStartPre. The handler returns the exit status."""
+
+    words: tuple[str, ...]
+    environment: Mapping[str, str]
+
+
 Daemon = Callable[["MutableWorld", str, LaunchRequest], LaunchResult]
-Runner = Callable[[Any, str, tuple[str, ...], Mapping[str, str]], int]
-"""A function ``(sim, node, words, environment)`` that returns the exit status."""
 _daemons: dict[str, Daemon] = {}
-_runners: list[Runner] = []
 
 
 def daemon(*paths: str) -> Callable[[Daemon], Daemon]:
@@ -56,16 +58,12 @@ def daemon(*paths: str) -> Callable[[Daemon], Daemon]:
     return register
 
 
-def set_runner(runner: Runner) -> None:
-    """Set the function that runs a unit's short commands (ExecStartPre, ExecStop and the like)."""
-    _runners[:] = [runner]
-
-
 def run_command(sim: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
     """Run a short command and return its exit status."""
-    if not sim.machines[node].files.is_file(words[0]) or not _runners:
+    if not sim.machines[node].files.is_file(words[0]):
         return EXEC_FAILED
-    return _runners[0](sim, node, words, environment)
+    status: int = sim.request(UnitCommand(words, environment), node)
+    return status
 
 
 def launch(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:

@@ -9,11 +9,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.engine import on
 from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignalled
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import on
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish, spawn
 from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, is_allowed, parse
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
@@ -21,8 +21,8 @@ from hasim.linux.time_formats import DAYS, MONTHS, to_local_time
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 PROCESS_NAMES = ("httpd", "apache2")
 _GRACEFUL_STOP_MS = 1000

@@ -10,15 +10,15 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
+from hasim.engine import on
 from hasim.linux.events import DomainShutdownDue
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import on
 from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.linux.process import KILL, Process, kill, spawn
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 DEFINED = "/etc/libvirt/qemu"
 SERVICE = "libvirtd.service"

@@ -10,15 +10,15 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from hasim.engine import on
 from hasim.linux.events import ProcessEnded, ProcessStarted
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import on
 from hasim.linux.network.reachability import find_machine, resolve
 from hasim.linux.process import Process, finish
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 PROGRAMS = ("postgres", "postmaster")
 CONTROL, SIGNAL, LABEL = "global/pg_control", "standby.signal", "backup_label"

@@ -10,17 +10,17 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from hasim.engine import on
 from hasim.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
 from hasim.linux.machine import Machine, SystemdJob, UnitState
-from hasim.linux.mutable_world import on
 from hasim.linux.process import ExitStatus, Process
 from hasim.linux.services import unit_state_machine
 from hasim.linux.services.unitfile import UnitFile, list_boot_units, read_unit
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 _NO_STATE = UnitState()
 

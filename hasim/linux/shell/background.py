@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import SleepEndDue
-from hasim.linux.mutable_world import MutableWorld, on
+from hasim.linux.mutable_world import MutableWorld
 from hasim.linux.process import finish, spawn
 from hasim.linux.programs.basic import parse_sleep_arguments
 from hasim.linux.programs.program_base import CommandUsageError
-from hasim.linux.world import ScheduledEvent
 
 
 def start_background(sim: MutableWorld, node: str, arguments: list[str]) -> int:

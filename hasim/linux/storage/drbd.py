@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.engine import EventRecord
 from hasim.linux.events import DrbdGenerationChanged
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
@@ -16,7 +17,6 @@ from hasim.linux.mutable_world import MutableWorld
 from hasim.linux.network.reachability import passes_firewalls
 from hasim.linux.storage.drbd_config import DrbdConfigError, DrbdResource, DrbdVolume, read_resources
 from hasim.linux.storage.mount_table import with_device
-from hasim.linux.world import EventRecord
 from hasim.util.fast_replace import replace
 
 FOLDER = "/var/lib/drbd"

@@ -9,9 +9,9 @@ import hashlib
 import re
 from typing import TYPE_CHECKING
 
+from hasim.engine import on
 from hasim.linux.events import MachineBooted, MachineOff
 from hasim.linux.filesystem import FileEntry, FileType
-from hasim.linux.mutable_world import on
 from hasim.linux.process import find_pids
 from hasim.linux.storage.device_paths import (
     MAPPER,
@@ -28,9 +28,9 @@ from hasim.linux.storage.mounting import mount_fstab
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.machine import Machine
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 CONFIGURATION = "/etc/lvm/lvm.conf"
 LOCKS = "/run/lvm/locks"

@@ -13,10 +13,10 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
+from hasim.engine import on
 from hasim.linux.events import DrbdGenerationChanged, MachineOff
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType, make_file_error
 from hasim.linux.log import syslog
-from hasim.linux.mutable_world import on
 from hasim.linux.process import find_pids
 from hasim.linux.storage import mount_table
 from hasim.linux.storage.device_paths import (
@@ -33,9 +33,9 @@ from hasim.linux.storage.nfs import find_export, find_server, is_serving, list_e
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.machine import Machine
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 CLUSTER_TYPES = frozenset({"gfs2", "ocfs2"})
 """File systems that several machines may mount at the same time."""

@@ -21,6 +21,7 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.errors import check_name
+from hasim.replay.handlers import register_subsystems
 from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
 from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf
 from hasim.replay.scenarios.host_requirements import find_addresses, read_cluster_name
@@ -97,6 +98,7 @@ def register_scenario(name: str) -> Callable[[ScenarioBuilder], ScenarioBuilder]
 
 def build_initial_world(header: Mapping[str, Any]) -> World:
     """Build the world that a header describes. Raises ValueError or CibError."""
+    register_subsystems()
     options = parse_header(header)
     return start_client(_builders[options.scenario](options))
 

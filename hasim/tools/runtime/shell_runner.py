@@ -13,8 +13,9 @@ from typing import Any, TypeVar
 
 from hasim.cib import CibError, Unsupported
 from hasim.cib.cluster_connection import ClusterConnection
-from hasim.cluster.agents.script import ScriptCommand, ScriptRun, set_script_runner
+from hasim.cluster.agents.script import ScriptRequest, ScriptRun
 from hasim.cluster.world import Simulation, World
+from hasim.engine import ScheduledEvent, on
 from hasim.i18n.display import display_text, truncate
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import LoginShell, PowerState
@@ -23,7 +24,7 @@ from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
 from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the base system's programs known)
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
-from hasim.linux.services.exec_lines import set_runner
+from hasim.linux.services.exec_lines import UnitCommand
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
 from hasim.linux.shell.background import start_background
 from hasim.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
@@ -505,8 +506,10 @@ class MachineHost:
         return context
 
 
-def _run_unit_command(sim: Simulation, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
+@on(UnitCommand)
+def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> int:
     """Run a short command of a unit file, such as ExecStartPre, and discard its output."""
+    node, (words, environment) = event.node, event.data
     state = make_login_state(node)
     state.cwd, state.name = "/", NAME
     state.variables.update(environment)
@@ -522,11 +525,8 @@ def _run_unit_command(sim: Simulation, node: str, words: tuple[str, ...], enviro
         return REFUSED
 
 
-def _run_agent_script(sim: Simulation, node: str, command: ScriptCommand, continuation: Any) -> ScriptRun:
+@on(ScriptRequest)
+def _run_agent_script(sim: Simulation, event: ScheduledEvent[ScriptRequest]) -> ScriptRun:
     from hasim.tools.runtime.script_host import run_agent_script  # It subclasses MachineHost.
 
-    return run_agent_script(sim, node, command, continuation)
-
-
-set_runner(_run_unit_command)
-set_script_runner(_run_agent_script)
+    return run_agent_script(sim, event.node, *event.data)

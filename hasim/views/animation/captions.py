@@ -14,9 +14,9 @@ from hasim.cib import INFINITY
 from hasim.cluster import World
 from hasim.cluster.status import records
 from hasim.cluster.status.http_client import OK
+from hasim.engine import EventRecord
 from hasim.i18n import translate
 from hasim.linux.storage.drbd import SplitBrainRecord
-from hasim.linux.world import EventRecord
 from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
 from hasim.views.cluster import ClusterView
 

@@ -6,10 +6,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from hasim.engine import on
 from hasim.linux.events import ProcessSignalled
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import on
 from hasim.linux.network.reachability import resolve
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, Process, finish, spawn
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon, launch_idle_process
@@ -20,8 +20,8 @@ from hasim.linux.services.unitfile import read_unit
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
+    from hasim.engine import ScheduledEvent
     from hasim.linux.mutable_world import MutableWorld
-    from hasim.linux.world import ScheduledEvent
 
 
 @dataclass(frozen=True, slots=True)
