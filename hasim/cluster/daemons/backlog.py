@@ -16,7 +16,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_state import update_stack
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
-from hasim.linux.mutable_world import Data, Handler
+from hasim.engine.event_loop import Data, Handler
 
 
 def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:
