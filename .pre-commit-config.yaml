@@ -32,3 +32,23 @@ repos:
         language: system
         files: ^(hasim/.*\.py|pyproject\.toml)$
         pass_filenames: false
+      - id: github-workflows
+        name: GitHub workflows
+        entry: check-jsonschema --builtin-schema vendor.github-workflows
+        language: system
+        files: ^\.github/workflows/
+      - id: github-issue-forms
+        name: GitHub issue forms
+        entry: check-jsonschema --builtin-schema vendor.github-issue-forms
+        language: system
+        files: ^\.github/ISSUE_TEMPLATE/(?!config\.yml)
+      - id: github-issue-config
+        name: GitHub issue configuration
+        entry: check-jsonschema --builtin-schema vendor.github-issue-config
+        language: system
+        files: ^\.github/ISSUE_TEMPLATE/config\.yml$
+      - id: citation
+        name: CITATION.cff
+        entry: check-jsonschema --builtin-schema vendor.citation-file-format
+        language: system
+        files: ^CITATION\.cff$

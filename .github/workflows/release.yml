@@ -7,7 +7,15 @@ on:
 permissions: {}
 
 jobs:
+  tests:
+    uses: ./.github/workflows/tests.yml
+    with:
+      all: true
+    permissions:
+      contents: read
+
   build:
+    needs: tests
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
@@ -54,6 +62,7 @@ jobs:
       - uses: pypa/gh-action-pypi-publish@release/v1
 
   image:
+    needs: tests
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:

@@ -1,20 +1,68 @@
+# Pushes and pull requests run a sample of each tier. The nightly run and the release workflow run every test.
 name: tests
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      all:
+        description: Run every test
+        type: boolean
+        default: true
+  workflow_call:
+    inputs:
+      all:
+        type: boolean
+        default: true
 permissions:
   contents: read
 concurrency:
-  group: tests-${{ github.ref }}
+  group: tests-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
+env:
+  ALL: ${{ github.event_name == 'schedule' || inputs.all == true }}
 
 jobs:
-  default:
+  debian:
+    name: ${{ matrix.step }}
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        step: [lint, default, slow, conformance, differential, browser, packaging]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: python:3.11-bookworm # The differential tests expect Debian 12's Pacemaker.
+      options: --ipc=host # Chromium needs more shared memory than a container has by default.
+    steps:
+      - uses: actions/checkout@v6
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # A complete run starts with an empty cache, and so replaces it for the following day.
+      - name: Restore the output of the real programs
+        if: matrix.step == 'differential' && env.ALL != 'true'
+        uses: actions/cache/restore@v4
+        with:
+          path: .pytest_cache/d/real-programs
+          key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: real-programs-
+      - run: bash .ci/run ${{ env.ALL == 'true' && '--all' || '' }} --only ${{ matrix.step }} -m "not unpublished"
+      # A failed run saves the cache too, because it has evicted the entries that the failed tests used.
+      - name: Save the output of the real programs
+        if: matrix.step == 'differential' && !cancelled()
+        uses: actions/cache/save@v4
+        with:
+          path: .pytest_cache/d/real-programs
+          key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
+
+  # The default tier in the environments that the other jobs do not cover.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
         python: ["3.11", "3.15"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
@@ -24,7 +72,7 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
-      - run: python -m pytest -n auto
+      - run: python -m pytest -n auto ${{ env.ALL == 'true' && '--exhaustive' || '' }}
 
   coverage:
     runs-on: ubuntu-latest
@@ -35,33 +83,10 @@ jobs:
         with:
           python-version: "3.15" # Measuring has almost no overhead from 3.14 on.
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
-      - run: python -m pytest -n auto --cov --cov-report=html
+      - run: python -m pytest -n auto --exhaustive --cov --cov-report=html
       - run: python -m coverage report --format=markdown >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v5
         if: ${{ !cancelled() }}
         with:
           name: coverage
           path: htmlcov
-
-  conformance:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
-        with:
-          python-version: "3.11"
-      - run: python -m pip install -c tests/constraints.txt -e ".[test]"
-      - run: python -m scripts.fetch_suite
-      - run: python -m pytest -n auto --tier conformance --strict-skips -m "not unpublished"
-
-  all-tiers:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: python:3.11-bookworm # The differential tests expect Debian 12's Pacemaker.
-      options: --ipc=host # Chromium needs more shared memory than a container has by default.
-    steps:
-      - uses: actions/checkout@v6
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run -m "not unpublished"

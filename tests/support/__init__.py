@@ -14,6 +14,8 @@ from scripts import ROOT as ROOT
 DATA = ROOT / "tests" / "data"
 SEED = 1
 """The seed of randomized tests, unless overridden by `pytest --hypothesis-seed=N` (see tests/conftest.py)."""
+EXHAUSTIVE = False
+"""Whether pytest runs with ``--exhaustive``. Tests that loop over many inputs use a sample otherwise."""
 SELF_CONTAINED = False
 """Whether the running test is in a tier that may use only the repository and pip packages."""
 

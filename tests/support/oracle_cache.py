@@ -1,7 +1,7 @@
 """A persistent cache of the results of real programs, shared between test runs.
 
 Differential tests spend most of their time in the real programs, which are deterministic. The cache key consists of
-the command, its environment, the contents of the files that it may read, and the state of the installed packages.
+the command, its environment, the contents of the files that it may read, and the cluster packages' versions.
 Changes that the program makes to the files are stored as well and reapplied on a cache hit.
 
 The cache is a file in pytest's cache directory, and `pytest --cache-clear` empties it. The entries used by a failed
@@ -11,6 +11,7 @@ test are evicted, because a result may depend on the date.
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -21,8 +22,9 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-PACKAGES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/usr/lib/sysimage/rpm/rpmdb.sqlite")
-"""Files that change whenever a package is installed."""
+LIST_PACKAGES = (("dpkg-query", "--show"), ("rpm", "--query", "--all"))
+CLUSTER_PACKAGE = re.compile(r"pacemaker|corosync|crmsh|^pcs\b|-agents|libxml2|libxslt|lxml")
+"""Matches the system packages that determine the results."""
 
 
 class OracleCache:
@@ -63,10 +65,19 @@ memory: OracleCache | None = None
 
 
 @cache
-def _installed(program: str) -> list[tuple[int, int]]:
-    """Return a fingerprint of the program and the installed packages."""
-    paths = (Path(name) for name in (shutil.which(program) or program, *PACKAGES))
-    return [(path.stat().st_size, path.stat().st_mtime_ns) for path in paths if path.exists()]
+def _compute_fingerprint(program: str) -> str:
+    """Return a digest of the program, the cluster packages' versions and the scripts that run crm and pcs.
+
+    It is the same on every machine with these versions, so CI runs can share the cache.
+    """
+    scripts = sorted(Path(__file__).parent.glob("*_fork_server.py"))
+    files = [Path(shutil.which(program) or program), Path(__file__).with_name("query_cache.py"), *scripts]
+    digest = sha256(b"".join(file.read_bytes() for file in files if file.exists()))
+    for command in LIST_PACKAGES:
+        if shutil.which(command[0]):
+            packages = subprocess.run(command, capture_output=True, text=True).stdout.splitlines()
+            digest.update("\n".join(sorted(filter(CLUSTER_PACKAGE.search, packages))).encode())
+    return digest.hexdigest()
 
 
 def _contents(places: Iterable[Path]) -> dict[str, str | None]:
@@ -91,7 +102,7 @@ def get_or_compute(program: str, question: object, places: Sequence[Path], ask: 
     folders = list(dict.fromkeys(str(place if place.is_dir() else place.parent) for place in places))
     names = sorted(((folder, f"@folder {number}@") for number, folder in enumerate(folders)), key=_longest_first)
     before = _contents(places)
-    request = json.dumps([program, _installed(program), question, before])
+    request = json.dumps([program, _compute_fingerprint(program), question, before])
     for folder, name in names:
         request = request.replace(folder, name)
     key = sha256(request.encode()).digest()

@@ -1,10 +1,14 @@
-"""A pytest plugin that divides the tests into tiers by marker and reports the tiers that did not run."""
+"""A pytest plugin that selects tests by tier and size, and reports what did not run.
+
+A tier groups the tests that have the same requirements. Within each tier, tests with the ``exhaustive`` marker run only
+with ``--exhaustive``. ``exhaustive(sample=N)`` exempts N evenly spaced cases of each parametrized test.
+"""
 
 from __future__ import annotations
 
 import gc
-from collections import Counter
-from collections.abc import Generator
+from collections import Counter, defaultdict
+from collections.abc import Generator, Iterator
 from typing import Any
 
 import pytest
@@ -17,18 +21,20 @@ TIERS = {
     "packaging": "builds wheels, the documentation and deployment files",
     "differential": "compares with real programs, such as crm_simulate, crm, pcs and bash",
     "conformance": "compares with Pacemaker's regression suite and other external recordings",
-    "slow": "runs every edition of every lesson, and long randomized tests",
+    "slow": "runs the lessons, the guides and long randomized tests",
 }
 """The opt-in tiers. A test with several of these markers belongs to the first one."""
 NOT_APPLICABLE = "not applicable:"
 """The prefix of a skip reason that does not mean that something is missing."""
-_LEFT_OUT = pytest.StashKey[dict[str, int]]()
+EXHAUSTIVE = "exhaustive"
+_DESELECTED = pytest.StashKey[dict[str, int]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("hasim")
     choices = [DEFAULT, *TIERS, "all"]
     group.addoption("--tier", action="append", choices=choices, help="run this tier; may be repeated")
+    group.addoption("--exhaustive", action="store_true", help="run every case of the selected tiers, not a sample")
     group.addoption("--strict-skips", action="store_true", help="fail if a program, package or recording is missing")
 
 
@@ -36,6 +42,8 @@ def pytest_configure(config: pytest.Config) -> None:
     for name, description in TIERS.items():
         config.addinivalue_line("markers", f"{name}: opt-in tier that {description}")
     config.addinivalue_line("markers", "unpublished: needs recordings that can be neither committed nor downloaded")
+    config.addinivalue_line("markers", "exhaustive(sample=0): needs --exhaustive, except for this number of cases")
+    support.EXHAUSTIVE = config.getoption("--exhaustive")
     if config.getoption("--strict-skips"):
         config.pluginmanager.register(StrictSkips())
 
@@ -46,16 +54,27 @@ def get_tier(item: pytest.Item) -> str:
     return next((name for name in TIERS if name in markers), DEFAULT)
 
 
+def find_exhaustive(items: list[pytest.Item]) -> Iterator[pytest.Item]:
+    """Yield the tests that have the ``exhaustive`` marker and are not in the sample of their test function."""
+    cases: dict[tuple[str, int], list[pytest.Item]] = defaultdict(list)
+    for item in items:
+        if marker := item.get_closest_marker(EXHAUSTIVE):
+            cases[item.nodeid.partition("[")[0], marker.kwargs.get("sample", 0)].append(item)
+    for (_, size), group in cases.items():
+        sample = {number * len(group) // size for number in range(size)}
+        yield from (item for index, item in enumerate(group) if index not in sample)
+
+
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     selected = config.getoption("--tier") or [DEFAULT]
-    if "all" in selected:
-        return
-    left_out = [item for item in items if get_tier(item) not in selected]
-    items[:] = [item for item in items if get_tier(item) in selected]
-    config.hook.pytest_deselected(items=left_out)
-    config.stash[_LEFT_OUT] = dict(Counter(map(get_tier, left_out)))
-    getattr(config, "workeroutput", {})["left_out"] = config.stash[_LEFT_OUT]
+    reasons = {item: tier for item in items if (tier := get_tier(item)) not in selected and "all" not in selected}
+    if not support.EXHAUSTIVE:
+        reasons |= {item: EXHAUSTIVE for item in find_exhaustive(items) if item not in reasons}
+    items[:] = [item for item in items if item not in reasons]
+    config.hook.pytest_deselected(items=list(reasons))
+    config.stash[_DESELECTED] = dict(Counter(reasons.values()))
+    getattr(config, "workeroutput", {})["deselected"] = config.stash[_DESELECTED]
 
 
 def pytest_collection_finish() -> None:
@@ -66,7 +85,7 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    node.config.stash[_LEFT_OUT] = getattr(node, "workeroutput", {}).get("left_out", {})
+    node.config.stash[_DESELECTED] = getattr(node, "workeroutput", {}).get("deselected", {})
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -75,13 +94,12 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    if left_out := config.stash.get(_LEFT_OUT, {}):
-        terminalreporter.section("tiers not run")
-        for name in sorted(left_out):
-            terminalreporter.line(f"{name:<13} {TIERS.get(name, 'runs without --tier')}")
-        terminalreporter.line(
-            "Select one with --tier NAME, or all with --tier all. CONTRIBUTING.md lists what they need."
-        )
+    if deselected := config.stash.get(_DESELECTED, {}):
+        terminalreporter.section("tests not run")
+        for name, count in sorted(deselected.items()):
+            option = "--exhaustive" if name == EXHAUSTIVE else f"--tier {name}"
+            terminalreporter.line(f"{count:>5}  {option:<20} {TIERS.get(name, '')}".rstrip())
+        terminalreporter.line("To run them, pass these options. CONTRIBUTING.md lists the requirements of each tier.")
 
 
 class StrictSkips:
