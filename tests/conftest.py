@@ -14,7 +14,7 @@ from hypothesis.internal.conjecture import providers
 from tests import support
 from tests.support import oracle_cache
 from tests.support.cib_strategies import MORE
-from tests.support.digest_file import DigestFile
+from tests.support.snapshots import Snapshots
 
 # Disable deadlines, which depend on machine load, and the example database, which depends on earlier runs. Also disable
 # derandomization, which would make Hypothesis ignore the seed on CI.
@@ -68,7 +68,6 @@ def real_program() -> Callable[[str], str]:
 
 
 @pytest.fixture
-def snapshot(request: pytest.FixtureRequest) -> DigestFile:
-    """The digests of a test named ``test_NAME_snapshot``, in ``tests/data/snapshots/NAME.txt``."""
-    name = request.node.name.removeprefix("test_").removesuffix("_snapshot")
-    return DigestFile(support.DATA / "snapshots" / f"{name}.txt", request.config.getoption("--update-snapshots"))
+def snapshots(request: pytest.FixtureRequest) -> Snapshots:
+    """The transcripts in ``tests/data/snapshots``."""
+    return Snapshots(request.config.getoption("--update-snapshots"))

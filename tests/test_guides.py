@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from hasim import Session
 from hasim.replay.verbs import read_resources
 from tests.support.guides import GUIDES, GuideError, parse_guide, play_guide, read_guide
+from tests.support.snapshots import Snapshots
 
 PATHS = sorted(GUIDES.glob("*.txt"))
 IN_DEFAULT_TIER = ("clusters-from-scratch", "el7-pcs-web", "nfs-drbd", "ubuntu-nginx")
@@ -30,10 +32,23 @@ def test_guide_names_source_and_starts_from_bare_servers(path: Path) -> None:
         for path in PATHS
     ],
 )
-def test_guide_can_be_followed(path: Path) -> None:
+def test_guide_runs_and_matches_snapshot(path: Path, snapshots: Snapshots) -> None:
     session = play_guide(read_guide(path))
+    snapshots.check(f"guides/{path.stem}", format_transcript(session))
     if path.stem.startswith("nfs"):
         check_kill_stops_every_resource(session)
+
+
+def format_transcript(session: Session) -> str:
+    """Return the commands that printed something or failed. Nodes with the same result share one entry."""
+    steps = [(step.input.to_json(), step.result) for step in session.history]
+    runs = [(entry, result) for entry, result in steps if result.stdout or result.stderr or result.exit]
+    text = ""
+    for (command, result), group in groupby(runs, key=lambda run: (run[0]["run"], run[1])):
+        nodes = ",".join(entry["at"] for entry, _ in group)
+        text += f"{nodes}$ {command}\n{result.stdout}{result.stderr}".removesuffix("\n") + "\n"
+        text += f"[exit status {result.exit}]\n" if result.exit else ""
+    return text
 
 
 def check_kill_stops_every_resource(session: Session) -> None:

@@ -19,7 +19,6 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, ru
 from hasim.cib import Cib, Element
 from tests.support import DATA, require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings, name_value_set
-from tests.support.digest_file import DigestFile
 from tests.support.known_differences import DIFFERENCES, find_unexplained_differences
 from tests.support.scheduler_oracle import get_real_version, query_real, query_simulated, run_real
 
@@ -182,12 +181,3 @@ def read_stored_cibs() -> Iterator[tuple[str, bytes]]:
 def test_stored_cibs_match_real_program(simulator: str, tmp_path: Path) -> None:
     for name, data in read_stored_cibs():
         check(simulator, Cib.parse(data), tmp_path / name)
-
-
-def test_scheduler_snapshot(snapshot: DigestFile, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def simulate(data: bytes) -> object:
-        (tmp_path / "cib.xml").write_bytes(data)
-        return query_simulated(tmp_path / "cib.xml")
-
-    monkeypatch.setenv("TZ", "UTC")
-    snapshot.check((name, simulate(data)) for name, data in read_stored_cibs())

@@ -1,7 +1,7 @@
-// Runs every lesson of a language in the JupyterLite site's interpreter, without a browser:
-//   node lite_lessons.mjs SITE LANG
+// Runs lessons of a language in the JupyterLite site's interpreter, without a browser:
+//   node lite_lessons.mjs SITE LANG NOTEBOOK...
 // Prints one JSON line per notebook: its name, how many cells ran, and the errors.
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -29,6 +29,6 @@ def run(name, text):
 
 run
 `);
-for (const name of readdirSync(join(site, "files", lang)).filter((file) => file.endsWith(".ipynb")).sort()) {
+for (const name of process.argv.slice(4)) {
   console.log(run(name, readFileSync(join(site, "files", lang, name), "utf-8")));
 }

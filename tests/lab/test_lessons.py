@@ -4,10 +4,12 @@ import json
 from typing import Any
 
 import pytest
+from nbformat import NotebookNode
 
 from hasim.course.notebooks import resolve_lesson_language
 from hasim.i18n import LANGUAGES
 from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, get_cell_output
+from tests.support.snapshots import Snapshots
 
 LESSONS = sorted(path.name for path in (NOTEBOOKS / "en").glob("*.ipynb"))
 
@@ -72,16 +74,44 @@ def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
     assert [cell["id"] for cell in cells if cell["outputs"] or cell["execution_count"]] == []
 
 
+def read_answers(notebook: NotebookNode) -> dict[str, str]:
+    """Return the last output line of each prediction cell, by cell ID."""
+    cells = [cell.id for cell in notebook.cells if cell.source.startswith("%%predict")]
+    return {cell: get_cell_output(notebook, cell).splitlines()[-1] for cell in cells}
+
+
+def format_transcript(notebook: NotebookNode) -> str:
+    """Return the commands of a lesson and their output, without the answers to predictions."""
+    answers = read_answers(notebook)
+    text = ""
+    for cell in notebook.cells:
+        if cell.cell_type == "code" and "%%on " in cell.source:
+            lines = get_cell_output(notebook, cell.id).splitlines()
+            text += "\n".join([f"## {cell.id}", *(lines[:-1] if cell.id in answers else lines), "\n"])
+    return text
+
+
 @pytest.mark.slow
+@pytest.mark.parametrize(("edition", "tools"), [("en", "crm"), ("ja-pcs", "pcs")], ids=["crm", "pcs"])
+@pytest.mark.parametrize("lesson", LESSONS)
+def test_lesson_runs_and_matches_snapshot(
+    lesson: str, edition: str, tools: str, lessons: LessonRunner, snapshots: Snapshots
+) -> None:
+    transcript = format_transcript(lessons.run(edition, lesson))
+    snapshots.check(f"lessons-{tools}/{lesson.removesuffix('.ipynb')}", transcript)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lesson", STATED_RESULTS)
+def test_predictions_match_text(lesson: str, lessons: LessonRunner) -> None:
+    answers = read_answers(lessons.run("en", f"{lesson}.ipynb"))
+    assert [] == [cell for cell, result in STATED_RESULTS[lesson].items() if not answers[cell].endswith(f"? {result}")]
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", LESSON_LANGUAGES)
 @pytest.mark.parametrize("lesson", LESSONS)
 def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str, lessons: LessonRunner) -> None:
     """The "ja" run also compares the plots with the tools after every step."""
-    answers = []
-    for edition in (lang, f"{lang}-pcs"):
-        notebook = lessons.run(edition, lesson)
-        asked = [cell.id for cell in notebook.cells if cell.source.startswith("%%predict")]
-        answers.append({cell: get_cell_output(notebook, cell).splitlines()[-1] for cell in asked})
-    assert answers[0] == answers[1]
-    stated = STATED_RESULTS.get(lesson.removesuffix(".ipynb"), {}) if lang == "en" else {}
-    assert [] == [cell for cell, truth in stated.items() if not answers[0][cell].endswith(f"? {truth}")]
+    assert read_answers(lessons.run(lang, lesson)) == read_answers(lessons.run(f"{lang}-pcs", lesson))

@@ -17,6 +17,7 @@ from filelock import FileLock
 from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
 from scripts import browser, jupyterlite
+from tests import support
 from tests.lab.lab_page import BACK, RESTART
 from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT, require_program
@@ -68,13 +69,16 @@ def site(folder: Path) -> Iterator[jupyterlite.ServedSite]:
         yield served
 
 
-def test_every_lesson_runs_in_pyodide(folder: Path) -> None:
+def test_lessons_run_in_pyodide(folder: Path) -> None:
     """The plotting libraries are unavailable offline, so cells that wait for them may fail to import them."""
-    command = ["node", str(Path(__file__).with_name("lite_lessons.mjs")), str(folder), "ja"]
+    names = sorted(path.name for path in ROOT.glob("notebooks/ja/*.ipynb"))
+    assert names == sorted(path.name for path in folder.glob("files/ja/*.ipynb"))
+    names = names if support.EXHAUSTIVE else names[:1]
+    command = ["node", str(Path(__file__).with_name("lite_lessons.mjs")), str(folder), "ja", *names]
     done = subprocess.run(command, capture_output=True, text=True)
     assert 0 == done.returncode, done.stderr[-2000:]
     found = {each["name"]: each for each in map(json.loads, done.stdout.splitlines())}
-    assert sorted(path.name for path in ROOT.glob("notebooks/ja/*.ipynb")) == sorted(found)
+    assert names == sorted(found)
     missing = {f"No module named '{name}'" for name in LIBRARIES}
     unexpected = []
     for name, result in found.items():

@@ -40,13 +40,20 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
+@pytest.mark.parametrize(
+    ("name", "lang"),
+    [
+        pytest.param(name, lang, marks=() if name.startswith(("01", "09", "16")) else pytest.mark.exhaustive)
+        for name, lang in zip(LESSONS, cycle(["ja", "en"]))
+    ],
+)
 def test_diagram_is_current_and_visible_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     assert walk(lab_page, lang, name) == []
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_diagram_is_current_and_visible_on_small_screen(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1024, "height": 768})
     lab_page.page.emulate_media(reduced_motion="no-preference")

@@ -15,8 +15,7 @@ import pytest
 from tests import support
 from tests.linux.command_generator import FILES, CommandLineGenerator
 from tests.support import require_program
-from tests.support.digest_file import DigestFile
-from tests.support.machines import in_folder, output, run
+from tests.support.machines import in_folder, run
 
 COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
 REFUSED = 3
@@ -77,9 +76,3 @@ def test_error_messages_match_bash(tmp_path: Path) -> None:
     ):
         _, err, _ = real_bash(line, tmp_path / str(number))
         assert run(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)
-
-
-def test_shell_generated_snapshot(snapshot: DigestFile) -> None:
-    draw = CommandLineGenerator(1)
-    lines = [draw.line() for _ in range(400)]
-    snapshot.check((line, output(line, FILES)) for line in lines)

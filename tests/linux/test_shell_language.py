@@ -10,7 +10,6 @@ import pytest
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
 from tests.support import require_program
-from tests.support.digest_file import DigestFile
 from tests.support.machines import create_simulation, output, run
 
 FILES = {
@@ -214,7 +213,3 @@ def test_script_with_shebang_requires_execute_permission() -> None:
     run(sim, "chmod +x s.sh")
     result = run(sim, "./s.sh a b; echo $? $PWD")
     assert "./s.sh got a of 2\n5 /root\n" == result.stdout
-
-
-def test_shell_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((line, output(line, FILES)) for line in LINES)

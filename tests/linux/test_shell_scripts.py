@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from tests.support import require_program
-from tests.support.digest_file import DigestFile
 from tests.support.machines import in_folder, run
 
 SCRIPTS = [
@@ -72,10 +71,6 @@ def test_script_matches_bash(script: str, tmp_path: Path) -> None:
     command = [require_program("bash"), *options, "./script"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=20, stdin=subprocess.DEVNULL)
     assert simulate(script) == (done.stdout, done.returncode)
-
-
-def test_script_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((script, simulate(script)) for script in CASES)
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from tests.support import require_program
-from tests.support.digest_file import DigestFile
 from tests.support.machines import in_folder, output, run
 
 FILES = {
@@ -177,7 +176,3 @@ def test_vi_without_terminal_suggests_alternatives() -> None:
 
 def test_tail_f_prints_existing_content_and_exits() -> None:
     assert "x\ny\n" == run(in_folder({"log": "x\ny\n"}), "tail -f log").stdout
-
-
-def test_text_programs_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((line, output(line, FILES)) for line in LINES)

@@ -10,21 +10,23 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from math import ceil
 
 from hypothesis import HealthCheck, Verbosity, settings
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Element
 from hasim.core.scheduler.history.digest import parameter_digest
+from tests import support
 
 MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
 """An override for the number of examples per property."""
 
 
 def make_settings(examples: int) -> settings:
-    """Return Hypothesis settings with the given number of examples and no deadline or health checks."""
+    """Return Hypothesis settings for this number of examples, or for a quarter of it without ``--exhaustive``."""
     return settings(
-        max_examples=MORE or examples,
+        max_examples=MORE or (examples if support.EXHAUSTIVE else ceil(examples / 4)),
         deadline=None,
         database=None,
         verbosity=Verbosity.quiet,

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.lesson_runner import LessonRunner, get_cell_output
 
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("edition", ["en", "en-pcs"])]
+pytestmark = [pytest.mark.slow, pytest.mark.exhaustive(sample=1), pytest.mark.parametrize("edition", ["en", "en-pcs"])]
 
 
 def test_outage_averages_half_and_peaks_at_one_interval(lessons: LessonRunner, edition: str) -> None:

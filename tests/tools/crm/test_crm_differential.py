@@ -5,14 +5,12 @@ from __future__ import annotations
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from pathlib import PurePosixPath
 
 import pytest
 
 from hasim.tools.crm.language.parser.tokenizer import split_logical_lines
 from tests.support import generate_seeds, require_shared
-from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls
-from tests.support.digest_file import DigestFile
+from tests.support.crm_oracle import CrmCall, CrmComparison, compare_calls
 from tests.tools.crm.command_fuzzer import classify, compare_on_recorded_cib
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
@@ -104,22 +102,3 @@ def test_generated_commands_on_recorded_cib_match_real_crm(seed, tmp_path):
         if classify(comparison) in ("different", "refused")
     ]
     assert "\n".join(map(str, mismatches)) == ""
-
-
-def run_sequences(sequences: Iterable[Iterable[CrmCall]]) -> Iterator[tuple[str, object]]:
-    for calls in sequences:
-        crm = SimulatedCrm(CIB, PurePosixPath("/root"))
-        for call in together(calls):
-            yield " ".join((*call.arguments, call.stdin)), (crm.run(call.arguments, call.stdin), crm.cluster.text)
-
-
-def test_crm_lines_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(map(single_calls, LINES.values())))
-
-
-def test_crm_sequences_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(SEQUENCES.values()))
-
-
-def test_crm_generated_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences([CrmCall(("-f", "-"), StatementFuzzer(seed).text())] for seed in range(1, 9)))

@@ -14,7 +14,6 @@ from hasim.linux.shell.tty import TERMINAL_HINT
 from hasim.session import Session
 from tests.support import require_program
 from tests.support.crm_oracle import get_real_crm
-from tests.support.digest_file import DigestFile
 
 LINES = """\
 history info
@@ -191,7 +190,3 @@ def test_a_file_has_no_history(tmp_path, monkeypatch) -> None:
     (tmp_path / "x.xml").write_text(session("2.1").run("node2", "cibadmin -Q").stdout, encoding="utf-8")
     monkeypatch.setenv("CIB_file", str(tmp_path / "x.xml"))
     assert main(["crm", "history", "events"]) == 3
-
-
-def test_crm_history_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((line, ours(dialect, line, Path("/no-report"))) for dialect in ("1.1", "2.1") for line in LINES)

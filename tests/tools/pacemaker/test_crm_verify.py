@@ -12,7 +12,6 @@ from hasim.tools.common.cib_file import CibFile, MemoryFiles
 from hasim.tools.pacemaker.crm_verify import crm_verify
 from hasim.tools.pacemaker.verify_config import verify_configuration
 from tests.support import list_recordings, require_program
-from tests.support.digest_file import DigestFile
 
 PLAIN = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.8" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">
@@ -98,7 +97,3 @@ def test_regression_suite_configurations_pass_validation():
         if any("did not pass schema" in line for line in lines):
             mismatches.append((path.stem, lines))
     assert mismatches == []
-
-
-def test_crm_verify_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((name, [run(cib, *flags, "-p") for flags in ([], ["-V"], ["-VV"])]) for name, cib in CASES.items())

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from tests.support import generate_seeds, oracle_cache, require_program
-from tests.support.digest_file import DigestFile
 from tests.tools.pacemaker.command_fuzzer import draw
 from tests.tools.pacemaker.tool_differences import DIFFERENCES, ToolOutcome, accepted
 from tests.tools.pacemaker.tool_sequences import sequences
@@ -77,7 +76,3 @@ def test_sequences_are_numerous_and_unique(capsys: pytest.CaptureFixture[str]) -
 def test_known_differences_are_few_and_uniquely_named() -> None:
     names = [difference.name for difference in DIFFERENCES]
     assert len(names) == len(set(names)) <= 12
-
-
-def test_low_level_tools_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((sequence, list(map(SimulatedTools().run, sequence.split("; ")))) for sequence in SEQUENCES)

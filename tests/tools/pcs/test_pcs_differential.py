@@ -6,13 +6,12 @@ contains a corosync.conf.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 import pytest
 
 from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
-from tests.support.digest_file import DigestFile
 from tests.support.pcs_extra_sequences import SECTIONS
 from tests.support.pcs_fuzzer import STARTED, generate_sequence
 from tests.support.pcs_oracle import RealPcs, run_simulated
@@ -70,21 +69,3 @@ def test_old_schema_uses_legacy_role_names(real: RealPcs) -> None:
 @pytest.mark.parametrize("seed", generate_seeds(120))
 def test_generated_commands_match_real_pcs(real: RealPcs, seed: int) -> None:
     same(real, generate_sequence(seed), STARTED)
-
-
-def run_sequences(sequences: Iterable[list[str]], cib: str) -> Iterator[tuple[str, object]]:
-    for lines in sequences:
-        files = MemoryFiles({"/cib.xml": cib})
-        yield from ((line, run_simulated(files, line)) for line in lines if line)
-
-
-def test_pcs_verbs_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(map(str.splitlines, SEQUENCES.values()), BASE))
-
-
-def test_pcs_sections_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(map(str.splitlines, SECTIONS.values()), STARTED))
-
-
-def test_pcs_generated_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(map(generate_sequence, range(120)), STARTED))

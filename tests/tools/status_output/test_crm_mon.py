@@ -10,7 +10,6 @@ import pytest
 from hasim.cib import Dialect, Unsupported
 from hasim.tools.common.cib_file import CibFile
 from tests.support import RECORDINGS, list_recordings
-from tests.support.digest_file import DigestFile
 from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
 
 FAILED_AT = NOW - 300
@@ -205,8 +204,3 @@ def test_pacemakerd_status_follows_stack_since_2_1_6() -> None:
 def test_unsupported_features_are_rejected(line: str) -> None:
     with pytest.raises(Unsupported):
         run(line, tutorial_cib())
-
-
-def test_crm_mon_failures_snapshot(snapshot: DigestFile) -> None:
-    cib = tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT)
-    snapshot.check((options, run(f"crm_mon {options}", cib)) for options in OPTIONS)

@@ -7,8 +7,6 @@ from pathlib import Path
 import pytest
 
 from tests.support import ROOT, generate_seeds, list_recordings, require_program
-from tests.support.digest_file import DigestFile
-from tests.tools.pacemaker.harness import run
 from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
 from tests.tools.status_output.output_sweep import differences
 
@@ -55,11 +53,3 @@ def test_recorded_cib_output_matches_real_crm_mon(way: str) -> None:
     number = WAYS.index(way)
     chosen = PEERS[number % 20 :: 20]
     assert [mismatch for turn, path in enumerate(chosen, number) if (mismatch := _compare(path, way, turn))] == []
-
-
-def test_crm_mon_snapshot(snapshot: DigestFile) -> None:
-    def show(way: str) -> object:
-        texts = [path.read_text(encoding="utf-8") for path in choose_cibs(way)]
-        return [run(f"crm_mon {named(way, text, turn)}", text) for turn, text in enumerate(texts)]
-
-    snapshot.check((way, show(way)) for way in WAYS)

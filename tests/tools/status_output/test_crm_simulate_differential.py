@@ -18,7 +18,6 @@ import pytest
 
 from hasim.cib import Element, parse_xml
 from tests.support import oracle_cache, require_program, require_shared
-from tests.support.digest_file import DigestFile
 from tests.tools.pacemaker import tool_sequences
 from tests.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, normalize_output
 
@@ -190,14 +189,3 @@ def test_output_to_writes_file() -> None:
     result = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
     assert (result.status, result.out) == (0, "")
     assert "Current cluster status" in ours.files.read(f"{HOME}/said.txt")
-
-
-def test_crm_simulate_snapshot(snapshot: DigestFile) -> None:
-    def simulate(options: str) -> object:
-        ours = SimulatedTools()
-        ours.files.write(f"{HOME}/cib.xml", cib())
-        result = ours.run(f"crm_simulate -x cib.xml {options}")
-        return result.status, result.out, ours_in(ours, HOME / "out.xml")
-
-    lines = [f"{mode} {change}" for mode in (*MODES[1:3], "-S -A -c --output-as=xml") for change in CHANGES]
-    snapshot.check((line, simulate(line)) for line in lines)

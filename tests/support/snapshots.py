@@ -1,0 +1,29 @@
+"""Compare transcripts of simulated commands with the files in ``tests/data/snapshots``."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from difflib import unified_diff
+
+import pytest
+
+from tests.support import DATA
+
+
+@dataclass(frozen=True)
+class Snapshots:
+    """The stored transcripts. If `update` is true, they are rewritten instead of compared."""
+
+    update: bool = False
+
+    def check(self, name: str, actual: str) -> None:
+        """Fail with a unified diff unless `actual` is the text of the snapshot `name`."""
+        path = DATA / "snapshots" / f"{name}.txt"
+        if self.update:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(actual, encoding="utf-8", newline="\n")
+        expected = path.read_text(encoding="utf-8") if path.exists() else ""
+        if actual != expected:
+            lines = expected.split("\n"), actual.split("\n")
+            diff = "\n".join(unified_diff(*lines, f"expected ({name}.txt)", "actual", lineterm=""))
+            pytest.fail(f"{diff}\n\nIf the change is intended, run this test with --update-snapshots.", pytrace=False)
