@@ -28,6 +28,7 @@ def test_every_block_is_tested_or_exempt(page: Path) -> None:
     assert find_untested(BLOCKS[page]) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "page", [page for page in PAGES if any(map(CodeBlock.to_cell, BLOCKS[page]))], ids=lambda page: page.stem
 )
@@ -50,11 +51,13 @@ def test_untested_block_is_detected(text: str) -> None:
     assert find_untested(find_blocks(text))
 
 
+@pytest.mark.slow
 def test_failing_command_is_detected() -> None:
     with pytest.raises(CellExecutionError, match="exit status 1"):
         run_blocks(find_blocks("```bash\nfalse\ntrue\n```\n"))
 
 
+@pytest.mark.slow
 def test_stale_output_is_detected_and_updated() -> None:
     text = "<!-- file: a.txt -->\n```text\nnew\n```\n```bash\ncat a.txt\n```\n<!-- output -->\n```text\nold\n```\n"
     assert len(find_mismatches(run_blocks(find_blocks(text + "<!-- excerpt -->\n```text\nold\n```\n")))) == 2

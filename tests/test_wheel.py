@@ -48,6 +48,7 @@ def install_wheel(wheel: Path, target: Path) -> None:
     subprocess.run([sys.executable, "-m", "pip", "install", *options, str(wheel)], check=True)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("page", ["write-exercises.md", "write-exercises-ja.md"])
 def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
     text = (ROOT / "docs" / "how-to" / page).read_text(encoding="utf-8")

@@ -73,6 +73,7 @@ def test_fencing_events_are_translated() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
 def test_recorded_session_events_are_translated(path: Path) -> None:
     check(Session.loads(path.read_text(encoding="utf-8")).records())

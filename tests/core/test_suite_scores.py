@@ -37,6 +37,7 @@ def test_regression_suite_is_available() -> None:
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive(sample=48)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_scores_match_suite_and_equal_sum_of_causes(case: Path) -> None:
     cluster = decided(case)

@@ -79,6 +79,7 @@ DISASTERS: Mapping[str, Inputs] = {
 
 
 @pytest.mark.slow
+@pytest.mark.exhaustive(sample=33)
 @pytest.mark.parametrize("disaster", DISASTERS)
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> None:

@@ -10,6 +10,7 @@ from tests.course.solutions.x_weak_spot import REPAIRS, get_solution
 NUMBERS = [1, *(pytest.param(number, marks=pytest.mark.slow) for number in range(2, len(DEFECTS) + 1))]
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("number", NUMBERS)
 def test_each_defect_is_fatal_until_repaired(number: int) -> None:
     task = get_exercise("own/weak-spot", number)

@@ -178,6 +178,7 @@ def read_stored_cibs() -> Iterator[tuple[str, bytes]]:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 def test_stored_cibs_match_real_program(simulator: str, tmp_path: Path) -> None:
     for name, data in read_stored_cibs():
         check(simulator, Cib.parse(data), tmp_path / name)

@@ -64,6 +64,7 @@ def test_explanations_are_sound_on_regression_cases() -> None:
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive
 def test_nearly_all_problems_have_a_cause() -> None:
     """At most one percent of the recorded problems have no cause."""
     documents = [path for path in list_recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < MAX_BYTES]
@@ -96,6 +97,7 @@ def test_explanations_are_sound_on_generated_clusters() -> None:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 def test_explanations_are_confirmed_by_crm_simulate(tmp_path: Path) -> None:
     require_program("crm_simulate")
     documents = list_recordings("pacemaker-cts", "xml/*.xml")[:: STRIDE * 3]

@@ -202,6 +202,7 @@ def test_forecast_moves_resources_off_dead_node() -> None:
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.skipif(not CASES, reason="Pacemaker's suite is absent")
 @pytest.mark.parametrize("first", range(len(LIVE)))
 def test_all_cts_configs_are_imported(first: int) -> None:
@@ -237,6 +238,7 @@ UNREADABLE = 18
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 @pytest.mark.skipif(not SHOWN, reason="what crm printed is absent")
 def test_crm_output_matches_cts_configs() -> None:

@@ -86,6 +86,7 @@ def test_real_pcs_output_round_trips(real: RealPcs, name: str) -> None:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=8)
 @pytest.mark.parametrize("seed", generate_seeds(60))
 def test_generated_configs_round_trip(real: RealPcs, seed: int) -> None:
     cib = run_commands(generate_sequence(seed), STARTED)

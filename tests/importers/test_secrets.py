@@ -145,6 +145,7 @@ RECORDED = [path for path in list_recordings("pacemaker-cts/xml", "*.xml") if b"
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive
 @pytest.mark.skipif(not RECORDED, reason="Pacemaker's suite is absent")
 def test_masking_does_not_change_scheduling() -> None:
     for path in RECORDED:

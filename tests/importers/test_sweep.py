@@ -108,6 +108,7 @@ def check_import(name: str) -> None:
     assert {resource for resource, _, _ in actual ^ forecast} <= words
 
 
+@pytest.mark.exhaustive(sample=1)
 def test_imported_clusters_match_forecast_or_report_reason(batch: list[str]) -> None:
     problems = {}
     for name in batch:
@@ -118,6 +119,7 @@ def test_imported_clusters_match_forecast_or_report_reason(batch: list[str]) -> 
     assert not problems
 
 
+@pytest.mark.exhaustive(sample=2)
 def test_why_never_reports_unhealthy_cluster_as_healthy(batch: list[str]) -> None:
     for name in batch:
         if PROBLEM.search(read_summary(name)):

@@ -83,6 +83,7 @@ def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
     pytest.importorskip("uv")

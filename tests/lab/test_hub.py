@@ -193,6 +193,7 @@ def test_server_copies_lessons_without_overwriting(tmp_path: Path) -> None:
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
+@pytest.mark.exhaustive
 def test_two_learners_complete_load_test_on_real_hub(tmp_path: Path) -> None:
     """Run the first part of lesson 1 through the proxy, and check the measurements and the process cleanup."""
     from benchmarks import hub

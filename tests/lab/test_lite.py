@@ -104,6 +104,7 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
             assert package["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
 
 
+@pytest.mark.exhaustive
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
     with jupyterlite.serve_site(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
@@ -125,6 +126,7 @@ def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path
     assert site.elsewhere == []
 
 
+@pytest.mark.exhaustive
 def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
     requests: list[str] = []
     errors: list[str] = []
@@ -175,6 +177,7 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
     assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 
 
+@pytest.mark.exhaustive
 def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSite, page: Any) -> None:
     """The kernel runs in the page, so a reload also terminates it."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")

@@ -28,6 +28,7 @@ def check_notebook_api(page: Any, lang: str) -> None:
     assert jupyterlite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
 
 
+@pytest.mark.exhaustive
 def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
     """Keep the smoke test in sync with the API on machines without internet access."""
     lab_page.lab(lang="ja")

@@ -25,6 +25,7 @@ each_plot = pytest.mark.parametrize("plot", [plot_constraints, plot_transition, 
 
 @each_plot
 @pytest.mark.conformance
+@pytest.mark.exhaustive(sample=9)
 @pytest.mark.parametrize("case", RECORDED)
 def test_recorded_configuration_is_legible(plot: Plot, case: str) -> None:
     ax = plot(load_case(case)[0], lang=LANGUAGES[len(case) % 2])

@@ -228,6 +228,7 @@ RECORDED = list_recordings("pacemaker-cts/xml", "*.xml")
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive(sample=12)
 @pytest.mark.skipif(not RECORDED, reason="Pacemaker's suite is absent")
 @pytest.mark.parametrize("path", RECORDED[::8], ids=lambda path: path.stem)
 def test_stripping_does_not_change_scheduling(path: Path) -> None:

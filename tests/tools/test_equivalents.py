@@ -57,6 +57,7 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
     return Cib.parse(path.read_text(encoding="utf-8"))
 
 
+@pytest.mark.exhaustive(sample=40)
 @pytest.mark.parametrize("seed", generate_seeds(200))
 def test_translated_commands_apply_change_in_simulated_tools(seed: int) -> None:
     after = drawn_change(seed)
@@ -89,6 +90,7 @@ def test_runtime_commands_use_syntax_of_release(line: str, expected: list[str]) 
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.parametrize("language", CommandLanguage)
 @pytest.mark.parametrize("seed", generate_seeds(12, first=200))
 def test_translated_commands_apply_change_in_real_tools(language: CommandLanguage, seed: int, tmp_path: Path) -> None:

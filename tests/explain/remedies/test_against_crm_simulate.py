@@ -82,6 +82,7 @@ def test_remedies_work_on_generated_clusters(simulator: str, tmp_path: Path) -> 
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("simulator")
 def test_remedies_work_on_regression_cases(tmp_path: Path) -> None:
     """Skip cases in which the real program already disagrees without the remedy."""

@@ -31,6 +31,7 @@ def places(lab_page: Any) -> list[Any]:
     return [lab_page.page.locator(f".hasim-act-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lang", "size"), [("en", (1440, 900)), ("ja", (1280, 720))])
 def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[int, int], lab_page: Any) -> None:
     lab_page.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
@@ -107,6 +108,7 @@ def test_board_works_in_notebook_7_and_voila(where: str, lang: str, lab_page: An
     lab_page.photograph(f"{where}-terminal")
 
 
+@pytest.mark.exhaustive
 def test_explanation_shows_source_and_applies_remedy(lab_page: Any) -> None:
     """Expand the configuration statement of a cause, select a node, and apply the first remedy."""
     lab_page.lab(lang="ja")

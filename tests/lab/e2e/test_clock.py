@@ -14,6 +14,7 @@ def wait_for_ticks(lab_page: LabPage) -> None:
     lab_page.page.wait_for_function(f"(start) => {TIME} > start + 900", arg=lab_page.page.evaluate(TIME))
 
 
+@pytest.mark.exhaustive
 def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})

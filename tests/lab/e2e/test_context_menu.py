@@ -7,6 +7,7 @@ import pytest
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
 def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, lab_page: Any) -> None:
     getattr(lab_page, where)(lang=lang)
@@ -28,6 +29,7 @@ def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, l
     lab_page.page.wait_for_selector(".hasim-why .hasim-cause")
 
 
+@pytest.mark.exhaustive
 def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     lab_page.lab()
     lab_page.board()
@@ -54,6 +56,7 @@ def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     assert lab_page.focused() in ("resource:httpd@node1", "")
 
 
+@pytest.mark.exhaustive
 def test_click_selects_innermost_node_or_resource(lab_page: Any) -> None:
     lab_page.lab()
     lab_page.board()
@@ -80,6 +83,7 @@ for one in names[:2]:
 PLACES = "() => [...document.querySelectorAll('.hs-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
 
 
+@pytest.mark.exhaustive
 def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     lab_page.lab(ROOMS)
     lab_page.board()

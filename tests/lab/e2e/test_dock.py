@@ -45,6 +45,7 @@ def survives(page: Any) -> None:
     assert failures(page) == 1
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("front_end", ["lab", "notebook_7"])
 def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, front_end: str) -> None:
     open_in: Callable[..., None] = getattr(lab_page, front_end)
@@ -55,6 +56,7 @@ def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, fr
     lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]
 
 
+@pytest.mark.exhaustive
 def test_session_resumes_with_one_click_after_shutdown(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD, KILL)
@@ -69,6 +71,7 @@ def test_session_resumes_with_one_click_after_shutdown(lab_page: LabPage) -> Non
     assert failures(lab_page.page) == 1
 
 
+@pytest.mark.exhaustive
 def test_second_browser_tab_shows_same_state(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.lab(browser.BOARD, KILL)
@@ -84,6 +87,7 @@ def test_second_browser_tab_shows_same_state(lab_page: LabPage) -> None:
     other.close()
 
 
+@pytest.mark.exhaustive
 def test_magic_without_session_shows_setup_hint(lab_page: LabPage) -> None:
     lab_page.lab(KILL)
     assert "This notebook has no cluster yet" in lab_page.page.inner_text(".jp-OutputArea-output")

@@ -32,6 +32,7 @@ def find_violations(page: Any) -> list[str]:
     ]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lang", "theme"), [("en", "Light"), ("ja", "Dark")])
 def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, lang: str, theme: str) -> None:
     page, violations = lab_page.page, {}
@@ -63,6 +64,7 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
 FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input')"
 
 
+@pytest.mark.exhaustive
 def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPage) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size({"width": 1280, "height": 720})

@@ -50,6 +50,7 @@ def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     lab_page.runs("httpd", "node1")
 
 
+@pytest.mark.exhaustive
 def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.lab(CELL, lang="en")

@@ -8,6 +8,7 @@ from tests.lab.lab_page import LabPage
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_outage_is_found_and_replayed_by_keyboard(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1280, "height": 720})
     lab_page.lab(lang="ja")

@@ -35,6 +35,7 @@ def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     lab_page.runs("httpd", "node1")
 
 
+@pytest.mark.exhaustive
 def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> None:
     lab_page.lab(lang="ja")
     lab_page.board()
@@ -62,6 +63,7 @@ def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> N
     lab_page.photograph("logs")
 
 
+@pytest.mark.exhaustive
 def test_panels_work_in_voila(lab_page: Any) -> None:
     lab_page.voila()
     lab_page.board()

@@ -37,6 +37,7 @@ CUT_OFF = """async (smallest) => {
 }"""
 
 
+@pytest.mark.exhaustive
 def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.lab("1 + 1", "2 + 2")
@@ -61,6 +62,7 @@ def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> Non
     page.wait_for_selector(".jp-Notebook .cm-focused")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_every_scene_fits_in_viewport(lang: str, lab_page: Any) -> None:
     page = lab_page.page

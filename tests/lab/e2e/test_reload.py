@@ -39,6 +39,7 @@ def reload_and_check_place(page: Any) -> None:
     page.wait_for_function(f"{IS_ACTIVE} && {IS_IN_PLACE}")
 
 
+@pytest.mark.exhaustive
 def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})

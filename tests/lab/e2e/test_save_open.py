@@ -49,6 +49,7 @@ def test_running_all_cells_again_offers_to_resume(lab_page: Any) -> None:
     lab_page.page.wait_for_selector(".hasim-resume", state="hidden")
 
 
+@pytest.mark.exhaustive
 def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Path) -> None:
     lab_page.lab(lang="ja")
     lab_page.board()
@@ -76,6 +77,7 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
     page.wait_for_selector(".hs-node[data-node=z]")
 
 
+@pytest.mark.exhaustive
 def test_pasted_configuration_is_imported_and_fails_over(lab_page: Any, tmp_path: Path) -> None:
     lab_page.lab(lang="en")
     lab_page.board()
@@ -99,6 +101,7 @@ def test_pasted_configuration_is_imported_and_fails_over(lab_page: Any, tmp_path
     lab_page.photograph("own-static")
 
 
+@pytest.mark.exhaustive
 def test_import_cluster_works_in_voila(lab_page: Any) -> None:
     lab_page.voila("from hasim.lab import import_cluster\nimport_cluster(lang='en')")
     lab_page.page.fill(".hasim-import-text textarea", OWN)

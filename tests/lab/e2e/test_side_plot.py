@@ -65,6 +65,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     assert download.value.path().read_bytes().startswith(b"<?xml")
 
 
+@pytest.mark.exhaustive
 def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     lab_page.lab(browser.BOARD, "%%predict where httpd\n%%on node1\ncrm node standby node1")
     assert "httpd: node1;" in read_plot(lab_page)

@@ -161,6 +161,7 @@ def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
             pane.wait_for_text(text)
 
 
+@pytest.mark.exhaustive
 def test_article_commands_work_in_browser_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})

@@ -36,6 +36,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
 def test_cells_act_on_selected_exercise(lab_page: LabPage, chosen_by: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})

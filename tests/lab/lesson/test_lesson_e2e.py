@@ -28,6 +28,7 @@ def hint(exercise: str, name: str, lang: str) -> str:
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
     lab_page.lesson(LESSON, "en")
     verdicts = []

@@ -92,6 +92,7 @@ def test_new_task_is_logged_when_nothing_is_due(folder: Path) -> None:
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
 def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> None:
     for phase in PHASES:
         test = short_test(phase, lang=lang)

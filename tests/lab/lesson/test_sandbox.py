@@ -50,6 +50,7 @@ def test_documented_environments_are_valid() -> None:
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_cluster_is_built_on_servers_from_the_form(lab_page: Any, lang: str) -> None:
     lab_page.lesson("25-sandbox.ipynb", lang)

@@ -124,6 +124,7 @@ def test_shift_enter_is_blocked_until_prediction_is_answered(lab_page: Any) -> N
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     page = lab_page.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())

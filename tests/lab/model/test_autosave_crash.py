@@ -65,6 +65,7 @@ def live(start: Session, folder: str, seed: int, said: int) -> None:
     time.sleep(60)
 
 
+@pytest.mark.exhaustive
 def test_killed_process_loses_no_completed_input(tmp_path: Path) -> None:
     print(f"seed {SEED}")
     chance = random.Random(SEED)
@@ -153,6 +154,7 @@ print(json.dumps([[step.input.to_json() for step in steps] for steps in stacks])
 """
 
 
+@pytest.mark.exhaustive
 def test_killed_kernel_loses_no_completed_input(tmp_path: Path) -> None:
     manager_module = pytest.importorskip("jupyter_client.manager")
     print(f"seed {SEED}")

@@ -63,6 +63,7 @@ def test_sequences_match_real_crm(name, tmp_path):
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", generate_seeds(8, first=1))
 def test_generated_statements_match_real_crm(seed, tmp_path):
     assert differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""
@@ -91,6 +92,7 @@ def test_differential_cases_include_at_least_800_commands():
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 @pytest.mark.parametrize("seed", generate_seeds(4, first=1))
 def test_generated_commands_on_recorded_cib_match_real_crm(seed, tmp_path):

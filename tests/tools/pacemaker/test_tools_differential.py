@@ -47,12 +47,14 @@ def play(sequence: list[str], tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=250)
 @pytest.mark.parametrize("sequence", SEQUENCES)
 def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
     play(sequence.split("; "), tmp_path)
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=10)
 @pytest.mark.parametrize("seed", generate_seeds(DRAWN))
 def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES` sets the number of sequences."""

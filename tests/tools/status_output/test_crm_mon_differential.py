@@ -26,6 +26,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=25)
 @pytest.mark.parametrize("way", WAYS)
 def test_corpus_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""
@@ -34,6 +35,7 @@ def test_corpus_output_matches_real_crm_mon(way: str) -> None:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 @pytest.mark.parametrize("first", generate_seeds(40)[::10])
 def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> None:
@@ -45,6 +47,7 @@ def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> No
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=7)
 @pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("way", WAYS)

@@ -96,6 +96,7 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=41)
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("change", CHANGES)
 def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> None:

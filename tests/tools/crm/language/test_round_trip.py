@@ -52,6 +52,7 @@ def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=8)
 @pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
 @pytest.mark.parametrize(("schema", "seed"), DRAWN)
 def test_generated_configuration_round_trips(schema, seed):
