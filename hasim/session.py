@@ -1592,7 +1592,7 @@ class Session(VerbMixin):
 
 
 def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
-    """Return the CIB that explanations use, after checking the names against it."""
+    """Validate the names against the CIB that explanations use, and return that CIB."""
     copy = cluster_status.get_node_cib(world, next(iter(cluster_status.read_statuses(world)), ""))
     if copy is None:
         raise UnknownNameError(translate("session.cluster_down", lang))

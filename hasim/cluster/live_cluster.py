@@ -28,9 +28,9 @@ STOPPING = "Pacemaker is shutting down"
 
 
 class DaemonUnreachableError(Exception):
-    """A daemon does not answer.
+    """Raised when a daemon does not respond.
 
-    `service` is its role ("pacemakerd", "cib", "attrd", "controld", "corosync"), `reason` the system's error text.
+    `service` is "pacemakerd", "cib", "attrd", "controld", or "corosync". `reason` is the system error message.
     """
 
     def __init__(self, service: str, reason: str) -> None:
@@ -55,17 +55,17 @@ class LiveCluster(FencerClient):
 
     live = True
     error: Callable[[str, str], Exception] = DaemonUnreachableError
-    """Creates the exception to raise, from a daemon's role and the system's error text."""
+    """A factory for the exception to raise, called with the daemon's role and the system error message."""
 
     def __init__(self, sim: Simulation, node: str) -> None:
         self.sim = sim
         self.local = node
         self.warn: Callable[[str], object] = lambda _: None
-        """Receives a warning when a change adds a setting that is not simulated."""
+        """A callback that receives a warning when a change adds a setting that is not simulated."""
 
     @property
     def node(self) -> str:  # type: ignore[override]
-        """The node whose daemons answer."""
+        """The node whose daemons handle the requests."""
         return find_router_node(self.sim, self.local) or self.local
 
     def _require_cib(self) -> None:
@@ -82,7 +82,7 @@ class LiveCluster(FencerClient):
         return get_cib(self.sim, self.node)
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
-        """Store a changed CIB; `update_configuration` sets its version and who changed it.
+        """Store a modified CIB. `update_configuration` sets its version and author.
 
         Every change goes through Corosync, even on the local node, so it waits while the ring has lost its token.
         """
@@ -114,7 +114,7 @@ class LiveCluster(FencerClient):
     def update_attribute(
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
     ) -> None:
-        """Set a transient attribute; the value None deletes it."""
+        """Set a transient attribute, or delete it if the value is None."""
         self._require_attrd()
         host = node or self.local
         attributes.update(self.sim, self.node, host, name, value, delay=delay_ms, set_delay=update_delay)
@@ -126,21 +126,21 @@ class LiveCluster(FencerClient):
         attributes.update(self.sim, self.node, host, name, old, delay=delay_ms, set_delay=True)
 
     def attribute_values(self, name: str) -> dict[str, str]:
-        """Return the attribute's values by node, as the attribute daemon holds them."""
+        """Return the attribute daemon's values for an attribute, keyed by node."""
         self._require_attrd()
         daemon = self.sim.stacks[self.node].attributes
         attribute = daemon.attributes.get(name) if daemon else None
         return dict(sorted(attribute.values.items())) if attribute else {}
 
     def refresh_attributes(self) -> None:
-        """Have all attributes written to the CIB again."""
+        """Rewrite all attributes to the CIB."""
         self._require_attrd()
         attributes.write_all(self.sim, self.node)
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
     ) -> None:
-        """Delete the fail counts and last failures that match; None matches all."""
+        """Delete the matching fail count and last-failure attributes. None matches everything."""
         self._require_attrd()
         task = f"{operation}_{interval_ms or 0}" if operation else ""
         for host in [node] if node else attributes.list_attrd_nodes(self.sim, self.node):
@@ -154,19 +154,19 @@ class LiveCluster(FencerClient):
             raise self.error("controld", NOT_THERE)
 
     def delete_history(self, resource: str, node: str) -> None:
-        """Ask a node's controller to delete the history of a resource; one reply follows."""
+        """Ask a node's controller to delete a resource's history. The controller sends one reply."""
         self._require_controller()
         request_delete(self.sim, self.node, resource, node)
 
     def fail_resource(self, resource: str, node: str) -> None:
-        """Ask a node's controller to record a failure of a resource; one reply follows."""
+        """Ask a node's controller to record a resource failure. The controller sends one reply."""
         self._require_controller()
         reference = find_primitive_reference(get_cib(self.sim, self.node), resource)
         if reference is not None:
             request_failure(self.sim, self.node, reference, node)
 
     def refresh_all(self, node: str | None) -> None:
-        """Ask the controllers of one node, or of all, to delete all histories and probe again; one reply follows."""
+        """Ask one or all controllers to delete all resource histories and reprobe. One reply is sent."""
         self._require_controller()
         request_reprobe(self.sim, self.node, node)
 
@@ -177,7 +177,7 @@ class LiveCluster(FencerClient):
         return count
 
     def remove_node(self, name: str) -> None:
-        """Remove a node that has left the cluster: its state in the CIB and its transient attributes."""
+        """Remove the CIB state and transient attributes of a node that has left the cluster."""
         self._require_controller()
         cib = get_cib(self.sim, self.node)
         state = next((state for state in cib.status.children if state.get("uname") == name), None)
@@ -186,7 +186,7 @@ class LiveCluster(FencerClient):
             update_status(self.sim, self.node, lambda section: status_edits.drop_state(section, state.id))
 
     def designated_controller(self) -> str:
-        """Return the DC as the local controller knows it, or ""."""
+        """Return the DC according to the local controller, or an empty string."""
         self._require_controller()
         if is_frozen(self.sim, self.node, "corosync"):
             return get_controller(self.sim, self.node).dc

@@ -1,4 +1,4 @@
-"""Finds a resource's primitive in a configuration, and its parameters."""
+"""Look up primitives and their parameters in a configuration."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from hasim.core.scheduler.transition import PrimitiveReference
 
 
 def list_primitives(cib: Cib) -> list[Element]:
-    """Return all primitives of the configuration in document order, completed by their templates."""
+    """Return all configured primitives in document order, with their templates expanded."""
     return list_primitives_in(cib.resources)
 
 
 def list_primitives_in(resources: Element) -> list[Element]:
-    """The same of a section with resources."""
+    """Return the primitives in a ``resources`` section, with their templates expanded."""
     templates = {template.id: template for template in resources.all("template")}
     result = []
     for element in resources.walk():
@@ -32,7 +32,7 @@ def _apply_template(primitive: Element, templates: dict[str, Element]) -> Elemen
 
 
 def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | None:
-    """Return the id and the agent of a primitive, found by its id or by that of an instance such as ``ping:1``."""
+    """Return the ID and agent of a primitive, given its ID or an instance ID such as ``ping:1``."""
     name = resource.partition(":")[0]
     for element in list_primitives(cib):
         if element.id == name:
@@ -43,7 +43,7 @@ def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | No
 
 
 def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tuple[Mapping[str, str], ...]:
-    """Return the parameters of a primitive under its own id and under each of these instance ids."""
+    """Return the parameters of a primitive for its own ID and for each given instance ID."""
     parameters = read_parameters(primitive)
     return parameters, *({**parameters, "#id": name} for name in instances)
 

@@ -1,4 +1,4 @@
-"""Lets time pass until the cluster has nothing left to do."""
+"""Advance simulated time until the cluster is idle."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from hasim.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.linux.services import systemd
 
 LIMIT = 600_000
-"""The maximum duration in ms."""
+"""The maximum time to wait, in milliseconds."""
 
 BACKGROUND = frozenset(
     {
@@ -22,7 +22,7 @@ BACKGROUND = frozenset(
         UnitRestartDue,
     }
 )
-"""Types of events that do not count as activity; all others do."""
+"""The event types that do not count as cluster activity."""
 
 
 def settle(sim: Simulation) -> bool:
@@ -35,7 +35,7 @@ def settle(sim: Simulation) -> bool:
     halfway = begun + LIMIT // 2
     while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, begun):
         if not busy_now:
-            # Wake all recurring operations, as one that ran shortly before may be asleep.
+            # Wake all recurring operations, because one that ran recently may be dormant.
             sim.wake_dormant()
         due = sim.peek_time()
         if due is None:
@@ -43,7 +43,7 @@ def settle(sim: Simulation) -> bool:
         was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
         if due > begun + LIMIT:
             sim.run_until(begun + LIMIT)
-            # An idle cluster gets here if a monitor has a longer interval, or if slow monitors always overlap.
+            # An idle cluster reaches this point if a monitor has a longer interval or slow monitors always overlap.
             return was_idle and not (sim.records and sim.records[-1].time > halfway)
         sim.step()
     return True
@@ -55,7 +55,7 @@ def is_busy(sim: Simulation) -> bool:
 
 
 def _is_only_monitoring(sim: Simulation) -> bool:
-    """Return whether the only activity is that of recurring monitors."""
+    """Return whether recurring monitors are the only activity."""
     executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
     monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
     has_jobs = any(systemd.is_busy(sim, node) for node in sim.machines)

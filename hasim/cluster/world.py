@@ -24,10 +24,10 @@ class ImportedFailure:
 
 @dataclass(frozen=True, slots=True)
 class ImportedStatus:
-    """Facts about real machines from a recorded status that the simulation cannot find out; a clean-up removes them.
+    """State imported from a real cluster's status that cannot be simulated. A cleanup removes it.
 
-    ``failures`` has operations, as (node, resource, operation), that fail each time; ``promotion`` has each resource's
-    promotion scores by node; ``attributes`` has the transient attributes by (node, name).
+    ``failures`` lists the (node, resource, operation) tuples that always fail. ``promotion`` holds each resource's
+    promotion scores by node, and ``attributes`` holds the transient attributes by (node, name).
     """
 
     failures: Mapping[tuple[str, str, str], ImportedFailure] = field(default_factory=dict)
@@ -35,7 +35,7 @@ class ImportedStatus:
     attributes: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
     def without(self, node: str, resource: str) -> ImportedStatus:
-        """Return the facts without those about a resource on a node, after its clean-up."""
+        """Return a copy without the imported state of a resource on a node, as after a cleanup."""
         failures = {key: failure for key, failure in self.failures.items() if key[:2] != (node, resource)}
         scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
         return ImportedStatus(failures, {**self.promotion, resource: scores}, self.attributes)

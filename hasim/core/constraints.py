@@ -1,4 +1,4 @@
-"""The typed records that the constraints section is read into.
+"""Data classes for location, colocation, ordering, and ticket constraints.
 
 Corresponds to `pcmk__new_location`, `pcmk__new_colocation` and `pcmk__new_ordering` in Pacemaker.
 """
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class NodeScore:
-    """The score that a location constraint gives one node; `rule` is the id of the rule that matched it, or ""."""
+    """The score that a location constraint gives a node. `rule` is the ID of the matching rule, if any."""
 
     node: Node
     score: int
@@ -30,7 +30,7 @@ class NodeScore:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Location:
-    """A preference of one resource for nodes. Role STOPPED or PROMOTED limits it to that role; UNKNOWN means any."""
+    """A location constraint. A role of STOPPED or PROMOTED limits it to that role, and UNKNOWN means any role."""
 
     id: str
     resource: Resource
@@ -42,7 +42,7 @@ class Location:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Colocation:
-    """`dependent` is placed relative to `primary`. Roles: UNKNOWN means any."""
+    """A colocation constraint, which places `dependent` relative to `primary`. The role UNKNOWN means any role."""
 
     id: str
     dependent: Resource
@@ -54,7 +54,7 @@ class Colocation:
     influence: bool = True
     """Whether the dependent's scores influence where a primary that is already active is placed."""
     explicit: bool = True
-    """Configured, rather than made for a group's members."""
+    """Whether the constraint is configured explicitly rather than implied by a group."""
 
     @property
     def mandatory(self) -> bool:
@@ -64,7 +64,7 @@ class Colocation:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class TicketConstraint:
-    """A resource depends on a ticket. Role UNKNOWN means any."""
+    """A constraint that makes a resource depend on a ticket. The role UNKNOWN means any role."""
 
     id: str
     resource: Resource
@@ -75,7 +75,7 @@ class TicketConstraint:
 
 @dataclass(slots=True)
 class Ticket:
-    """The state of a ticket; one that the status section does not mention is not granted."""
+    """The state of a ticket. A ticket that is missing from the status section is not granted."""
 
     id: str
     granted: bool = False
@@ -85,7 +85,7 @@ class Ticket:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class OrderingConstraint:
-    """An ``rsc_order`` element as configured; its references are still to be looked up."""
+    """An ``rsc_order`` element whose resource references have not been resolved yet."""
 
     id: str
     element: Element

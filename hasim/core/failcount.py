@@ -1,4 +1,4 @@
-"""Fail counts: how often a resource failed on a node, and when it failed last.
+"""Fail counts, which record how often and when a resource last failed on a node.
 
 Corresponds to `pe_get_failcount` in Pacemaker.
 """
@@ -24,7 +24,7 @@ _INSTANCE = re.compile(r":[0-9]+$")
 
 @dataclass(frozen=True, slots=True)
 class FailCount:
-    """The number of failures (up to INFINITY), and the time of the last one (epoch seconds, 0 = unknown)."""
+    """The number of failures (at most INFINITY) and the Unix time of the last failure (0 if unknown)."""
 
     count: int = 0
     last: int = 0
@@ -34,7 +34,7 @@ _NONE = FailCount()
 
 
 def attribute_name(resource: Resource) -> str:
-    """Return the name under which failures are counted; all instances of an anonymous clone share one."""
+    """Return the resource name used in fail count attributes. Anonymous clone instances share one name."""
     name = resource.attribute_name
     return name if resource.unique else _INSTANCE.sub("", name)
 
@@ -42,10 +42,10 @@ def attribute_name(resource: Resource) -> str:
 def fail_count(
     resource: Primitive, node: Node, *, effective: bool = True, entry: HistoryEntry | None = None
 ) -> FailCount:
-    """Return the failures of `resource` on `node`; unless `effective`, those older than failure-timeout count as well.
+    """Return the fail count of `resource` on `node`. If `effective` is true, expired failures are excluded.
 
-    If an operation with on-fail=block failed, failures never expire: the resource's failure_timeout is set to 0. Such
-    operations are looked for in `entry` alone if it is given, else in the whole history.
+    If an operation with on-fail=block has failed, the resource's failure_timeout is set to 0 so that failures never
+    expire. Only `entry` is checked for such a failure if it is given. Otherwise, the whole history is checked.
     """
     if not any(name.startswith((PREFIX, LAST_PREFIX)) for name in node.attributes):
         return _NONE
@@ -72,7 +72,7 @@ def fail_count(
 
 @lru_cache(maxsize=4096)
 def _pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
-    """Matches a fail count's attribute name after its prefix. A dot in the resource's name matches any character."""
+    """Return a pattern for a fail count attribute name without its prefix. A dot in `name` matches any character."""
     text = ".".join(re.escape(part) for part in name.split("."))
     return re.compile(text + ("" if unique else "(:[0-9]+)?") + ("#.+_[0-9]+" if with_operation else ""))
 
@@ -80,7 +80,7 @@ def _pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
 def _is_held(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
-    name = _INSTANCE.sub("", resource.id)  # so the histories of a unique clone's instances are not looked at
+    name = _INSTANCE.sub("", resource.id)  # As a result, the histories of unique clone instances are not checked.
     entries = [entry] if entry is not None else _entries(resource, node, name) if blocking else []
     return any(_failed(entry, name, op.get("name") or "", _interval(op)) for op in blocking for entry in entries)
 

@@ -16,19 +16,20 @@ if TYPE_CHECKING:
 
 
 class NodeKind(StrEnum):
-    """How a node is part of the cluster; the value is what rules see as ``#kind``."""
+    """The type of a node. The value is available to rules as ``#kind``."""
 
     CLUSTER = "cluster"
     REMOTE = "remote"
     GUEST = "container"
 
 
-_CLUSTER, _GUEST = NodeKind.CLUSTER, NodeKind.GUEST  # Python 3.11 is slow to look up members, and these are used often
+# Enum member lookup is slow in Python 3.11, and these members are used often.
+_CLUSTER, _GUEST = NodeKind.CLUSTER, NodeKind.GUEST
 
 
 @dataclass(slots=True, eq=False)
 class Node:
-    """One node. Compared by identity; `position` is its place in the natural order of names, from 0."""
+    """A node in the cluster. Nodes compare by identity. `position` is the index in natural name order."""
 
     id: str
     name: str
@@ -37,69 +38,69 @@ class Node:
 
     online: bool = False
     unclean: bool = False
-    """To be fenced, or of unknown state; nothing may be assumed to have stopped there."""
+    """Whether the node's state is unknown or it must be fenced, so its resources cannot be assumed to be stopped."""
     seen: bool = False
-    """The status section has an entry for the node."""
+    """Whether the status section has an entry for the node."""
     pending: bool = False
-    """In the membership, but not (yet) joined."""
+    """Whether the node is a cluster member but has not joined yet."""
     standby: bool = False
-    """By attribute, by on-fail=standby, or because it is pending."""
+    """Whether the node is in standby because of its attribute, on-fail=standby, or a pending join."""
     standby_on_fail: bool = False
     maintenance: bool = False
     shutting_down: bool = False
     is_dc: bool = False
     needs_reset: bool = False
-    """A remote or guest node that must be recovered before it is used again."""
+    """Whether this remote or guest node must be recovered before it is used again."""
     unseen: bool = False
-    """A remote node whose fencing is dropped if its connection can be re-established."""
+    """Whether this remote node can avoid fencing if its connection is reestablished."""
     remote_was_fenced: bool = False
-    """The status section notes that the remote node has been fenced."""
+    """Whether the status section records that this remote node has been fenced."""
     remote_maintenance: bool = False
-    """The maintenance state that the status section notes for a remote or guest node."""
+    """The maintenance state recorded in the status section for a remote or guest node."""
     probes_allowed: bool = True
     """False for a remote or guest node whose attribute ``resource-discovery-enabled`` is false."""
     health: int | None = None
-    """The sum of the node's health attributes; None without a node-health-strategy."""
+    """The sum of the node's health attributes, or None if there is no node-health-strategy."""
 
     attributes: dict[str, str] = field(default_factory=dict)
-    """Permanent attributes, overwritten by transient ones, and the built-in ones (``#uname`` ...)."""
+    """All node attributes, including built-in ones such as ``#uname``. Transient values override permanent values."""
     permanent: dict[str, str] = field(default_factory=dict)
-    """The attributes of the nodes section alone."""
+    """The permanent attributes, from the nodes section."""
     transient: dict[str, str] = field(default_factory=dict)
-    """The attributes of the status section alone: fail counts and the like."""
+    """The transient attributes, such as fail counts, from the status section."""
     capacity: dict[str, int] = field(default_factory=dict)
-    """The free capacity by utilization attribute; each resource that is assigned here reduces it."""
+    """The remaining capacity for each utilization attribute, after subtracting the assigned resources."""
     running: list[Resource] = field(default_factory=list)
     """Primitives known to be active here, in the order of discovery."""
     connection: Primitive | None = None
     """The resource that connects a remote or guest node."""
 
     assigned_count: int = 0
-    """How many primitives this decision has placed here so far."""
+    """The number of primitives assigned to this node so far."""
     master: ScoreEntry = field(init=False)
-    """The entry that is copied into score tables that have none for this node."""
+    """The default score entry, which is copied into score tables that have no entry for this node."""
 
     def __post_init__(self) -> None:
         self.master = ScoreEntry(self)
 
     @property
     def available(self) -> bool:
-        """Whether the node may run resources at all."""
+        """Whether the node can run resources."""
         return self.online and not (self.shutting_down or self.unclean or self.standby or self.maintenance)
 
     @property
     def is_remote(self) -> bool:
-        """Whether the node is a remote or guest node, without cluster software of its own."""
+        """Whether this is a remote or guest node, which does not run the full cluster stack."""
         return self.kind is not _CLUSTER
 
     @property
     def is_guest(self) -> bool:
-        """Whether the node is launched by a resource of the cluster (also those inside bundles)."""
+        """Whether this is a guest node, which is launched by a cluster resource or a bundle."""
         return self.kind is _GUEST
 
     @property
     def launcher(self) -> Primitive | None:
-        """The resource that is the machine or container of a guest node."""
+        """The virtual machine or container resource that launches this guest node."""
         return self.connection.launcher if self.connection is not None else None
 
     def __repr__(self) -> str:

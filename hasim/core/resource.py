@@ -1,7 +1,6 @@
 """Resources in the scheduler's working set: primitives, groups, clones and bundles.
 
-A `WorkingSet` and everything it holds is private to the call that made it, and is changed in place while the decision
-is made.
+Each scheduler run creates its own `WorkingSet` and modifies these objects in place.
 
 Corresponds to `pcmk_resource_t` in Pacemaker.
 """
@@ -29,99 +28,99 @@ _NEED_FENCING = (Requires.FENCING, Requires.UNFENCING)
 
 @dataclass(slots=True, eq=False)
 class Resource:
-    """What primitives, groups, clones and bundles have in common. Compared by identity."""
+    """Base class for primitives, groups, clones, and bundles. Resources compare by identity."""
 
     cluster: WorkingSet = field(repr=False)
     id: str
-    """The full id; instances of a clone end in ``:N``."""
+    """The full ID. The ID of a clone instance ends in ``:N``."""
     element: Element = field(repr=False)
-    """The configuration, with the template (if any) merged in. Of a clone's instance: the clone's child element."""
+    """The configuration, with any template expanded. For a clone instance, this is the clone's child element."""
     parent: Resource | None = None
     children: list[Resource] = field(default_factory=list)
-    """Members of a group, instances of a clone."""
+    """The members of a group or the instances of a clone."""
     instance: int | None = None
-    """The number of a clone's instance (also of the members of an instance); None elsewhere."""
+    """The instance number of a clone instance or of a member of a cloned group, or None."""
     history_name: str | None = None
-    """The name under which the status section knows it, where that differs from `id` (``rsc`` for ``rsc:0``)."""
+    """The name used in the status section if it differs from `id`, such as ``rsc`` for ``rsc:0``."""
     meta: dict[str, str] = field(default_factory=dict)
-    """Meta-attributes after all inheritance and defaults; XML attributes of the element are among them."""
+    """The effective meta-attributes, including inherited values, defaults, and the element's XML attributes."""
 
-    # options
+    # Options
     priority: int = 0
-    """The meta-attribute; while a promotable clone chooses what to promote, the promotion score of each instance."""
+    """The ``priority`` meta-attribute. While instances are chosen for promotion, this holds the promotion score."""
     stickiness: int = 0
     migration_threshold: int = INFINITY
-    """Failures on a node that ban the resource there; 0 = never."""
+    """The number of failures after which the resource is banned from a node, or 0 for no limit."""
     failure_timeout: int = 0
-    """Seconds after which failures are forgotten; 0 = never."""
+    """The time in seconds after which failures expire, or 0 if they never expire."""
     target_role: Role = Role.UNKNOWN
-    """STOPPED, UNPROMOTED (promotable only), or UNKNOWN where target-role asks for nothing special."""
+    """STOPPED, UNPROMOTED (for promotable clones only), or UNKNOWN if target-role imposes no restriction."""
     multiple_active: MultipleActive = MultipleActive.STOP_START
     requires: Requires = Requires.NOTHING
     critical: bool = True
     allow_migrate: bool = False
     allow_unhealthy_nodes: bool = False
     unique: bool = True
-    """Not an anonymous instance: each failure and fail count belongs to this very resource."""
+    """Whether the resource is globally unique. False for anonymous clone instances, which share fail counts."""
 
-    # state
+    # Current state
     managed: bool = True
     maintenance: bool = False
     blocked: bool = False
     failed: bool = False
     stop_if_failed: bool = False
-    """A failure requires a stop (and perhaps a restart), rather than only being shown."""
+    """Whether a failure requires the resource to be stopped, and possibly restarted."""
     failure_ignored: bool = False
-    """A failure with on-fail=ignore was seen; the migration threshold does not apply."""
+    """Whether an operation with on-fail=ignore failed, in which case the migration threshold does not apply."""
     removed: bool = False
-    """Only the status section knows it ("orphan"), or a clone has more instances than it may have."""
+    """Whether this is an orphan, which exists only in the status section or exceeds its clone's instance limit."""
     role: Role = Role.STOPPED
     next_role: Role = Role.UNKNOWN
     active_on: list[Node] = field(default_factory=list)
-    """In the order of discovery; for groups, clones and bundles, the nodes of all parts, possibly with duplicates."""
+    """The active nodes, in discovery order. A collective resource lists its children's nodes, with duplicates."""
     known_on: set[Node] = field(default_factory=set)
-    """Nodes whose history gives a definite role ("probed")."""
+    """The nodes where the resource's role is known from its history, so that no probe is needed."""
     pending_task: str = ""
     pending_node: Node | None = None
-    """`pending_task` is the first pending operation that is not a probe, and this its node."""
+    """The node of `pending_task`, which is the first pending operation other than a probe."""
     start_pending: bool = False
     lock_node: Node | None = None
-    """The node to which shutdown-lock holds the resource."""
+    """The node that shutdown-lock locks the resource to."""
     lock_time: int = 0
-    """Epoch seconds; 0 = no lock."""
+    """The Unix time of the shutdown lock, or 0 if there is no lock."""
     dangling_sources: list[Node] = field(default_factory=list)
-    """Nodes where a migrated resource was never stopped."""
+    """The source nodes of dangling migrations, where the resource was never stopped after migrating."""
     partial_source: Node | None = None
     partial_target: Node | None = None
-    """Both set: a live migration is half done."""
+    """The target node of a partial live migration. It is set together with the source node."""
 
-    # the decision
+    # Scheduling results
     scores: ScoreTable = field(default_factory=ScoreTable)
-    """Allowed nodes ("allowed_nodes") with their scores."""
+    """The allowed nodes and their scores (``allowed_nodes`` in Pacemaker)."""
     decided: bool = False
-    """`assigned` is final (it may be None: runs nowhere)."""
+    """Whether `assigned` is final. A final value of None means that the resource will not run."""
     deciding: bool = False
-    """Its assignment is under way; guards against loops."""
+    """Whether assignment is in progress. Used to detect dependency loops."""
     assigned: Node | None = None
-    """The node where it will run; only for primitives (others have `assigned_nodes`)."""
+    """The node where a primitive will run. Use `assigned_nodes` for other resources."""
     assigned_score: int = 0
-    """The score of the chosen entry at the moment of the choice."""
+    """The score of the assigned node at the time of assignment."""
     exclusive_discovery: bool = False
     locations: list[Location] = field(default_factory=list)
     this_with: list[Colocation] = field(default_factory=list)
-    """Colocations of which this is the dependent, in the order in which they are applied."""
+    """The colocations in which this resource is the dependent, in the order in which they are applied."""
     with_this: list[Colocation] = field(default_factory=list)
-    """Colocations of which this is the primary."""
+    """The colocations in which this resource is the primary."""
     tickets: list[TicketConstraint] = field(default_factory=list)
     spreading: bool = False
-    """Its scores are being added to those of other resources at the moment; guards against loops."""
+    """Whether this resource's scores are being merged into those of other resources. Used to detect loops."""
 
     launcher: Primitive | None = None
     """The resource that hosts this one (guest nodes and bundles)."""
     launched: list[Resource] = field(default_factory=list)
 
     actions: list[Action] = field(default_factory=list)
-    """Planned for it, the oldest first."""
+    """The actions scheduled for this resource, oldest first."""
 
     @property
     def configured_id(self) -> str:
@@ -130,17 +129,17 @@ class Resource:
 
     @property
     def name(self) -> str:
-        """What tools print: the full id of a unique resource, the configured id of an anonymous instance."""
+        """The display name, which is the full ID of a unique resource or the configured ID of an anonymous instance."""
         return self.id if self.unique else self.configured_id
 
     @property
     def implied(self) -> bool:
-        """Whether the cluster created it implicitly, like the connection to a guest node. Tools do not list it."""
+        """Whether the resource is implicit, like the connection to a guest node. Tools do not list these."""
         return is_true(self.meta.get("internal-rsc"))
 
     @property
     def top(self) -> Resource:
-        """The outermost ancestor, or the resource itself; within a bundle, the one just below the bundle."""
+        """The outermost ancestor, or the resource itself. Within a bundle, this is the bundle's direct child."""
         ancestor = self
         while ancestor.parent is not None and not isinstance(ancestor.parent, Bundle):
             ancestor = ancestor.parent
@@ -148,13 +147,13 @@ class Resource:
 
     @property
     def bundle(self) -> Bundle | None:
-        """The bundle to which this belongs, or None."""
+        """The bundle that contains this resource, or None."""
         parent = self.top.parent
         return parent if isinstance(parent, Bundle) else None
 
     @property
     def instances(self) -> list[Resource]:
-        """The parts that are placed individually: the instances of a clone, the containers of a bundle."""
+        """The instances of a clone or the containers of a bundle, which are assigned individually."""
         return self.children
 
     @property
@@ -164,7 +163,7 @@ class Resource:
 
     @property
     def in_clone(self) -> Clone | None:
-        """The clone of which this is (part of) an instance, or None."""
+        """The clone that contains this resource, or None."""
         top = self.top
         return top if isinstance(top, Clone) and top is not self else None
 
@@ -175,22 +174,22 @@ class Resource:
 
     @property
     def attribute_name(self) -> str:
-        """The name used in node attributes (fail counts, promotion scores): history name, else id."""
+        """The name used in fail count and promotion score attributes: the history name if set, or else the ID."""
         return self.history_name or self.id
 
     def leaves(self) -> Iterator[Primitive]:
-        """Return the primitives in it, in list order."""
+        """Iterate over the primitives in this resource, in list order."""
         for child in self.children:
             yield from child.leaves()
 
     def walk(self) -> Iterator[Resource]:
-        """This resource and all below it."""
+        """Iterate over this resource and its descendants."""
         yield self
         for child in self.children:
             yield from child.walk()
 
     def contains(self, other: Resource) -> bool:
-        """Return whether `other` is this resource or below it."""
+        """Return whether `other` is this resource or one of its descendants."""
         ancestor: Resource | None = other
         while ancestor is not None and ancestor is not self:
             ancestor = ancestor.parent
@@ -198,32 +197,32 @@ class Resource:
 
     @property
     def is_failed(self) -> bool:
-        """Whether it or anything below it failed."""
+        """Whether this resource or any descendant has failed."""
         return self.failed or any(child.is_failed for child in self.children)
 
     @property
     def is_blocked(self) -> bool:
-        """Whether it or anything below it is blocked."""
+        """Whether this resource or any descendant is blocked."""
         return self.blocked or any(child.is_blocked for child in self.children)
 
     def is_active(self, *, fully: bool = False) -> bool:
-        """Return whether any part (`fully`: every part) is active somewhere."""
+        """Return whether any child is active, or with `fully`, whether all children are active."""
         check = all if fully else any
         return check(child.is_active(fully=fully) for child in self.children)
 
     @property
     def current_role(self) -> Role:
-        """The current role; for groups and clones, the greatest of their parts."""
+        """The current role. For a group or clone, this is the highest role among its children."""
         return max((child.current_role for child in self.children), default=Role.UNKNOWN)
 
     @property
     def coming_role(self) -> Role:
-        """The role after the decision; for groups and clones, the greatest of their parts."""
+        """The role after the transition. For a group or clone, this is the highest role among its children."""
         return max((child.coming_role for child in self.children), default=Role.UNKNOWN)
 
     @property
     def assigned_nodes(self) -> list[Node]:
-        """Where it and its parts were assigned, without duplicates, in the order of the parts."""
+        """The distinct nodes that this resource and its descendants are assigned to, in child order."""
         nodes: list[Node] = []
         for leaf in self.leaves():
             if leaf.assigned is not None and leaf.assigned not in nodes:
@@ -232,15 +231,15 @@ class Resource:
 
     @property
     def current_nodes(self) -> list[Node]:
-        """Where it and its parts are active, without duplicates."""
+        """The distinct nodes where this resource and its descendants are active."""
         return list(dict.fromkeys(self.active_on))
 
     @property
     def current_node(self) -> Node | None:
-        """The node that represents where it is active now, or None.
+        """The main node on which the resource is active, or None.
 
-        A half-done migration counts for its source; a resource that does not need fencing prefers a node that is
-        online and clean.
+        During a partial migration, this is the source node. For a resource that does not require fencing, a node that
+        is online and clean is preferred.
         """
         source = self.partial_source
         if source is not None and self.partial_target is not None and source in self.active_on:
@@ -262,56 +261,56 @@ class Primitive(Resource):
     operations: list[Element] = field(default_factory=list)
     """The ``op`` elements in document order, id-refs resolved."""
     operation_by_key: dict[tuple[str, int], Element] = field(default_factory=dict)
-    """The first ``op`` of each name and interval (milliseconds), disabled ones included."""
+    """The first ``op`` for each name and interval (in milliseconds), including disabled operations."""
     ambiguous: set[tuple[str, int]] = field(default_factory=set)
     """The names and intervals that several operations share."""
     parameters_on: dict[Node | None, dict[str, str]] = field(default_factory=dict)
     """A cache of the instance attributes by node."""
     utilization: dict[str, int] = field(default_factory=dict)
     is_remote_connection: bool = False
-    """An ocf:pacemaker:remote resource; the connection to a remote or guest node."""
+    """Whether this is an ``ocf:pacemaker:remote`` resource, which connects to a remote or guest node."""
     replica: Replica | None = field(default=None, repr=False)
-    """The replica of a bundle to which it belongs: as container, address, connection or bundled resource."""
+    """The bundle replica that this container, IP address, connection, or bundled resource belongs to."""
     was_launched: bool = False
-    """It was launched by another resource, and neither of the two is configured any more."""
+    """Whether this resource was launched by another resource and both have been removed from the configuration."""
     reconnect_interval: int = 0
-    """Milliseconds; remote connections only."""
+    """The reconnect interval of a remote connection, in milliseconds."""
     stopped_by: str = ""
-    """The id of the failed operation because of whose ``on-fail`` the resource is to be stopped."""
+    """The ID of the failed operation whose ``on-fail`` policy stops the resource."""
     equals: list[Node] = field(default_factory=list)
-    """The nodes that only their names put behind the one it was newly assigned to. Kept with `WorkingSet.explain`."""
+    """The nodes that lost to the newly assigned node only by name order. Recorded if `WorkingSet.explain` is set."""
 
     @property
     def is_container(self) -> bool:
-        """Whether it is the container of a replica."""
+        """Whether this is the container of a bundle replica."""
         return self.replica is not None and self.replica.container is self
 
     @property
     def may_nest(self) -> bool:
-        """Whether it is the connection into a bundle's container; only such a container may be on a remote node."""
+        """Whether this is the connection to a bundle container, the only guest type that can run on a remote node."""
         return self.is_remote_connection and self.replica is not None
 
     @property
     def in_container(self) -> Primitive:
-        """For a container, the bundled resource inside it (if any); for any other primitive, the primitive itself."""
+        """The bundled resource if this is a container that has one, or else this primitive."""
         replica = self.replica
         return replica.child if replica is not None and self.is_container and replica.child is not None else self
 
     @property
     def is_fence_device(self) -> bool:
-        """Whether it is a fence device (agent class ``stonith``)."""
+        """Whether this is a fence device (agent class ``stonith``)."""
         return self.agent_class == "stonith"
 
     @property
     def agent(self) -> tuple[str, str, str]:
-        """Class, provider ("" if the class has none) and type."""
+        """The agent's class, provider, and type. The provider is empty for classes that do not use one."""
         return self.agent_class, self.provider, self.type
 
     def leaves(self) -> Iterator[Primitive]:
         yield self
 
     def is_active(self, *, fully: bool = False) -> bool:
-        """Return whether it is active. A node that is offline but clean counts only if the resource is unmanaged."""
+        """Return whether the primitive is active. A cleanly offline node counts only if the resource is unmanaged."""
         return any(node.unclean or node.online or not self.managed for node in self.active_on)
 
     @property
@@ -329,7 +328,7 @@ class Primitive(Resource):
 
 @dataclass(slots=True, eq=False)
 class Group(Resource):
-    """Primitives that are placed together and started one after the other (both by default)."""
+    """A sequence of primitives that, by default, run on the same node and start in order."""
 
     ordered: bool = True
     colocated: bool = True
@@ -347,7 +346,7 @@ class Clone(Resource):
     interleave: bool = False
     ordered: bool = False
     promotion_begun: bool = False
-    """The choice of the instances to promote has begun."""
+    """Whether the selection of instances to promote has started."""
     notify: bool = False
 
     @property
@@ -363,10 +362,10 @@ class Replica:
     number: int
     container: Primitive
     address: str = ""
-    """Empty without a range of addresses."""
+    """The replica's IP address, or an empty string if the bundle has no address range."""
     ip: Primitive | None = None
     connection: Primitive | None = None
-    """The connection to the guest node inside; only where a primitive is bundled."""
+    """The connection to the container's guest node, or None if the bundle has no primitive."""
     child: Primitive | None = None
     """The instance of the bundled primitive."""
     node: Node | None = None
@@ -375,11 +374,11 @@ class Replica:
 
 @dataclass(slots=True, eq=False)
 class Bundle(Resource):
-    """Several containers of one image, by default each on a host of its own, and the resource that runs in them."""
+    """A set of containers that share an image, by default one per host, and the resource that runs in them."""
 
     image: str = ""
     agent: str = ""
-    """docker or podman."""
+    """The container agent, such as docker or podman."""
     per_host: int = 1
     promoted_max: int = 0
     interleave: bool = False
@@ -394,7 +393,7 @@ class Bundle(Resource):
 
     @property
     def current_role(self) -> Role:
-        """UNKNOWN: a bundle itself has no role."""
+        """Always UNKNOWN, because a bundle has no role of its own."""
         return Role.UNKNOWN
 
     @property
@@ -403,7 +402,7 @@ class Bundle(Resource):
 
     @property
     def current_node(self) -> Node | None:
-        """The node that represents where its containers are active; None if they are not."""
+        """The main node on which the bundle's containers are active, or None."""
         places = dict.fromkeys(node for replica in self.replicas for node in replica.container.active_on)
         if not self.needs_fencing:
             for node in places:

@@ -1,4 +1,4 @@
-"""Enumerations: roles of resources, responses to failures, requirements of a start, multiple activity.
+"""Enumerations for resource roles and for the ``on-fail``, ``requires``, and ``multiple-active`` options.
 
 Corresponds to `rsc_role_e` in Pacemaker.
 """
@@ -9,7 +9,7 @@ from enum import IntEnum, StrEnum
 
 
 class Role(IntEnum):
-    """A resource's role; the order is used to compare roles."""
+    """A resource role. Members are ordered so that roles can be compared."""
 
     UNKNOWN = 0
     STOPPED = 1
@@ -24,7 +24,7 @@ class Role(IntEnum):
 
     @classmethod
     def parse(cls, text: str | None) -> Role:
-        """The role called `text` in any letter case, UNKNOWN for anything else; Master and Slave are understood."""
+        """Parse a role name, ignoring case and accepting Master and Slave. Return UNKNOWN for an invalid name."""
         return _NAMES.get(text.lower(), cls.UNKNOWN) if text else cls.UNKNOWN
 
 
@@ -39,7 +39,7 @@ _NAMES = {
 
 
 class OnFail(IntEnum):
-    """Responses to a failed operation, the mildest first."""
+    """Failure policies (``on-fail``), from least to most severe."""
 
     IGNORE = 0
     DEMOTE = 1
@@ -54,7 +54,7 @@ class OnFail(IntEnum):
 
 
 class Requires(StrEnum):
-    """The meta-attribute ``requires``: what must be fulfilled before a resource is started."""
+    """Values of the ``requires`` meta-attribute, which sets the conditions for starting a resource."""
 
     NOTHING = "nothing"
     QUORUM = "quorum"
@@ -63,7 +63,7 @@ class Requires(StrEnum):
 
 
 class MultipleActive(StrEnum):
-    """The meta-attribute ``multiple-active``: what to do with a resource that is active on more than one node."""
+    """Values of the ``multiple-active`` meta-attribute, which controls recovery of a multiply active resource."""
 
     STOP_START = "stop_start"
     STOP_ONLY = "stop_only"

@@ -1,9 +1,8 @@
-"""Score tables: the score of a resource on each node, and its causes.
+"""Score tables, which hold a resource's score on each node and the causes of that score.
 
-A resource's table has one entry per node it may be considered for. Every change of a score goes through
-`ScoreEntry.add`, `ScoreEntry.put` or `ScoreEntry.ban`, which keep the causes beside the number, so that the causes
-of an entry, summed with INFINITY arithmetic from 0, always give its score. Causes are kept only if `WorkingSet.explain`
-is set; otherwise callers pass None.
+A resource's table has one entry per allowed node. Scores change only through `ScoreEntry.add`, `ScoreEntry.put`, and
+`ScoreEntry.ban`, which also record the cause. The causes of an entry therefore always sum to its score under INFINITY
+arithmetic. Causes are recorded only if `WorkingSet.explain` is set. Otherwise, callers pass None.
 
 Corresponds to `pcmk__add_scores` in Pacemaker.
 """
@@ -27,20 +26,20 @@ class CauseKind(StrEnum):
     """The kinds of causes of a score."""
 
     NODE = "node"
-    """The node's own score, or the node being offline when the entry was made."""
+    """The node has a base score, or was offline when the entry was created."""
     LOCATION = "location"
     HEALTH = "health"
     STICKINESS = "stickiness"
     COLOCATION = "colocation"
-    """The resource must stay with, or away from, another resource."""
+    """The resource is colocated or anti-colocated with another resource."""
     DEPENDENT = "dependent"
-    """The score of a dependent of this resource, passed on by their colocation."""
+    """A dependent's score was merged into this resource's score through a colocation."""
     THRESHOLD = "threshold"
-    """As many failures as migration-threshold allows."""
+    """The fail count reached migration-threshold."""
     FAILURE = "failure"
     """A failed operation bans the resource from the node (on-fail, hard error, not installed)."""
     DISCOVERY = "discovery"
-    """resource-discovery is exclusive and names other nodes."""
+    """Exclusive resource-discovery limits the resource to other nodes."""
     TICKET = "ticket"
     SHUTDOWN_LOCK = "shutdown-lock"
     TARGET_ROLE = "target-role"
@@ -55,23 +54,23 @@ class CauseKind(StrEnum):
     PROMOTION = "promotion"
     """The promotion score that the agent set."""
     LIMIT = "limit"
-    """The clone has no room there: too many instances, or the clone itself may not run there."""
+    """The node has reached the clone's instance limit, or the clone itself is banned from it."""
     CAPACITY = "capacity"
     """The node has too little free capacity for the resource."""
     FLOOR = "floor"
-    """The least value to which the negative score of a dependent can reduce a positive score of a clone."""
+    """A dependent's negative score was limited so that the clone's score stays positive."""
 
 
 @dataclass(frozen=True, slots=True)
 class CauseDetail:
-    """A detail to be shown to the user: `key` selects the message ``fact.<key>``, `values` fill its placeholders."""
+    """A detail to display. `key` selects the message ``fact.<key>``, and `values` fill its placeholders."""
 
     key: str
     values: tuple[tuple[str, str], ...] = ()
 
     @classmethod
     def of(cls, key: str, **values: object) -> CauseDetail:
-        """Return the fact with these values as text.
+        """Create a detail, converting the values to strings.
 
         >>> CauseDetail.of("clone-max", most=2)
         CauseDetail(key='clone-max', values=(('most', '2'),))
@@ -81,12 +80,12 @@ class CauseDetail:
 
 @dataclass(frozen=True, slots=True)
 class ScoreCause:
-    """One addition to a score.
+    """One contribution to a score.
 
-    `score` is what was added (INFINITY arithmetic). `id` is the id of the constraint, rule or attribute behind it,
-    `resource` the resource through which it came ("" if it is the resource itself), `rule` the id of the rule
-    that matched the node, `detail` a further fact, such as the fail count that reached the threshold. For a
-    score passed on by a dependent, `because` holds the causes of the dependent's own score there.
+    `score` is the amount added, under INFINITY arithmetic. `id` identifies the responsible constraint, rule, or
+    attribute. `resource` is the resource that the score was inherited from, or "" for the resource itself. `rule` is
+    the ID of the matching rule. `detail` holds extra information, such as the fail count that reached the threshold.
+    For a score merged from a dependent, `because` holds the causes of the dependent's score on that node.
     """
 
     kind: CauseKind
@@ -99,7 +98,7 @@ class ScoreCause:
 
 
 class ResourceDiscovery(IntEnum):
-    """Where a resource is probed (``resource-discovery``); of several constraints the greatest value wins."""
+    """Values of ``resource-discovery``, which controls probing. If constraints conflict, the highest value wins."""
 
     ALWAYS = 0
     NEVER = 1
@@ -110,8 +109,7 @@ class ResourceDiscovery(IntEnum):
 class ScoreEntry:
     """The score of a resource on one node.
 
-    `count` is the number of instances of a clone placed on the node so far. Entries are private copies: changing
-    one never changes another table.
+    `count` is the number of clone instances assigned to the node so far. Entries are never shared between tables.
     """
 
     node: Node
@@ -121,19 +119,19 @@ class ScoreEntry:
     causes: tuple[ScoreCause, ...] = ()
 
     def copy(self) -> ScoreEntry:
-        """Return an independent entry with the same values."""
+        """Return a copy of the entry."""
         return ScoreEntry(self.node, self.score, self.count, self.discovery, self.causes)
 
     def add(self, score: int, cause: ScoreCause | None = None) -> None:
-        """Add `score` with INFINITY arithmetic, because of `cause` (whose score is `score`)."""
+        """Add `score` using INFINITY arithmetic, and record `cause`, which must have the same score."""
         self.score = arithmetic.add(self.score, score)
         if cause is not None:
             self.causes += (cause,)
 
     def ban(self, cause: ScoreCause | None = None) -> None:
-        """Make the score -INFINITY."""
+        """Set the score to -INFINITY."""
         self.score = -INFINITY
-        if cause is not None and cause not in self.causes:  # several instances of a clone may give the same cause
+        if cause is not None and cause not in self.causes:  # Several instances of a clone may report the same cause.
             self.causes += (cause,)
 
     def put(self, score: int, cause: ScoreCause | None = None) -> None:
@@ -143,17 +141,17 @@ class ScoreEntry:
 
 
 class ScoreTable(dict["Node", ScoreEntry]):
-    """The nodes that a resource may be considered for, with their scores ("allowed nodes")."""
+    """A resource's allowed nodes and their scores."""
 
     def copy(self) -> ScoreTable:
-        """Return an independent table with independent entries."""
+        """Return a copy of the table and its entries."""
         table = ScoreTable()
         for node, entry in self.items():
             table[node] = entry.copy()
         return table
 
     def entry(self, node: Node) -> ScoreEntry:
-        """Return the entry of `node`; a missing one is made from the node's master entry."""
+        """Return the entry for `node`, creating it from the node's default entry if necessary."""
         entry = self.get(node)
         if entry is None:
             entry = self[node] = node.master.copy()
@@ -164,17 +162,17 @@ class ScoreTable(dict["Node", ScoreEntry]):
         self.entry(node).add(score, cause)
 
     def ban(self, node: Node, cause: ScoreCause | None = None) -> None:
-        """Make the score on `node` -INFINITY."""
+        """Set the score on `node` to -INFINITY."""
         self.entry(node).ban(cause)
 
     def ban_others(self, allowed: Callable[[Node], bool], cause: ScoreCause | None = None) -> None:
-        """Make the score of every entry whose node is not `allowed` -INFINITY."""
+        """Set the score to -INFINITY on every node for which `allowed` returns False."""
         for node, entry in self.items():
             if not allowed(node):
                 entry.ban(cause)
 
     def in_order(self) -> list[ScoreEntry]:
-        """Return the entries in the order in which nodes are listed."""
+        """Return the entries in node order."""
         return sorted(self.values(), key=attrgetter("node.position"))
 
     def has_room(self) -> bool:
@@ -185,8 +183,8 @@ class ScoreTable(dict["Node", ScoreEntry]):
 class ScoreRecord(NamedTuple):
     """One line of ``crm_simulate -s``.
 
-    `function` is the tool's word for the step (``pcmk__primitive_assign`` ...), or "" for a promotion score, whose
-    `node` is "" for an inactive instance.
+    `function` is the label of the scheduling step, such as ``pcmk__primitive_assign``, or "" for a promotion score.
+    `node` is "" for the promotion score of an inactive instance.
     """
 
     function: str

@@ -27,7 +27,7 @@ class DescribedFigure(Figure):
     overview_of: object = None
     """The state that the figure shows, if it is an overview."""
     last_overview: ClassVar[object] = None
-    """The state in the overview that was displayed last, which the end of the cell need not repeat."""
+    """The state shown in the most recent overview, used to avoid repeating it at the end of the cell."""
 
     def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, str], dict[str, Any]]:
         pyplot = sys.modules.get("matplotlib.pyplot")

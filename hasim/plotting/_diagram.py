@@ -22,7 +22,7 @@ from hasim.plotting._axes import blend, finish_axes, get_font_size, get_palette,
 from hasim.plotting._sugiyama import LayeredLayout, Point, compute_layout
 
 MAX_SIZE: Final = (80.0, 75.0)
-"""The room for a diagram in a figure of its own; about the width of a notebook."""
+"""The maximum size of a standalone diagram, which is about as wide as a notebook."""
 MESSAGE_SIZE: Final = (6.4, 1.4)
 """The figure size in inches when there is nothing to draw."""
 MARGINS: Final = (1.0, 3.0)
@@ -75,7 +75,7 @@ class Diagram:
 
 @dataclass
 class GraphDiagram(Diagram):
-    """A laid-out graph. `header` is the room for the lane names."""
+    """A graph with its layout. `header` is the space reserved for the lane names."""
 
     graph: nx.DiGraph[Any]
     layout: LayeredLayout

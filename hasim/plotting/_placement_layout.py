@@ -170,7 +170,7 @@ class PlacementLayout:
         """Return the most detailed layout that fits, and its font size. All arguments are in points."""
         smallest = min(font_size, MIN_FONT_POINTS)
         sizes = [font_size - (font_size - smallest) * step / 9 for step in range(10)]
-        # One row per resource makes a failover a sideways step, which is worth a somewhat smaller font.
+        # With one row per resource, a failover appears as a horizontal move, which justifies a slightly smaller font.
         for aligned, captions, candidates in ((True, True, sizes[:6]), (False, True, sizes[:8]), (False, False, sizes)):
             for size in candidates:
                 columns = self._count_columns(width / size, self.column_width)
@@ -239,7 +239,7 @@ def _limit_entries(card: NodeCard, limit: int) -> NodeCard:
 
 
 def _stack(resources: Sequence[ResourceView], captions: bool) -> dict[str, float]:
-    """Return the top of each resource's row, leaving room above each group or clone."""
+    """Return the top of each resource's row, leaving space above each group or clone."""
     offsets, y = {}, 0.0
     parents: tuple[str, ...] = ()
     for resource in resources:

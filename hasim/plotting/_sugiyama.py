@@ -86,7 +86,7 @@ def _remove_cycles(graph: nx.DiGraph[Any]) -> nx.DiGraph[Any]:
 def _assign_layers(dag: nx.DiGraph[Any]) -> dict[Any, int]:
     ranks = {node: rank for rank, nodes in enumerate(nx.topological_generations(dag)) for node in nodes}
     for node in reversed(ranks):
-        if len(dag.succ[node]) > len(dag.pred[node]):  # Moving it forward shortens more edges than it stretches.
+        if len(dag.succ[node]) > len(dag.pred[node]):  # Moving the node forward shortens more edges than it lengthens.
             ranks[node] = min(ranks[successor] for successor in dag.succ[node]) - 1
     return ranks
 
@@ -152,7 +152,7 @@ def _pack(group: list[_Vertex], targets: list[float], gap: float, extent: Point)
 
 
 def _route(chain: list[_Vertex], spans: dict[int, Point]) -> list[Point]:
-    """Run straight through the layers and bend only between them, so that no box is crossed."""
+    """Route an edge straight through each layer and bend it only between layers, so that it crosses no box."""
     source, target = chain[0], chain[-1]
     points = [(x, vertex.y) for vertex in chain for x in spans[vertex.layer]]
     start, end = _locate_port(source, source.successors, chain[1]), _locate_port(target, target.predecessors, chain[-2])

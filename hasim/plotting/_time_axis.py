@@ -99,7 +99,7 @@ def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels:
     for index in reversed(range(len(times))):
         label, width, x = names[index], widths[names[index]], positions[index]
         left = x - width / 2
-        if index:  # Move to the right if that makes room for the previous label.
+        if index:  # Shift the label to the right if that leaves space for the previous label.
             previous = widths[names[index - 1]]
             left = max(left, min(x, max(previous + 2, positions[index - 1] + previous / 2) + 5))
         left = max(2, min(left, limit - width))

@@ -1,4 +1,4 @@
-"""Placement over time."""
+"""Plot resource placement over time."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from hasim.session import Session
 from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
 
 LEAD_IN = 0.13
-"""The room for the initial placement and its label, as a fraction of the elapsed time."""
+"""The space for the initial placement and its label, as a fraction of the elapsed time."""
 MAX_LABEL_WIDTH = 9
 """The width of a resource label, as a multiple of the font size."""
 

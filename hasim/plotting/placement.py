@@ -45,7 +45,7 @@ from hasim.views.placement import build_placement_graph
 from hasim.views.session_protocol import get_language
 
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 140
-"""In multiples of the font size."""
+"""The margin, title height, and maximum height, in multiples of the font size."""
 _COLORS: Final = {
     "running": "ok",
     "unpromoted": "ok",

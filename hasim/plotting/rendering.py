@@ -93,7 +93,8 @@ def render_plot(
     """Render one of ``PLOT_KINDS`` at its suggested size. `args` are passed to the plot function."""
     with open_figure(palette=palette) as figure:
         module = import_module(f"hasim.plotting.{kind}")
-        options = {} if kind in ("history", "failcounts") else {"lang": lang}  # Their size does not depend on text.
+        # The size of these plots does not depend on text.
+        options = {} if kind in ("history", "failcounts") else {"lang": lang}
         figure.set_size_inches(module.suggest_size(*args, **options))
         figure.set_layout_engine("constrained")
         getattr(module, f"plot_{kind}")(*args, ax=figure.add_subplot(), lang=lang)

@@ -149,7 +149,7 @@ class AutosaveJournal:
         self._header: dict[str, Any] | None = None
         self._done: tuple[SessionInput, ...] = ()
         self._signature: tuple[int, int] | None = None
-        """The length and checksum of the file when it was last read or written; None if there was none."""
+        """The length and checksum of the file when it was last read or written, or None if there was none."""
 
     def save(self, state: SavedState) -> None:
         """Update the file. Raises JournalConflictError if it has changed since it was last read or written."""
@@ -157,7 +157,7 @@ class AutosaveJournal:
         if signature is not None and signature != self._signature:
             raise JournalConflictError(self.path)
         header = state.build_header()
-        previous, self._header = self._header, None  # unknown until the file is written
+        previous, self._header = self._header, None  # The header is unknown until the file has been written.
         try:
             if signature is not None and previous == header and _starts_with(state.current.done, self._done):
                 self._append(
@@ -197,8 +197,9 @@ class AutosaveJournal:
         return parse_journal(text)
 
     def back_up(self) -> str:
-        """Copy the file to a sibling path, unless a copy exists, and return that path. The file may then be
-        overwritten.
+        """Back up the file to a sibling path unless a backup exists, and return that path.
+
+        The file can then be overwritten.
         """
         text = get_storage().read(self.path)
         self._signature = compute_signature(text)
@@ -237,7 +238,7 @@ def iter_sibling_paths(path: str, label: str) -> Iterator[str]:
 
 
 def _starts_with(inputs: Sequence[SessionInput], prefix: Sequence[SessionInput]) -> bool:
-    """Compare by identity, which suffices because a session never copies its inputs."""
+    """Return whether `inputs` starts with `prefix`, comparing by identity because inputs are never copied."""
     return len(inputs) >= len(prefix) and all(a is b for a, b in zip(inputs, prefix, strict=False))
 
 

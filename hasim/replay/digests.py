@@ -15,7 +15,7 @@ from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
 
 DIGESTS: Final = ("op-digest", "op-restart-digest", "op-secure-digest")
 PLACEHOLDER_DIGEST: Final = "0" * 32
-"""Replaces the digest of outdated parameters; it matches no real digest."""
+"""A replacement for the digest of outdated parameters that never matches a real digest."""
 
 
 def recompute_digests(before: Cib, after: Cib) -> Cib:

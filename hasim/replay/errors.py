@@ -18,7 +18,7 @@ class UnknownNameError(SessionError, KeyError):
     """The name that was not found."""
 
     def __str__(self) -> str:
-        return str(self.args[0])  # KeyError would quote the message
+        return str(self.args[0])  # KeyError would quote the message.
 
 
 class VerbError(SessionError):

@@ -19,7 +19,7 @@ FORMAT_VERSION = 1
 AUTOSAVE_KEY = "kept"
 """The header key for an autosave's extra state, which is dropped when a session is loaded."""
 INCOMPLETE_KEY = "incomplete"
-"""The header key for sentences on what was lost when the configuration was imported."""
+"""The header key for notes on what could not be imported from the configuration."""
 CHECKSUM_KEY = "end"
 """The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"
@@ -44,7 +44,7 @@ class SessionError(ValueError):
 class RunAction:
     """A command line to run in the login shell of a node.
 
-    `typed` has the replies that the line reads from its terminal, or is None if it runs without one.
+    `typed` holds the responses that the command reads from its terminal, or None if it has no terminal.
     """
 
     node: str

@@ -55,7 +55,7 @@ WORD_PARAMETERS: Final = FILES | frozenset(
 )
 """Parameters that the simulation reads and that consist of one word. The fencer also reads all ``pcmk_`` parameters."""
 MAX_REPLAYS: Final = 40
-"""How often a session is replayed, at most, to find the typed values that it depends on."""
+"""The maximum number of replays used to find the typed values that a session depends on."""
 
 _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1,3}){3}(/\d\d?)?")
 """Small numbers, durations and IPv4 addresses. The simulated servers avoid every address in the configuration."""

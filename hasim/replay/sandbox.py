@@ -16,7 +16,7 @@ _SETTLE: Final = SessionInput(SettleAction())
 
 
 class Sandbox:
-    """A scratch history that starts from a world. Worlds are immutable, so creating one copies nothing."""
+    """A temporary history that starts from a given world. Worlds are immutable, so nothing is copied."""
 
     def __init__(self, world: World, observer: Observer | None = None) -> None:
         self.world = world

@@ -55,7 +55,7 @@ def is_link(text: str) -> bool:
 def encode_link(session_file: str) -> str:
     """Encode the text of a session file. Raises LinkError if the result is too long."""
     header, rows = parse_session_file(session_file)
-    last = len(rows) - 1  # only the last input keeps its checksum, to save space
+    last = len(rows) - 1  # To save space, only the last input keeps its checksum.
     inputs = [
         {k: v for k, v in data.items() if k != CHECKSUM_KEY or index == last} for index, (_, data) in enumerate(rows)
     ]
@@ -81,7 +81,7 @@ def decode_link(text: str) -> str:
             raise LinkError("the link is truncated; copy the whole link and try again")
         raise LinkError('this is not a session link: it has no part of the form "hasim1.DATA.CHECK"')
     data = _decode_payload(match)
-    if data is None and _LINK_PATTERN.search(unwrapped):  # a mail program may have wrapped it
+    if data is None and _LINK_PATTERN.search(unwrapped):  # An email client may have wrapped the link.
         data = _decode_payload(_LINK_PATTERN.search(unwrapped) or match)
     if data is None:
         raise LinkError("the link was changed or truncated: its checksum is wrong")

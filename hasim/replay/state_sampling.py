@@ -45,10 +45,10 @@ _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 @dataclass(frozen=True, slots=True)
 class SampledConfiguration:
-    """What sampling needs to know about a configuration.
+    """The parts of a configuration that sampling needs.
 
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
-    have clients, and `disabled` those of them whose target role is Stopped.
+    have clients, and `disabled` lists the services whose target role is Stopped.
     """
 
     primitives: tuple[str, ...] = ()
@@ -202,13 +202,13 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
 
 
 def _list_members(resource: Element) -> list[str]:
-    """Return the ids of the parts. The containers of a bundle without a primitive are one part with the bundle's id."""
+    """Return the IDs of a resource's parts. A bundle without a primitive is a single part with the bundle's ID."""
     members = [element.id for element in resource.walk() if element.tag == "primitive"]
     return members or ([resource.id] if resource.tag == "bundle" else [])
 
 
 def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, ...]:
-    """Return the parts that must run; none, so that the resource is never up, if an agent is not installed."""
+    """Return the parts that must run. If an agent is not installed, return none so that the resource is never up."""
     members = tuple(members)
     installed = tuple(filter(None, members))
     if len(installed) < len(members):
@@ -217,7 +217,7 @@ def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, .
 
 
 class _SampledWorld(Simulation):
-    """A stage that takes a sample whenever its clock is about to advance."""
+    """A simulation that takes a sample whenever its clock is about to advance."""
 
     def __init__(self, world: World, sampler: StateSampler, *, is_command: bool) -> None:
         self._time = world.time
@@ -248,7 +248,7 @@ class _SampledWorld(Simulation):
         return stepped
 
     def detect_intervention(self) -> None:
-        """Notice changes made between two events: these are the command's own, not the cluster's."""
+        """Detect changes made between two events, which come from the command rather than from the cluster."""
         if self._baseline is not None and self._baseline != self._capture():
             self.has_intervened, self._baseline = True, None
 

@@ -100,7 +100,7 @@ def find_last_group(steps: Sequence[Step]) -> int:
 
 
 _MAX_MERGED_EVENTS: Final = 2000
-"""Keeps a merged wait well within the budget of one input when it is replayed."""
+"""The maximum number of events in a merged wait, which keeps its replay well within the budget of one input."""
 
 
 def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
@@ -167,7 +167,7 @@ def replay_snapshots(world: World, session_input: SessionInput, counts: Collecti
 
 
 class _SnapshotsComplete(BaseException):
-    """Ends a replay early. It derives from BaseException so that no simulated command catches it."""
+    """Raised to end a replay early. It derives from BaseException so that no simulated command catches it."""
 
 
 class _SnapshotWorld(Simulation):
@@ -187,7 +187,7 @@ class _SnapshotWorld(Simulation):
 
     def step(self) -> bool:
         """Process the next event."""
-        self.take_snapshots()  # the command may have emitted events since the last step
+        self.take_snapshots()  # The command may have emitted events since the last step.
         stepped = super().step()
         self.take_snapshots()
         return stepped

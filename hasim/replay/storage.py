@@ -9,7 +9,7 @@ from typing import Protocol
 
 
 class Storage(Protocol):
-    """A store of texts by path. All methods raise OSError on failure."""
+    """A text store keyed by path. All methods raise OSError on failure."""
 
     def read(self, path: str) -> str:
         """Return the text at `path`."""

@@ -27,7 +27,7 @@ _COMMAND_VERBS = {
 
 
 class PlacementInterval(NamedTuple):
-    """A period in which a primitive really ran on a node in one role."""
+    """A period in which a primitive actually ran on a node in one role."""
 
     resource: str
     node: str
@@ -74,7 +74,7 @@ class ActionMarker(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Timeline:
-    """Everything that the time plots show.
+    """The data that the time plots show.
 
     Attributes
     ----------
@@ -204,7 +204,7 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
 
 
 def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:
-    """Keep an outage in one piece when its reason changes."""
+    """Yield each sample's outages with their initial reasons, so that a change of reason does not split an outage."""
     down: dict[str, str] = {}
     for sample in samples:
         down = {name: down.get(name, reason) for name, reason in sample.down.items()}

@@ -19,7 +19,7 @@ from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 
 def find_admin_node(world: World) -> str | None:
-    """Return the first node of the quorate, or else the largest, partition; None if the cluster is down."""
+    """Return the first node of the quorate, or else the largest, partition. Return None if the cluster is down."""
     copies = {node: copy for node in world.nodes if (copy := get_node_cib(world, node)) is not None}
 
     def rank(node: str) -> tuple[bool, int]:
@@ -114,7 +114,7 @@ class VerbMixin(ABC):
             raise VerbError(translate(f"session.{key}", self.lang, resource=resource, node=node))
         with self._record(settle) as draft:
             for target in targets:
-                if can_kill(draft.world, target):  # it may have gone down with an earlier target
+                if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
                     draft._run_checked(*build_kill_command(draft.world, target))
 
     def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
@@ -312,7 +312,7 @@ class VerbMixin(ABC):
         ['node2']
         """
         self._check_node(node)
-        if on not in (True, False):  # "off" is truthy
+        if on not in (True, False):  # A string such as "off" would be truthy.
             raise SessionError(translate("session.boolean", self.lang, name="on", value=on))
         with self._record(settle) as draft:
             draft.apply(FaultAction("power-on" if on else "power-off", {"node": node}))

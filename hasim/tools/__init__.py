@@ -41,7 +41,7 @@ PROGRAMS = {
     "stonith": "hasim.tools.stonith",
     "stonith_admin": "hasim.tools.pacemaker.stonith_admin",
 }
-"""Name of a tool -> the module that implements it."""
+"""Maps each tool name to the module that implements it."""
 
 for _name, _module in PROGRAMS.items():
     register_module(_module, [_name])

@@ -1,6 +1,6 @@
-"""Tab completion and help for a command line: commands, options with their help, names of nodes and resources, paths.
+"""Tab completion and help for commands, options, node and resource names, and paths.
 
-The functions are pure: the answer depends only on the line and on the state of the node where it is typed.
+The functions are pure: the result depends only on the line and on the state of the node where it is typed.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ class NodeCompletionSource:
 
     @property
     def configuration(self) -> Cib | None:
-        """The uncommitted CIB, or else the node's copy; None where there is none."""
+        """The uncommitted CIB if there is one, or else the node's CIB, or None."""
         return self.draft or get_node_cib(self.world, self.node)
 
     def iter_programs(self) -> Iterator[str]:
@@ -130,7 +130,8 @@ def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
 
 def _find_completions(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
-        names = (name for name in source.iter_programs() if name.startswith(word))  # a summary has its program loaded
+        # Filter first, because getting a program's summary imports it.
+        names = (name for name in source.iter_programs() if name.startswith(word))
         yield from (Completion(name, "command", _get_summary(name)) for name in names)
         return
     if words[:1] == ["crm"]:
@@ -163,7 +164,7 @@ def _complete_names(source: NodeCompletionSource) -> Iterator[Completion]:
 
 
 def _complete_crm(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
-    """Complete a crm line: names of levels and commands, and after a command the arguments that its usage names."""
+    """Complete the level, command, or argument of a crm command line."""
     level: CommandLevel = ROOT
     for place, name in enumerate(words):
         if name.startswith("-"):
@@ -184,7 +185,7 @@ def _complete_crm(words: list[str], word: str, source: NodeCompletionSource) -> 
 def _complete_crm_argument(
     command: CrmCommand, place: int, word: str, source: NodeCompletionSource
 ) -> Iterator[Completion]:
-    """Complete the argument number `place` of a crm command: nodes or resources if its usage names them there."""
+    """Complete argument number `place` of a crm command with the node or resource names that its usage calls for."""
     usage = re.findall(r"\[[^]]*\]|\S+", command.usage)
     meant = usage[min(place, len(usage) - 1)] if usage else ""
     if "node" in meant:
@@ -197,7 +198,7 @@ def _complete_crm_argument(
 
 
 def _complete_pcs(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
-    """Complete a pcs line: the next words of commands; after a whole command its options, and names."""
+    """Complete the subcommand of a pcs command line or, after a full command, its options and object names."""
     release = PcsRelease.from_dialect(source.world.dialect)
     plain = _strip_options(words, release)
     for text, help in list_next_words(plain, release).items():

@@ -123,7 +123,7 @@ def _list_files(tree: FileSystem, patterns: Iterable[str]) -> Iterator[str]:
 
 
 def _find_peer(context: NodeContext, host: str) -> str:
-    """Return the machine whose csync2 answers under a name, or an empty string."""
+    """Return the machine whose csync2 is reachable under a host name, or an empty string."""
     address = resolve(context.sim, context.node, host)
     target = None if address is None else connect(context.sim, context.node, address, PORT)
     if target is None or isinstance(target, ConnectFailure):

@@ -59,7 +59,7 @@ WITH_VALUE: Final = frozenset("Cwdnp12345tIFSsr")
 NUMBERS: Final = frozenset("SsC12345tIF")
 MOST_DISKS = 3
 READING = 3.0
-"""Seconds after which sbd gives up reading a disk that does not answer."""
+"""The timeout in seconds for reading an unresponsive disk."""
 
 
 class SbdUsageError(Exception):
@@ -79,7 +79,7 @@ class SbdArgs:
     words: list[str] = field(default_factory=list)
 
     def get_number(self, option: str, default: int) -> int:
-        """Return the value of an option with a number."""
+        """Return the value of a numeric option."""
         return int(self.values.get(option, default))
 
 

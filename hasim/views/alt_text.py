@@ -52,7 +52,7 @@ def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
 
 
 def _describe_location(resource: ResourceView, lang: str) -> str:
-    # Orphans cannot be observed, so the cluster's report counts for them.
+    # Orphans cannot be observed directly, so use the state that the cluster reports.
     nodes = sorted({*resource.running, *(resource.roles.keys() - resource.dead - resource.pending.keys())})
     if not nodes:
         return translate("placement.sentence.nowhere", lang, resource=resource.id)

@@ -1,4 +1,4 @@
-"""The view model of a cluster: what Pacemaker believes and what really runs, independent of language and renderer."""
+"""The view model of a cluster's reported and actual state, independent of language and renderer."""
 
 from __future__ import annotations
 
@@ -218,7 +218,7 @@ class ClusterView:
     has_network : bool
         False for a view of a CIB, which does not describe the network.
     has_status : bool
-        False if no node runs the cluster software. The resources then only tell what really runs.
+        False if no node runs the cluster software. The resources then describe only what actually runs.
     time : int
         Milliseconds since the start of the session.
     clock : str

@@ -160,7 +160,7 @@ def _collect_world(world: World) -> ClusterView:
     ]
     actual = cluster_status.find_running(world)
     nodes += _collect_remote_nodes(world, reports, kinds)
-    # A guest keeps running its services after the cluster software on its host has gone.
+    # A guest keeps running its services after the cluster software on its host has stopped.
     unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
     nodes += [NodeView(name, "stopped", host=world.network.carriers.get(name, "")) for name in sorted(unlisted)]
     on = [name for name in world.nodes if world.machines[name].power != "off"]

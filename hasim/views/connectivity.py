@@ -13,7 +13,7 @@ def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> li
     remaining, partitions = list(names), []
     while remaining:
         partition = [remaining.pop(0)]
-        for member in partition:  # the list grows during the loop
+        for member in partition:  # The list grows during the loop.
             partition += [other for other in remaining if frozenset((member, other)) not in cut]
             remaining = [other for other in remaining if other not in partition]
         partitions.append(_order_by_links(sorted(partition, key=names.index), cut))

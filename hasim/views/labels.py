@@ -1,4 +1,4 @@
-"""Localized labels that the live view, the animated SVG and the summaries share."""
+"""Localized labels shared by the live view and the summaries."""
 
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, translate

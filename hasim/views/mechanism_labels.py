@@ -59,7 +59,7 @@ def serialize_countdown(countdown: Countdown | None, lang: str) -> _Json | None:
 
 
 def _group_nodes(view: ClusterView) -> list[list[str]]:
-    """Group the running machines by their links, and split groups whose Corosyncs are apart for another reason."""
+    """Group the running machines by connectivity, then split the groups by Corosync membership."""
     nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
     groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
@@ -75,7 +75,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     mechanisms = view.mechanisms
     votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
     timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
-    # In a healthy pair without a quorum device, votes decide nothing.
+    # Votes are irrelevant in a healthy two-node cluster without a quorum device.
     matters = votes is not None and (is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate)
     return {
         "nodes": names,
@@ -138,7 +138,8 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
             yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
         else:
             yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
-    has_wide_cards = len(view.nodes) <= 3  # Narrow cards only have room for brief, important beliefs.
+    # Narrow cards have space only for short, important notes on how other partitions see the node.
+    has_wide_cards = len(view.nodes) <= 3
     fencing = [item for item in mechanisms.fencing if item.target == name]
     for observer, state in mechanisms.beliefs.get(name, {}).items():
         if state == "unclean" and node.state != "unclean":

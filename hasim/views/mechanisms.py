@@ -29,7 +29,7 @@ from hasim.linux.storage.disks import SHARED, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
 
 _MIN_FENCE_DELAY: Final = 500
-"""Shorter waits (ms) are pauses for a busy device."""
+"""The minimum wait (ms) that counts as a fencing delay. Shorter waits are pauses for a busy device."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class Countdown:
 
 @dataclass(frozen=True, slots=True)
 class VoteCount:
-    """The votes of a node's partition. `device` of them come from the quorum device.
+    """The votes of a node's partition. `device` is the number of votes from the quorum device.
 
     `rule` is the Corosync option that overrides the majority, if any. `policy` is ``no-quorum-policy``.
     """
@@ -85,7 +85,7 @@ class FatalFailure:
 
 @dataclass(frozen=True, slots=True)
 class WatchdogView:
-    """An armed watchdog with its timeout in milliseconds. `reason` says why the `countdown` runs."""
+    """An armed watchdog with its timeout in milliseconds. `reason` is the cause of the `countdown`."""
 
     timeout: int
     countdown: Countdown | None = None
@@ -94,7 +94,7 @@ class WatchdogView:
 
 @dataclass(frozen=True, slots=True)
 class MountView:
-    """A mounted volume and the shared disks that hold it. `unsafe` means that it is not made for its several users."""
+    """A mounted volume and its shared disks. `unsafe` means that it is mounted concurrently without supporting that."""
 
     node: str
     directory: str
@@ -135,7 +135,7 @@ class Mechanisms:
     links : tuple of frozenset
         The pairs of nodes that are cut, for each Corosync link.
     unplugged : tuple of frozenset of str
-        The nodes whose cable is out, for each link.
+        The unplugged nodes, for each link.
     membership : mapping of str to Countdown
         The token or consensus timeout of the nodes that have lost a peer.
     beliefs : mapping of str to mapping of str to str
@@ -227,7 +227,7 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
-    # A partition without quorum cannot act on its beliefs, so they only matter if there is no other.
+    # A partition without quorum cannot act, so its view matters only if no partition has quorum.
     quorate = {name: report for name, report in reports.items() if report.quorate} or reports
     observers = {tuple(list_peers(sim, name)): name for name in reversed(list(quorate))}
     observers |= {tuple(list_peers(sim, name)): name for name, report in quorate.items() if report.dc == name}
@@ -253,7 +253,7 @@ def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> I
 
 
 def _is_still_out(sim: Simulation, operation: FenceOperation, state: str) -> bool:
-    """Return whether an ended operation still accounts for the state of its target."""
+    """Return whether a completed fencing operation still explains the state of its target."""
     if operation.phase is FencePhase.FAILED:
         return state == "unclean"
     if operation.target not in sim.machines or state not in ("offline", "unclean"):

@@ -96,4 +96,4 @@ THEME: Final = Palette(
     **{name: _format_variable(name, color) for name, color in asdict(LIGHT).items() if name != "series"},
     series=tuple(_format_variable(f"series-{index}", color) for index, color in enumerate(LIGHT.series)),
 )
-"""References to those properties, for inline styles. They fall back to the light colors."""
+"""References to the `PALETTE_CSS` properties, for inline styles. They fall back to the light colors."""

@@ -64,7 +64,7 @@ def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
 
 
 def _schedule_with_causes(current: SchedulerInput) -> Decision:
-    """Run the scheduler, unless the last decision still holds, as it does for most ticks of the clock."""
+    """Run the scheduler, or reuse the last decision if it is still valid, as it is for most clock ticks."""
     for previous, decision in _RECENT:
         if previous.cib is current.cib and previous.now <= current.now < (decision.recheck_by or current.now + 1):
             return decision

@@ -1,4 +1,4 @@
-"""The script, style sheet and labels of the cluster view, which the widget and the incident page share."""
+"""The script, style sheet, and labels of the cluster view."""
 
 from pathlib import Path
 from typing import Final
@@ -17,7 +17,7 @@ CLUSTER_VIEW_CSS: Final = _concatenate("cluster_view.css", "caption.css", "diagr
 
 
 def get_labels(lang: str) -> dict[str, str]:
-    """Return the fixed texts of the cluster view."""
+    """Return the static labels of the cluster view."""
     keys = {name: name for name in ("region", "network", "hint", "events")}
     keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again", "download": "keep"}
     labels = {name: translate(f"live.{key}", lang) for name, key in keys.items()}

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     import networkx as nx
 
 MAX_REDUCED_ACTIONS: Final = 400
-"""Larger graphs keep their redundant edges, because transitive reduction takes quadratic time."""
+"""The maximum graph size for transitive reduction, which takes quadratic time."""
 
 
 def build_transition_graph(source: SchedulerSource, number: int | None = None) -> nx.DiGraph[int]:

@@ -38,7 +38,7 @@ class RunningPrimitive(NamedTuple):
 
     @property
     def element(self) -> Element:
-        """The configuration of the primitive, with the id that its agent sees."""
+        """The primitive's configuration, with the ID that is passed to its agent."""
         return self.primitive.element.with_attributes({"id": self.primitive.name})
 
 
@@ -110,7 +110,7 @@ def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
             devices = re.escape(get_mapper_path(group, volume)) + ("" if volume else "[^-].*")
             return _prepend_unmount(machine, devices, command)
         case Exportfs() | IscsiAgent() | NfsServer():
-            return None  # kernel state, not a process
+            return None  # This is kernel state, not a process.
         case StubAgent() if not isinstance(agent, MysqlAgent):
             owned = (
                 process

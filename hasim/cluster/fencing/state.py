@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class FencePhase(StrEnum):
-    """The phase of an operation; the last two are final."""
+    """The phase of a fencing operation. The last two phases are final."""
 
     QUERYING = "querying"
     EXECUTING = "executing"
@@ -25,7 +25,7 @@ class FencePhase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FenceAttempt:
-    """One option for executing a step: ``peer`` uses ``device`` for ``action`` (off, on or reboot)."""
+    """One way to execute a fencing step: ``peer`` uses ``device`` for ``action`` (off, on, or reboot)."""
 
     peer: str
     device: str
@@ -34,15 +34,14 @@ class FenceAttempt:
 
 @dataclass(frozen=True, slots=True)
 class FenceOperation:
-    """A request to fence ``target``, made on ``origin`` and handled by the fencer of ``owner``.
+    """A request to fence ``target``, made on ``origin`` and handled by the fencer on ``owner``.
 
-    ``action`` is reboot, off or on. ``client`` is the program that made the request, with its process ID
-    (``pacemaker-controld.70``). ``timeout`` and ``delay`` are in ms (a delay of -1 disables all delays), ``begun`` and
-    ``completed`` in ms since the start of the world. ``delegate`` is the node that used the device, "" if none did;
-    ``reason`` is Pacemaker's text for a failure, ``errno`` the exit status of a tool that waited for the operation.
-
-    ``steps`` are those still to be done; each is a list of tries, of which one must succeed. ``level`` is their
-    topology level (0 without a topology), ``attempt`` counts the attempts of the current try.
+    ``action`` is reboot, off, or on. ``client`` is the requesting program and its PID (``pacemaker-controld.70``).
+    ``timeout`` and ``delay`` are in ms, and a delay of -1 disables all delays. ``begun`` and ``completed`` are in ms
+    of simulated time. ``delegate`` is the node that used the device, or "". ``reason`` is Pacemaker's failure
+    message, and ``errno`` is the exit status of a tool that waited for the operation. ``steps`` holds the remaining
+    steps, each a list of alternatives of which one must succeed. ``level`` is their topology level (0 without a
+    topology), and ``attempt`` counts the attempts of the current alternative.
     """
 
     id: str
@@ -73,13 +72,13 @@ class FenceOperation:
 
 @dataclass(frozen=True, slots=True)
 class FencerState:
-    """A running fencer and the operations that it knows, by id; these are the same on all nodes of a partition."""
+    """The state of a running fencer. Its operations, keyed by ID, are the same on all nodes of a partition."""
 
     pid: int
     operations: Mapping[str, FenceOperation] = field(default_factory=dict)
 
     def history(self, target: str = "") -> list[FenceOperation]:
-        """Return the operations, or those against ``target``: first pending ones, then ended ones, newest first."""
+        """Return the operations, optionally filtered by ``target``, with pending ones first and then newest first."""
         known = [operation for operation in self.operations.values() if target in ("", operation.target)]
         pending = [operation for operation in known if not operation.ended]
         ended = sorted(
@@ -109,7 +108,7 @@ def _put(sim: Simulation, node: str, operations: Mapping[str, FenceOperation]) -
 
 
 def sync_history(sim: Simulation, node: str) -> None:
-    """Give all fencers of a partition the same operations; if they differ, the state of an ended operation counts."""
+    """Synchronize the fencing history within a partition, preferring the completed state of each operation."""
     names = list_fencers(sim, node)
     merged: dict[str, FenceOperation] = {}
     for name in names:
@@ -122,7 +121,7 @@ def sync_history(sim: Simulation, node: str) -> None:
 
 
 def clear_history(sim: Simulation, node: str, target: str = "") -> None:
-    """Delete ended operations, or those against ``target``, from every fencer that the node reaches."""
+    """Delete completed operations, optionally only for ``target``, from every fencer that the node can reach."""
     for name in list_fencers(sim, node):
         stack = sim.stacks[name]
         if stack.fencer is not None:
@@ -135,6 +134,6 @@ def clear_history(sim: Simulation, node: str, target: str = "") -> None:
 
 
 def find_operation(sim: Simulation, node: str, number: str) -> FenceOperation | None:
-    """Return the operation with this id, as the fencer of a node knows it; None if it does not."""
+    """Return the operation with the given ID from a node's fencer, or None if it is unknown."""
     fencer = sim.stacks[node].fencer
     return fencer.operations.get(number) if fencer else None

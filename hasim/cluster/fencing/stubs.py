@@ -1,7 +1,7 @@
 """Stubs for the fence agents whose real hardware is not part of the simulation.
 
-A stub has the dependency and the effect of its agent's class (:mod:`~hasim.cluster.fencing.catalog`). It assumes that
-addresses and credentials are correct.
+Each stub models the dependency and effect that :mod:`~hasim.cluster.fencing.catalog` lists for its agent, and assumes
+that addresses and credentials are correct.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class StubFenceAgent(FenceAgent):
         self._is_plugin = not name.startswith("fence_")
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return "": the device does not depend on the network."""
+        """Return an empty string, because the device does not depend on the network."""
         return ""
 
     def find_victim(self, use: FenceCall) -> str:
@@ -74,7 +74,7 @@ class BmcStub(NetworkStub):
     """A BMC, which fails together with its server."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used: it is unreachable, or its server has broken down."""
+        """Return why the device cannot be used: it is unreachable, or its server has a hardware failure."""
         server = use.sim.machines.get(use.target or use.get_parameter("pcmk_host_list", *HOST_PARAMETERS))
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
@@ -97,7 +97,7 @@ class ReservationStub(FabricStub):
     """SCSI persistent reservations, on storage that does not depend on the cluster network."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return "": the device does not depend on the network."""
+        """Return an empty string, because the device does not depend on the network."""
         return ""
 
     def switch(self, use: FenceCall, action: str) -> str:
@@ -127,16 +127,16 @@ class PassiveStub(StubFenceAgent):
 
 
 class CrashKernelStub(PassiveStub):
-    """Waits for the target's crash kernel, which no simulated fault starts."""
+    """An agent that waits for the target's crash kernel, which no simulated fault starts."""
 
     def evaluate(self, use: FenceCall) -> FenceResult:
-        """Fail after the agent's timeout; the cluster-glue plugin has none."""
+        """Fail after the agent's timeout. The cluster-glue plugin has no timeout."""
         wait = NEVER if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT)
         return FenceResult(wait, f"{use.target} is not running a crash kernel")
 
 
 class OperatorStub(PassiveStub):
-    """Waits for an operator, who can confirm with ``stonith_admin --confirm``."""
+    """An agent that waits for an operator to confirm with ``stonith_admin --confirm``."""
 
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Wait until Pacemaker's timeout."""
@@ -144,7 +144,7 @@ class OperatorStub(PassiveStub):
 
 
 class CrosslinkStub(PassiveStub):
-    """Confirms that the target is off if it does not answer on a direct cable, which is assumed to be intact."""
+    """An agent that reports the target as off if it does not respond on a direct cable, which never fails."""
 
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Fail while the target is running."""
@@ -153,10 +153,10 @@ class CrosslinkStub(PassiveStub):
 
 
 class PingHeuristicStub(PassiveStub):
-    """Succeeds if the fencing node can ping its targets, which enables the next device of the topology level."""
+    """An agent that succeeds if its ping targets respond, which enables the next device in the topology level."""
 
     def evaluate(self, use: FenceCall) -> FenceResult:
-        """Fail without targets, or if more than ``ping_maxfail`` of them do not answer."""
+        """Fail if there are no ping targets or more than ``ping_maxfail`` of them do not respond."""
         sim, node = use.sim, use.node
         hosts = re.findall(r"[^\s,]+", use.get_parameter("ping_targets"))
         failed = sum(not can_ping(sim, node, resolve(sim, node, host) or host) for host in hosts)
@@ -166,17 +166,17 @@ class PingHeuristicStub(PassiveStub):
 
 
 class NotificationStub(NetworkStub):
-    """Reports the target as down to an API, and leaves it running."""
+    """An agent that reports the target as down to an API but leaves it running."""
 
     in_two_steps = False
 
     def switch(self, use: FenceCall, action: str) -> str:
-        """Do nothing; fail if the API is unreachable."""
+        """Leave the target unchanged, and fail if the API is unreachable."""
         return self.find_problem(use)
 
 
 class SuicideStub(StubFenceAgent):
-    """Resets the node that runs the agent, so it cannot fence any other."""
+    """An agent that resets the local node and cannot fence any other node."""
 
     def list_targets(self, use: FenceCall) -> list[str]:
         """Return the local node."""
@@ -201,13 +201,13 @@ _STUBS: Final[Mapping[tuple[FenceDependency, FenceEffect], type[StubFenceAgent]]
     (FenceDependency.NETWORK_DEVICE, FenceEffect.NONE): PingHeuristicStub,
     (FenceDependency.API, FenceEffect.NONE): NotificationStub,
 }
-"""The stub for each class. The ssh, SBD, watchdog and dummy agents need no hardware and are never replaced."""
+"""The stub for each dependency and effect. The ssh, SBD, watchdog, and dummy agents need no hardware or stub."""
 
 
 def find_fence_agent(type_: str, stub_agents: Collection[str] = ()) -> FenceAgent | None:
     """Return the named agent, or None if it is not installed.
 
-    It is a stub if it has no model or if ``stub_agents`` has ``stonith:NAME``.
+    A stub is returned if the agent is not simulated or ``stub_agents`` contains ``stonith:NAME``.
     """
     if f"stonith:{type_}" in stub_agents or (type_ in AGENT_CLASSES and type_ not in FENCE_AGENTS):
         return _STUBS[classify_agent(type_)](type_)

@@ -1,6 +1,6 @@
-"""The agent ``ocf:pacemaker:remote``: a resource that is the connection of a cluster node to a Pacemaker Remote node.
+"""The ``ocf:pacemaker:remote`` agent, which manages the connection to a Pacemaker Remote node.
 
-The controller itself carries out the operations; the resource has no process on any machine.
+The controller executes the operations itself, so the resource has no process on any machine.
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ from hasim.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.util.fast_replace import replace
 
 TIMED_OUT, FAILED = 2, 4
-"""Execution statuses: no answer in time, and an operation that could not be run to its end."""
+"""The execution statuses for a timeout and for an operation that could not be completed."""
 HANDSHAKE = 550
-"""Time in ms that the two ends need to trust each other, as measured."""
+"""The measured duration of the connection handshake, in milliseconds."""
 RETRY = 1000
 LAST_TRY = 3000
-"""A failed attempt to connect is the last if no more than these ms are left until the timeout of the start."""
+"""A failed connection attempt is not retried if at most this many milliseconds remain until the start times out."""
 UNLIMITED = 60_000
-"""Time in ms for a start that was given no timeout."""
+"""The timeout in milliseconds for a start that has no configured timeout."""
 UNKNOWN_HOST = "Name or service not known"
 
 
@@ -41,11 +41,11 @@ class RemoteConnectionAgent(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 60, "monitor": 30, "migrate_to": 60, "migrate_from": 60}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return False: a connection exists only in the controller."""
+        """Return False, because a connection exists only in the controller."""
         return False
 
     def _problem(self, call: AgentCall) -> str:
-        """Return why no connection can be made now; "" if it can."""
+        """Return why a connection cannot be established, or an empty string if it can."""
         name = call.request.resource
         address = resolve(call.sim, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
         if address is None:
@@ -64,7 +64,7 @@ class RemoteConnectionAgent(ResourceAgent):
         return "" if trusted else "Key was rejected by service"
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Connect, again and again until it works or too little time is left."""
+        """Connect to the remote node, retrying until the timeout is nearly reached."""
         name = call.request.resource
         reason = self._problem(call)
         if reason:
@@ -79,11 +79,11 @@ class RemoteConnectionAgent(ResourceAgent):
         return ActionResult(OK, after=0)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
-        """Take the connection over from another node, which changes nothing for what runs there."""
+        """Take over the connection from another node without affecting the remote node's resources."""
         return self.start(call)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Expect that another node takes the connection over."""
+        """Prepare for another node to take over the connection."""
         known = connection.get_connection(call.sim, call.node, call.request.resource)
         if known is not None:
             kept = {**get_controller(call.sim, call.node).connections}
@@ -103,7 +103,7 @@ class RemoteConnectionAgent(ResourceAgent):
         return ActionResult(OK, after=0)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Ask the other end for a sign of life, and wait for it as long as the operation may take."""
+        """Check that the remote node responds within the operation's timeout."""
         name = call.request.resource
         known = connection.get_connection(call.sim, call.node, name)
         if known is None or known.taken:
@@ -122,5 +122,5 @@ class RemoteConnectionAgent(ResourceAgent):
         return ActionResult(OK, after=0)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:
-        """The same under its newer name."""
+        """Handle ``reload-agent``, the newer name for ``reload``."""
         return self.reload(call)

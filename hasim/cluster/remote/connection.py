@@ -1,4 +1,4 @@
-"""A controller's connection to a Pacemaker Remote node, and what the cluster does when it is made or lost.
+"""Connections from controllers to Pacemaker Remote nodes, and the handling of connects and disconnects.
 
 Corresponds to `remote_node_up` and `remote_node_down` in Pacemaker's controller.
 """
@@ -30,11 +30,11 @@ NOT_CONNECTED = 8
 """The execution status of operations whose results were lost with the connection."""
 DROPPED = "Action was pending when executor connection was dropped"
 LATE = 30
-"""Time in ms from the result of an operation until its fail count has reached the CIB, as measured."""
+"""The measured delay in milliseconds between an operation's result and the fail count update in the CIB."""
 
 
 def get_connection(sim: Simulation, host: str, node: str) -> daemon_state.RemoteConnection | None:
-    """Return the connection of the controller on ``host`` to a node; None if it has none."""
+    """Return the connection from the controller on ``host`` to a node, or None."""
     controller = sim.stacks[host].controller
     return controller.connections.get(node) if controller is not None else None
 
@@ -75,7 +75,7 @@ def close(sim: Simulation, host: str, node: str) -> None:
 def drop_unresponsive(sim: Simulation, host: str, node: str) -> None:
     """Drop an unresponsive connection, and report the node's recurring operations as failed.
 
-    This does not happen if the remote end closed the connection, because the node is then usually back soon.
+    This is skipped if the remote end closed the connection, because the node usually returns soon in that case.
     """
     pending = list(_list_healthy_monitors(sim, host, node))
     close(sim, host, node)
@@ -97,7 +97,7 @@ def _list_healthy_monitors(
         calls = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}
         stopped = max((calls[entry.id] for entry in history.children if entry.get("operation") == "stop"), default=0)
         for entry in history.children:
-            if entry.id.endswith("_last_failure_0"):  # a copy of an earlier result, not another operation
+            if entry.id.endswith("_last_failure_0"):  # This entry duplicates an earlier result.
                 continue
             interval = int(entry.get("interval") or 0)
             if interval and entry.get("op-status") == "0" and calls[entry.id] > stopped:
@@ -152,13 +152,13 @@ def mark_node_down(sim: Simulation, host: str, node: str, *, erase: bool = False
     if dc:
         fail_actions_on(sim, dc, node)
         if shutdown:
-            schedule_recheck(sim, dc)  # the scheduler then tries to reconnect
+            schedule_recheck(sim, dc)  # The scheduler then tries to reconnect.
 
 
 def record_fencing(sim: Simulation, dc: str, node: str) -> bool:
-    """Record the fencing of a Pacemaker Remote node; False for any other node.
+    """Record the fencing of a Pacemaker Remote node. Return False for any other node.
 
-    Its connection is given up immediately; otherwise only the next monitor would notice the loss.
+    The connection is dropped immediately, without waiting for the next monitor to detect the loss.
     """
     state = status_edits.find_node_state(get_cib(sim, dc).status, node)
     if state is None or not is_remote(state):
@@ -190,7 +190,7 @@ def on_connection_lost(sim: Simulation, event: ScheduledEvent[events.RemoteConne
 
 
 def _mark_broken(sim: Simulation, host: str, node: str) -> None:
-    """Mark a connection as broken, and have its monitors notice without waiting for their interval."""
+    """Mark a connection as broken, and run its monitors without waiting for their interval."""
     connection = get_connection(sim, host, node)
     if connection is None or connection.broken:
         return
@@ -217,8 +217,8 @@ def schedule_late_abort(sim: Simulation, event: ScheduledEvent[events.OperationR
     """Run the scheduler once more after the start of a connection has failed.
 
     The fail count reaches the CIB only after the scheduler has reacted to the failure, and interrupts the stop that
-    follows. On real nodes that is a matter of milliseconds: if it comes sooner, what ran on the lost node starts
-    elsewhere only after cluster-recheck-interval.
+    follows. On real nodes, this is a race of a few milliseconds. If the fail count arrives earlier, the lost node's
+    resources start elsewhere only after cluster-recheck-interval.
     """
     outcome = event.data.result
     request = outcome.request
@@ -229,7 +229,7 @@ def schedule_late_abort(sim: Simulation, event: ScheduledEvent[events.OperationR
 
 @on(events.LateFailCountDue)
 def on_late_abort(sim: Simulation, event: ScheduledEvent[events.LateFailCountDue]) -> None:
-    """Interrupt the transition that the failure has led to."""
+    """Abort the transition that the failure triggered."""
     abort(sim, event.node, "Transient attribute change")
 
 

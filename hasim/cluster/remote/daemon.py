@@ -1,4 +1,4 @@
-"""pacemaker-remoted: the executor of a Pacemaker Remote node, which waits for a cluster node to connect to it."""
+"""The pacemaker-remoted daemon, which executes operations for the cluster node that connects to it."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
 NAMES = ("pacemaker-remoted", "pacemaker_remoted")
-"""The program, and its name in Pacemaker 1.1."""
+"""The current program name and the name in Pacemaker 1.1."""
 PORT = 3121
 KEY = "/etc/pacemaker/authkey"
 EXIT = 20
-"""Time in ms from the end of the last connection, or from a signal without any, to the end of the process."""
+"""The delay in milliseconds before the process exits, after the last disconnect or a signal while disconnected."""
 
 
 def read_environment(sim: Simulation, node: str) -> dict[str, str]:
@@ -30,13 +30,13 @@ def read_environment(sim: Simulation, node: str) -> dict[str, str]:
 
 
 def read_authkey(sim: Simulation, node: str) -> str:
-    """Return the content of the key file on a machine; "" if it has none."""
+    """Return the contents of a machine's authkey file, or an empty string if it does not exist."""
     file = sim.machines[node].find_file(read_environment(sim, node).get("PCMK_authkey_location") or KEY)
     return str(file.content) if file is not None else ""
 
 
 def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
-    """Write a log line of pacemaker-remoted."""
+    """Write a pacemaker-remoted log message."""
     remoted = sim.stacks[node].remoted
     name = NAMES[sim.dialect.has_early_daemons]
     log_pacemaker(sim, node, name, remoted.pid if remoted else 0, function, text, severity)
@@ -44,7 +44,7 @@ def log(sim: Simulation, node: str, function: str, text: str, severity: str = "n
 
 @on(ProcessStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Initialise a new pacemaker-remoted: an executor that knows no resource yet."""
+    """Initialize a new pacemaker-remoted process with no registered resources."""
     if event.data.name not in NAMES:
         return
     node, pid = event.node, event.data.pid
@@ -57,7 +57,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Drop the state of a pacemaker-remoted that has ended; the kernel closes its connection."""
+    """Discard the state of an exited pacemaker-remoted, and close its connection as the kernel would."""
     stack = sim.stacks[event.node]
     if stack.remoted is None or stack.remoted.pid != event.data.pid:
         return
@@ -74,9 +74,9 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 @on(ProcessSignalled)
 def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
-    """On SIGTERM, ask the cluster to stop everything here first; without a connection, end immediately.
+    """Handle SIGTERM by asking the cluster to stop local resources, or exit immediately if disconnected.
 
-    Pacemaker 2.1.5 asks as well, but does not wait for the answer. Releases before and after it do.
+    Pacemaker 2.1.5 sends the request but, unlike earlier and later releases, does not wait for the reply.
     """
     remoted = sim.stacks[event.node].remoted
     if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (2, 15) or remoted.leaving:
@@ -93,7 +93,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
 
 
 def cancel_recurring(sim: Simulation, node: str) -> None:
-    """Cancel the recurring operations, which end with the connection that asked for them."""
+    """Cancel the recurring operations when the connection that requested them closes."""
     executor = sim.stacks[node].executor
     if executor is not None:
         for monitor in executor.recurring.values():
@@ -114,7 +114,7 @@ def on_disconnect(sim: Simulation, node: str) -> None:
 
 @on(events.RemotedExitDue)
 def leave(sim: Simulation, event: ScheduledEvent[events.RemotedExitDue]) -> None:
-    """End the process cleanly."""
+    """Exit the process cleanly."""
     remoted = sim.stacks[event.node].remoted
     if remoted is not None and remoted.pid == event.data.pid:
         finish(sim, event.node, remoted.pid, 0)

@@ -1,7 +1,7 @@
-"""Guest nodes: machines inside another machine, which run as long as their process there.
+"""Guest nodes, which are virtual machines or containers running on another machine.
 
-A virtual machine or container is a process on its host, whose data holds a :class:`GuestMachineSpec`. When
-the process starts, the machine boots; when it ends, whatever the reason, the machine is off.
+A guest is a process on its host, with a :class:`GuestMachineSpec` in its process data. The guest boots when the
+process starts, and powers off when the process exits for any reason.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ from hasim.linux.services.libvirt import MOVED
 from hasim.util.fast_replace import replace
 
 INSIDE = "inside"
-"""The name under which a process has its :class:`GuestMachineSpec` among its data."""
+"""The process data key for the :class:`GuestMachineSpec`."""
 VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
-"""Time in ms from the start of the process until the machine's services start; hardware takes longer."""
+"""The delay in milliseconds between the process start and the start of the guest's services."""
 WANTED = "/etc/systemd/system/multi-user.target.wants"
 FIRST_FREE = 230
 _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
@@ -35,9 +35,9 @@ _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
 
 @dataclass(frozen=True, slots=True)
 class GuestMachineSpec:
-    """The machine in a process: its name, its address and pacemaker-remoted's port ("" for the usual ones).
+    """The name, address, and pacemaker-remoted port of a guest machine. Empty strings select the defaults.
 
-    A container has no address of its own: ``published`` are the (address, port) of its host that lead to it.
+    A container has no address of its own. ``published`` lists the host's (address, port) pairs that forward to it.
     """
 
     name: str
@@ -48,7 +48,7 @@ class GuestMachineSpec:
 
 
 def read_guest_spec(meta: Mapping[str, str]) -> GuestMachineSpec | None:
-    """The guest node that a resource launches, by the meta-attributes in its request; None if it launches none."""
+    """Return the guest node that a resource's meta-attributes define, or None."""
     name = meta.get("CRM_meta_remote_node")
     if not name:
         return None
@@ -56,7 +56,7 @@ def read_guest_spec(meta: Mapping[str, str]) -> GuestMachineSpec | None:
 
 
 def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | None:
-    """Return the node in a bundle's container, by the options that the cluster gives it; None for other containers."""
+    """Return the guest node defined by a bundle container's options, or None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
     # Without ip-range-start there is no host name, but the log directory is named after the replica too.
@@ -68,7 +68,7 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | Non
 
 
 def find_guest_process(sim: Simulation, name: str) -> tuple[str, Process] | None:
-    """Return the process that runs a machine, and its host; None if the machine is no guest or does not run."""
+    """Return the host and process of a guest machine, or None if it is not a running guest."""
     host = sim.network.carriers.get(name, "")
     processes = sim.machines[host].processes.by_pid.values() if host in sim.machines else ()
     matches = (process for process in processes if (spec := _get_guest_spec(process)) and spec.name == name)
@@ -82,9 +82,9 @@ def _get_guest_spec(process: Process) -> GuestMachineSpec | None:
 
 @on(ProcessStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Boot the machine in a new process, or go on with one that another host has handed over.
+    """Boot the guest machine of a new process, or resume a guest that migrated from another host.
 
-    If two hosts start the same machine, as in a split cluster, its second copy is the one that is seen from then on.
+    If two hosts start the same guest, as in a split brain, the second copy replaces the first.
     """
     process = sim.machines[event.node].find_process(event.data.pid)
     inside = _get_guest_spec(process) if process is not None else None
@@ -134,7 +134,7 @@ def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
 
 
 def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
-    """Return the loopback and one network card, which is called like that of the host."""
+    """Return a loopback interface and a network interface with the same name as the host's."""
     loopback, card = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
     broadcast = f"{address.rpartition('.')[0]}.255"
@@ -143,7 +143,7 @@ def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface,
 
 
 def _attach_to_network(sim: Simulation, card: NetworkInterface, main_address: str) -> NetworkInterface:
-    """Return a virtual machine's counterpart of a further card of its host, with free addresses in its networks."""
+    """Return a guest's counterpart of an additional host interface, with unused addresses on the same networks."""
     taken = {address for machine in sim.machines.values() for address in machine.addresses} | sim.network.hosts
     addresses = []
     for own in card.addresses:
@@ -170,7 +170,7 @@ def _choose_address(sim: Simulation, host: str, inside: GuestMachineSpec) -> str
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Switch a machine off with the process that ran it, unless another host has taken it over."""
+    """Power off a guest when its process exits, unless it has migrated to another host."""
     inside = _get_guest_spec(event.data.process)
     if inside is not None and sim.network.carriers.get(inside.name) == event.node:
         if sim.machines[inside.name].power is not PowerState.OFF:
@@ -180,7 +180,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 @on(MachineOff)
 def on_power_loss(sim: Simulation, event: ScheduledEvent[MachineOff]) -> None:
-    """Switch off the guests of a host that is off, and end the process of a guest that is off."""
+    """Power off the guests of a powered-off host, or terminate the process of a powered-off guest."""
     for name, host in sim.network.carriers.items():
         if host == event.node:
             power_off(sim, name)

@@ -1,4 +1,4 @@
-"""Finding the router node: the cluster node whose controller manages the operations on a given node.
+"""Find the router node, which is the cluster node whose controller manages the operations on a given node.
 
 A cluster node is its own router node. For a Pacemaker Remote node it is the node that holds the connection. Other
 modules use :func:`find_router_node` and do not need to distinguish the two cases.
@@ -34,13 +34,13 @@ def find_router_node(sim: Simulation, node: str) -> str:
 
 
 def get_remoted(sim: Simulation, node: str) -> RemotedState | None:
-    """Return the pacemaker-remoted of a machine, or None, or no such machine."""
+    """Return the state of pacemaker-remoted on a machine, or None if the daemon or machine does not exist."""
     stack = sim.stacks.get(node)
     return stack.remoted if stack is not None else None
 
 
 def is_linked(sim: Simulation, host: str, node: str) -> bool:
-    """Whether packets pass between the controller on ``host`` and the executor that runs operations on ``node``."""
+    """Return whether the controller on ``host`` can reach the executor for ``node``."""
     if host == node:
         return True
     remoted = get_remoted(sim, node)
@@ -52,5 +52,5 @@ def is_linked(sim: Simulation, host: str, node: str) -> bool:
 
 
 def is_remote(state: Element) -> bool:
-    """Return whether a ``node_state`` is that of a Pacemaker Remote node."""
+    """Return whether a ``node_state`` element belongs to a Pacemaker Remote node."""
     return is_true(state.get("remote_node"))

@@ -21,7 +21,7 @@ from hasim.util.fast_replace import replace
 
 STARTUP = 50
 RETRY, PATIENCE = 1000, 120_000
-"""Time in ms between two attempts to read a disk at the start, and until sbd gives up."""
+"""The retry interval and the timeout for reading a disk at startup, in milliseconds."""
 PID_FILE = "/run/sbd.pid"
 NO_SYNC = (
     "Set SBD_PACEMAKER=yes to allow resource startup syncing. Otherwise explicitly set SBD_SYNC_RESOURCE_STARTUP=no if "
@@ -31,14 +31,14 @@ FENCED_BEFORE = "Found fencing message - aborting start-up. Manual intervention 
 
 
 def log(sim: Simulation, node: str, text: str, severity: str = "notice", watcher: str = "") -> None:
-    """Write a log line of sbd, or of one of its watchers."""
+    """Write a log message from sbd or one of its watchers."""
     sbd = sim.stacks[node].sbd
     head = f"{watcher:>10}: " if watcher else ""
     syslog(sim, node, "sbd", f"{head}{severity:>8}: {text}", sbd.pid if sbd else 0)
 
 
 def set_sbd(sim: Simulation, node: str, **changes: Any) -> SbdDaemon:
-    """Replace fields of a node's running sbd and return it."""
+    """Update the given fields of a node's sbd state and return the new state."""
     old = sim.stacks[node].sbd
     assert old is not None, f"no sbd on {node}"
     new = replace(old, **changes)
@@ -47,14 +47,14 @@ def set_sbd(sim: Simulation, node: str, **changes: Any) -> SbdDaemon:
 
 
 def get_active_sbd(sim: Simulation, event: ScheduledEvent[ProcessTimer]) -> SbdDaemon | None:
-    """Return the running sbd that an event belongs to; None if it has ended."""
+    """Return the sbd daemon that an event belongs to, or None if it has exited."""
     sbd = sim.stacks[event.node].sbd
     return sbd if sbd is not None and sbd.pid == event.data.pid else None
 
 
 @daemon("/usr/sbin/sbd")
 def launch(sim: linux.MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
-    """Start sbd as the main process of its service; it is ready when it has opened the watchdog."""
+    """Start sbd as the main process of its service. It is ready once it has opened the watchdog."""
     assert isinstance(sim, Simulation)
     pid = spawn(sim, node, "sbd", "sbd: inquisitor", unit=request.unit.name)
     settings = read_settings(request.environment, request.words)
@@ -65,7 +65,7 @@ def launch(sim: linux.MutableWorld, node: str, request: LaunchRequest) -> Launch
 
 
 def exit_with_error(sim: Simulation, node: str, reason: str, severity: str = "error") -> None:
-    """End an sbd that cannot start."""
+    """Terminate sbd after a startup error."""
     log(sim, node, reason, severity)
     sbd = sim.stacks[node].sbd
     assert sbd is not None
@@ -97,7 +97,7 @@ def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
 
 @on(events.SbdSlotAllocationDue)
 def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocationDue]) -> None:
-    """Take a slot on each disk, or empty the one that the node has; with SBD_STARTMODE=clean, refuse an old message."""
+    """Allocate or clear the node's slot on each disk. With SBD_STARTMODE=clean, fail if a message remains."""
     node, sbd = event.node, get_active_sbd(sim, event)
     if sbd is None:
         return
@@ -117,18 +117,18 @@ def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocati
 
 
 def get_slot_name(node: str, settings: SbdSettings) -> str:
-    """Return the name under which a node has its slot."""
+    """Return the name of a node's slot."""
     return settings.name or node
 
 
 def find_usable_disk(sim: Simulation, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
-    """Return the disk at a path if the node can read it and its times are those of the first disk."""
+    """Return the disk at a path if it is readable and its timeouts match those of the first disk."""
     disk = find_initialised_disk(sim, node, path)
     return disk if disk is not None and disk.times == sbd.times else None
 
 
 def arm(sim: Simulation, node: str) -> bool:
-    """Open the watchdog, which ends the start of sbd; return False if there is none, so that sbd has given up."""
+    """Open the watchdog to complete startup. Return False if there is no watchdog and sbd has exited."""
     sbd = sim.stacks[node].sbd
     assert sbd is not None
     path = sbd.settings.watchdog
@@ -138,7 +138,7 @@ def arm(sim: Simulation, node: str) -> bool:
         return False
     for event in sim.list_pending(
         events.SbdWatchdogExpired
-    ):  # the watchdog that a killed sbd has left open is fed again
+    ):  # Resume feeding the watchdog that a killed sbd left open.
         if event.node == node and not event.data.watchers:
             sim.cancel(event.number)
     log(sim, node, f"Using watchdog device '{path}'" if path != NONE else "Watchdog disabled.")
@@ -149,10 +149,10 @@ def arm(sim: Simulation, node: str) -> bool:
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Let the watchdog reset the machine after the death of an sbd that could not close it.
+    """Let the watchdog reset the machine if sbd died without closing it.
 
-    Without a disk, an sbd that systemd starts again may be in time to feed it. With disks, the watchers of the dead sbd
-    notice within a second that their parent is gone, and reset the machine themselves.
+    In diskless mode, systemd may restart sbd in time to feed the watchdog. With disks, the orphaned watchers detect
+    the exit of their parent within a second and reset the machine themselves.
     """
     sbd = sim.stacks[event.node].sbd
     if sbd is None or event.data.pid != sbd.pid:
@@ -173,11 +173,11 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 @on(ProcessEnded)
 def on_pacemaker_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """After an orderly end of Pacemaker, feed the watchdog without it."""
+    """Keep feeding the watchdog after Pacemaker shuts down cleanly."""
     sbd = sim.stacks[event.node].sbd
     if sbd is not None and event.data.name == "pacemakerd" and event.data.status == 0:
         set_sbd(sim, event.node, appeared=False, quorate=False, seen={**sbd.seen, "pcmk": NEVER})
 
 
 NEVER = -(10**12)
-"""A time (ms) before any other: there was no good report yet."""
+"""A sentinel time in milliseconds, meaning that no healthy report has been received."""

@@ -1,7 +1,7 @@
-"""The shared disks for SBD: a header with times, and for each node a slot with the last message to it.
+"""The shared SBD disks, each with a header that holds the timeouts and one message slot per node.
 
-A disk lies in a storage of its own, a host on the network (as with iSCSI). So a node loses a disk by the faults
-``unreachable`` and ``unplug``, and all nodes lose it by ``host-down``. The disks for files and volume groups are in
+Each disk is on a separate network storage host, as with iSCSI. The ``unreachable`` and ``unplug`` faults disconnect
+one node from a disk, and ``host-down`` disconnects all nodes. Disks for file systems and volume groups are in
 :mod:`hasim.linux.storage`.
 """
 
@@ -26,7 +26,7 @@ STORAGES: Final[Mapping[str, str]] = {
     "/dev/sdf": "192.168.0.242",
     "/dev/sdg": "192.168.0.243",
 }
-"""The shared disks for SBD, which every world has, and the address of the storage of each."""
+"""The storage host address of each shared SBD disk. Every world has these disks."""
 SLOTS: Final = 255
 CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP = "clear", "test", "reset", "off", "exit", "crashdump"
 MESSAGES: Final = (CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP)
@@ -49,7 +49,7 @@ class SbdTimeouts:
 
 @dataclass(frozen=True, slots=True)
 class MessageSlot:
-    """The place for messages to one node: the last message, and the node that wrote it."""
+    """A node's message slot, which holds the last message and its sender."""
 
     node: str
     message: str = CLEAR
@@ -58,7 +58,7 @@ class MessageSlot:
 
 @dataclass(frozen=True, slots=True)
 class SbdDisk:
-    """A shared disk; without a ``uuid`` it was never initialised for SBD."""
+    """A shared disk. ``uuid`` is empty if the disk has not been initialized for SBD."""
 
     storage: str
     uuid: str = ""
@@ -66,11 +66,11 @@ class SbdDisk:
     slots: tuple[MessageSlot, ...] = ()
 
     def slot(self, node: str) -> MessageSlot | None:
-        """Return the slot of a node, whose name may be written in capitals or not; None if it has none."""
+        """Return a node's slot, ignoring case, or None if it has no slot."""
         return next((slot for slot in self.slots if slot.node.lower() == node.lower()), None)
 
     def with_slot(self, slot: MessageSlot) -> SbdDisk:
-        """Return a copy with a new slot, or with another message in it."""
+        """Return a copy with the slot added or replaced."""
         others = [other.node for other in self.slots]
         if slot.node not in others:
             return replace(self, slots=(*self.slots, slot))
@@ -78,12 +78,12 @@ class SbdDisk:
 
 
 def create_shared_disks() -> dict[str, SbdDisk]:
-    """Create the uninitialised disks of a new world."""
+    """Create the uninitialized disks of a new world."""
     return {path: SbdDisk(storage) for path, storage in STORAGES.items()}
 
 
 def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
-    """Return the shared disk behind a path on a node, which may be a link; None if there is no such block device."""
+    """Resolve a path or symbolic link to a shared disk. Return None if there is no such block device."""
     machine = sim.machines[node]
     try:
         real = machine.files.resolve(path)
@@ -95,12 +95,12 @@ def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
 
 
 def get_disk(sim: Simulation, path: str) -> SbdDisk:
-    """Return the disk at a resolved path. A shared data disk that SBD has not used yet lies in the first storage."""
+    """Return the disk at a resolved path. A data disk not yet used by SBD is on the first storage host."""
     return sim.disks.get(path) or SbdDisk(STORAGES["/dev/sde"])
 
 
 def find_readable_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
-    """Return the disk at a path if the node reaches its storage, else None."""
+    """Return the disk at a path, or None if the node cannot reach its storage host."""
     real = resolve_disk_path(sim, node, path)
     if real is None or not sim.machines[node].on or not can_reach(sim, node, real):
         return None
@@ -109,13 +109,13 @@ def find_readable_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
 
 
 def find_initialised_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
-    """Return the disk at a path if the node reaches it and it has a header of SBD, else None."""
+    """Return the disk at a path, or None if it is unreachable or has no SBD header."""
     disk = find_readable_disk(sim, node, path)
     return disk if disk is not None and disk.uuid else None
 
 
 def write(sim: Simulation, node: str, path: str, disk: SbdDisk) -> None:
-    """Replace what is on the disk at a path, and emit `SbdDiskWritten`."""
+    """Replace the contents of the disk at a path, and emit `SbdDiskWritten`."""
     real = resolve_disk_path(sim, node, path)
     assert real is not None, path
     sim.disks[real] = disk
@@ -123,7 +123,7 @@ def write(sim: Simulation, node: str, path: str, disk: SbdDisk) -> None:
 
 
 def initialise(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> SbdDisk:
-    """Write a new header and empty slots; the node must reach the disk."""
+    """Write a new header and empty slots. The disk must be reachable from the node."""
     old = find_readable_disk(sim, node, path)
     assert old is not None, path
     seed = hashlib.md5(f"{sim.time} {path} {old.uuid}".encode(), usedforsecurity=False).hexdigest()
@@ -134,7 +134,7 @@ def initialise(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> Sbd
 
 
 def send(sim: Simulation, node: str, path: str, target: str, message: str, sender: str = "") -> bool:
-    """Write a message to the target's slot on one disk; return whether that was possible."""
+    """Write a message to the target's slot on one disk, and return whether the write succeeded."""
     disk = find_initialised_disk(sim, node, path)
     slot = disk.slot(target) if disk is not None else None
     if disk is None or slot is None or message not in MESSAGES:
@@ -144,5 +144,5 @@ def send(sim: Simulation, node: str, path: str, target: str, message: str, sende
 
 
 def is_majority(good: int, disks: int) -> bool:
-    """Whether a message that was written to ``good`` of the disks counts as delivered: more than half of them."""
+    """Return whether ``good`` is a majority of the disks, which is required to deliver a message."""
     return good > disks // 2

@@ -3,8 +3,8 @@
 Polling is dormant until the machine, the network, a disk or the membership changes. The decision to feed the
 watchdog follows `inquisitor_child` in `src/sbd-inquisitor.c`.
 
-Health is judged as in `src/sbd-pacemaker.c` and `src/sbd-cluster.c`: a good report counts for some seconds, a bad one
-cancels the last good one, and in a temporary state nothing is reported.
+Health checks follow `src/sbd-pacemaker.c` and `src/sbd-cluster.c`. A healthy report is valid for a few seconds, an
+unhealthy report invalidates it, and nothing is reported in a transient state.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from hasim.linux.power import power_off, power_reset
 from hasim.linux.process import finish, spawn
 
 PACEMAKER, CLUSTER = "pcmk", "cluster"
-"""The names of the two watchers; those of the disks have the disks' paths as names."""
+"""The names of the Pacemaker and Corosync watchers. Disk watchers are named after their device paths."""
 SELF_FENCING: Final = frozenset({"suicide", "fence"})
 """The values of no-quorum-policy with which a node without quorum has to be reset immediately."""
 
 
 class HealthStatus(Enum):
-    """The report of a watcher: the node is healthy, nothing is reported, or the node is unhealthy."""
+    """A watcher's report: healthy, unhealthy, or no report."""
 
     GOOD = auto()
     SILENT = auto()
@@ -41,7 +41,7 @@ class HealthStatus(Enum):
 
 
 def check_pacemaker(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[HealthStatus, bool]:
-    """Return the report about Pacemaker, and whether the node has quorum by its copy of the CIB."""
+    """Return the health of Pacemaker, and whether the node has quorum according to its CIB."""
     stack = sim.stacks[node]
     if stack.launcher is None or stack.cib is None:
         return HealthStatus.SILENT, False
@@ -61,22 +61,22 @@ def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, seen: ClusterStat
         return HealthStatus.GOOD
     if sbd.settings.devices:
         return HealthStatus.BAD
-    if not sbd.quorate:  # it has never had quorum since the start, so nothing can run on it yet
+    if not sbd.quorate:  # The node has not had quorum since startup, so it cannot be running resources.
         return HealthStatus.GOOD
     policy = get_cluster_option(sim, node, "no-quorum-policy", "stop")
     return HealthStatus.BAD if policy in SELF_FENCING else HealthStatus.SILENT
 
 
 def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
-    """Return the report about Corosync.
+    """Return the health of Corosync.
 
-    With two_node a single node keeps its quorum, so sbd does not trust that once it has seen both nodes. Nor does it
-    trust a quorum device that may take longer than the watchdog to decide.
+    With two_node, a single node retains quorum, so sbd ignores quorum once it has seen both nodes. It also ignores a
+    quorum device that may take longer to decide than the watchdog timeout.
     """
     corosync = sim.stacks[node].corosync
     if corosync is None or not corosync.ring[1]:
         return HealthStatus.BAD
-    if is_frozen(sim, node, "corosync"):  # the watcher hangs in its query
+    if is_frozen(sim, node, "corosync"):  # The watcher's query blocks.
         return HealthStatus.SILENT
     if corosync.conf.two_node and sbd.together and len(list_protected_nodes(sim, node)) == 1:
         return HealthStatus.BAD
@@ -94,7 +94,7 @@ def list_protected_nodes(sim: Simulation, node: str) -> list[str]:
 PERIOD = 1000
 """Polling interval in ms."""
 FRESH = 4000
-"""Validity of a good report in ms: the disk read timeout plus one polling interval."""
+"""How long a healthy report is valid, in milliseconds: the disk read timeout plus one polling interval."""
 
 
 @on(events.SbdPollDue)
@@ -103,7 +103,7 @@ def poll(sim: Simulation, event: ScheduledEvent[events.SbdPollDue]) -> None:
     node, sbd = event.node, get_active_sbd(sim, event)
     if sbd is None or sbd.look != event.number:
         return
-    if sbd.asleep and not sbd.reset:  # nothing has changed until now, so it was fed at the last turn
+    if sbd.asleep and not sbd.reset:  # Nothing changed while dormant, so the watchdog was fed at the last interval.
         sbd = set_sbd(sim, node, fed=max(sbd.fed, sim.time - PERIOD))
     if _is_frozen(sim, node, sbd):
         if sbd.armed and not sbd.reset:
@@ -136,7 +136,7 @@ def _is_frozen(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
 
 
 def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemon, dict[str, HealthStatus]]:
-    """Poll the watchers; return sbd with the times of their last good reports, and their current reports."""
+    """Poll the watchers, and return the updated sbd state and their current reports."""
     reports = {
         path: HealthStatus.GOOD if find_usable_disk(sim, node, sbd, path) else HealthStatus.BAD
         for path in sbd.settings.devices
@@ -157,10 +157,10 @@ def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemo
 
 
 def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
-    """Return whether sbd feeds the watchdog.
+    """Return whether sbd should feed the watchdog.
 
-    With disks, it does while it reads enough of them: one of one or two, two of three. If it does not, it survives on
-    a healthy Pacemaker. Without a disk, Pacemaker and Corosync must both be well once they have been.
+    With disks, enough of them must be readable (one of one, one of two, or two of three), or else Pacemaker must be
+    healthy. In diskless mode, Pacemaker and Corosync must both stay healthy once they have become healthy.
     """
     cluster = fresh & {PACEMAKER, CLUSTER}
     if sbd.settings.devices:
@@ -175,12 +175,12 @@ def _has_enough_disks(sbd: SbdDaemon, fresh: set[str]) -> bool:
 
 
 def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
-    """Return whether sbd opens the watchdog, which ends its start: the disks are there or, without one, Corosync is."""
+    """Return whether sbd can open the watchdog, which requires the disks or, in diskless mode, Corosync."""
     return bool(sbd.settings.devices) or CLUSTER in fresh
 
 
 def _feed(sim: Simulation, node: str, sbd: SbdDaemon, outvoted: bool) -> None:
-    """Feed the watchdog; ``outvoted`` says that too few disks are left, so that only Pacemaker keeps the node alive."""
+    """Feed the watchdog. ``outvoted`` means that too few disks remain and the node depends on Pacemaker's health."""
     if sbd.reset:
         sim.cancel(sbd.reset)
     if outvoted and not sbd.outvoted:
@@ -207,7 +207,7 @@ def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
         return (sim.time if sbd.asleep else sbd.fed) + sbd.timeout, "killed"
     if sbd.settings.devices or not (sbd.appeared and sbd.quorate) or corosync is None or corosync.quorate:
         return None
-    # Without quorum, sbd feeds the watchdog until the last good report about Pacemaker has expired.
+    # Without quorum, sbd feeds the watchdog until the last healthy Pacemaker report expires.
     reported = sim.time if sbd.asleep else sbd.seen.get(PACEMAKER, NEVER)
     return max(reported + FRESH - PERIOD, sbd.fed) + sbd.timeout, "quorum"
 
@@ -225,7 +225,7 @@ def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, fresh: set[st
 
 @on(events.SbdWatchdogExpired)
 def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.SbdWatchdogExpired]) -> None:
-    """Reset a machine whose watchdog was not fed, unless it was off meanwhile."""
+    """Reset a machine whose watchdog expired, unless it was powered off in the meantime."""
     machine, why = sim.machines[event.node], event.data.why
     if machine.on and machine.booted == event.data.booted:
         sim.record(
@@ -236,13 +236,13 @@ def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.SbdWatchdo
 
 
 def _process_messages(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
-    """Read the node's slot on each disk; return whether a message has ended sbd or the machine."""
+    """Read the node's slot on each disk, and return whether a message stopped sbd or the machine."""
     for path in sbd.settings.devices if sbd.armed else ():
         disk = find_usable_disk(sim, node, sbd, path)
         slot = disk.slot(get_slot_name(node, sbd.settings)) if disk else None
         if disk is None or (slot is not None and slot.message == CLEAR):
             continue
-        if slot is None:  # somebody has initialised the disk anew
+        if slot is None:  # The disk was reinitialized.
             write(sim, node, path, disk.with_slot(MessageSlot(get_slot_name(node, sbd.settings))))
             continue
         log(sim, node, f"Received command {slot.message} from {slot.sender} on disk {path}", "notice", path)
@@ -268,7 +268,7 @@ def _self_fence(sim: Simulation, node: str, path: str, slot: MessageSlot) -> Non
 
 
 def _start_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
-    """Start the watchers that do not run, as processes of their own."""
+    """Start a process for each watcher that is not running."""
     names = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
     running = {process.command for process in sim.machines[node].processes.list_children(sbd.pid)}
     for watcher, title in names.items():
@@ -283,7 +283,7 @@ def _start_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
 
 
 def _sleep(sim: Simulation, node: str, steady: bool) -> None:
-    """Schedule the next poll, as a dormant event if its result cannot change by itself."""
+    """Schedule the next poll, as a dormant event if the state is stable."""
     sbd = sim.stacks[node].sbd
     if sbd is None:
         return

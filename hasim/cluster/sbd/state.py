@@ -28,9 +28,9 @@ USUAL = SbdTimeouts()
 class SbdSettings:
     """The settings from /etc/sysconfig/sbd and the command line.
 
-    ``timeout`` is that of the watchdog in seconds, used without a disk. ``delay`` is the pause after the start in ms;
-    None stands for "yes", which is as long as a message needs. ``clean`` is SBD_STARTMODE=clean. ``name`` is the name
-    of the node's slot, "" for the host name.
+    ``timeout`` is the watchdog timeout in seconds for diskless mode. ``delay`` is the startup delay in ms, or None
+    for "yes", which waits for the message delivery time. ``clean`` is true for SBD_STARTMODE=clean. ``name`` is the
+    node's slot name, or "" to use the host name.
     """
 
     devices: tuple[str, ...] = ()
@@ -48,7 +48,7 @@ def parse_devices(text: str) -> tuple[str, ...]:
 
 
 def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> SbdSettings:
-    """Return the settings from the environment of the service and the words of its command line, which count more."""
+    """Return the settings from the service's environment and its command line, which takes precedence."""
     pause = environment.get("SBD_DELAY_START", "").strip()
     is_delayed = parse_boolean(pause)
     settings = SbdSettings(
@@ -72,7 +72,7 @@ def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> 
 
 
 def read_sysconfig(files: FileSystem) -> dict[str, str]:
-    """Return the variables in /etc/sysconfig/sbd; {} without the file."""
+    """Return the variables in /etc/sysconfig/sbd, or an empty dictionary if the file does not exist."""
     lines = files.read(PATH).splitlines() if files.is_file(PATH) else []
     pairs = (line.partition("=") for line in lines if "=" in line and not line.lstrip().startswith("#"))
     return {name.strip(): value.strip().strip("\"'") for name, _, value in pairs}
@@ -80,16 +80,16 @@ def read_sysconfig(files: FileSystem) -> dict[str, str]:
 
 @dataclass(frozen=True, slots=True)
 class SbdDaemon:
-    """The state of a running sbd.
+    """The state of a running sbd daemon.
 
-    It has one watcher per disk, one for Pacemaker and one for Corosync; ``seen`` holds the time (ms) of the last
-    good report of each. ``fed`` is when it last fed the watchdog, and ``armed`` is true once it has opened it.
-    ``appeared`` is true once the cluster has been complete since Pacemaker started, ``together`` once both nodes
-    of a two-node cluster were present, and ``quorate`` once there was quorum.
+    There is one watcher per disk, one for Pacemaker, and one for Corosync. ``seen`` holds the time (ms) of each
+    watcher's last healthy report. ``fed`` is when the watchdog was last fed, and ``armed`` is true once it is open.
+    ``appeared`` is true once the cluster stack has been fully up since Pacemaker started, ``together`` once both nodes
+    of a two-node cluster have been present, and ``quorate`` once the node has had quorum.
 
-    ``look`` is the event number of the next poll, and ``asleep`` is true if nothing has changed since the last
-    one. ``reset`` is the event number of the watchdog reset, 0 while it is fed. ``outvoted`` is true if too few
-    disks are readable, so that only a healthy Pacemaker keeps the node alive.
+    ``look`` is the event number of the next poll, and ``asleep`` is true if nothing has changed since the last poll.
+    ``reset`` is the event number of the watchdog reset, or 0 while the watchdog is being fed. ``outvoted`` is true if
+    too few disks are readable, so that the node stays up only while Pacemaker is healthy.
     """
 
     pid: int
@@ -109,12 +109,12 @@ class SbdDaemon:
 
     @property
     def timeout(self) -> int:
-        """The watchdog's timeout in ms: that of the disks or, without one, of the settings."""
+        """The watchdog timeout in ms, from the disk header or, in diskless mode, from the settings."""
         return 1000 * (self.times.watchdog if self.settings.devices else self.settings.timeout)
 
 
 def list_sbd_storage(world: World) -> dict[str, str]:
-    """Return the shared disks that the nodes are configured to use for SBD, and the address of the storage of each."""
+    """Return the storage host address of each shared disk that the nodes are configured to use for SBD."""
     texts = (read_sysconfig(machine.files).get("SBD_DEVICE", "") for machine in world.machines.values())
     paths = sorted({path for text in texts for path in parse_devices(text)})
     return {path: world.disks[path].storage for path in paths if path in world.disks}

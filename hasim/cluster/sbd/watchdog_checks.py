@@ -1,7 +1,7 @@
 """The checks that Pacemaker makes before it relies on ``stonith-watchdog-timeout``.
 
-A lost node counts as fenced after that time only because its own watchdog resets it earlier. So Pacemaker ends
-immediately, and stays down, on a node without sbd or whose watchdog takes longer (`pcmk__valid_sbd_timeout` in
+A lost node counts as fenced after that time only because its own watchdog resets it earlier. Pacemaker therefore
+exits without restarting on a node that lacks sbd or has a longer watchdog timeout (`pcmk__valid_sbd_timeout` in
 `lib/common/watchdog.c`).
 """
 
@@ -19,19 +19,19 @@ from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 
 OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
-"""The cluster property, by its old name and that of Pacemaker 3."""
+"""The old name of the cluster property and its name in Pacemaker 3."""
 
 
 def read_configured_timeout(cib: Cib) -> str:
-    """Return the value of stonith-watchdog-timeout in a CIB; "" if it is not set."""
+    """Return the value of stonith-watchdog-timeout in a CIB, or an empty string if it is not set."""
     pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
 
 
 def get_watchdog_timeout(sim: Simulation, node: str) -> int:
-    """Ms after which this node assumes that a lost node has reset itself; 0 if it never assumes that.
+    """Return the time in ms after which a lost node is assumed to have reset itself, or 0 if disabled.
 
-    A negative value stands for twice the SBD_WATCHDOG_TIMEOUT of this node.
+    A negative setting means twice this node's SBD_WATCHDOG_TIMEOUT.
     """
     cib = sim.stacks[node].cib
     text = read_configured_timeout(cib).strip() if cib is not None else ""
@@ -39,12 +39,12 @@ def get_watchdog_timeout(sim: Simulation, node: str) -> int:
 
 
 def _read_sbd_timeout(sim: Simulation, node: str) -> int:
-    """SBD_WATCHDOG_TIMEOUT of a node in ms; 0 if it is not set."""
+    """Return a node's SBD_WATCHDOG_TIMEOUT in ms, or 0 if it is not set."""
     return parse_duration(read_sysconfig(sim.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
 
 
 def find_watchdog_problem(sim: Simulation, node: str) -> str:
-    """Why Pacemaker must not run here with the configured stonith-watchdog-timeout, in its own words; "" if it may."""
+    """Return Pacemaker's error message if stonith-watchdog-timeout is unsafe on this node, or an empty string."""
     timeout = get_watchdog_timeout(sim, node)
     cib = sim.stacks[node].cib
     if not timeout or cib is None:
@@ -58,7 +58,7 @@ def find_watchdog_problem(sim: Simulation, node: str) -> str:
 
 @on(events.ConfigurationChanged)
 def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.ConfigurationChanged]) -> None:
-    """Check all nodes that get a changed cluster property."""
+    """Check every node that receives a changed cluster property."""
     if event.data.properties:
         for node in list_synced_nodes(sim, event.node):
             _check(sim, node)
@@ -66,7 +66,7 @@ def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.Config
 
 @on(events.JoinRoundEndDue)
 def on_join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
-    """Check all nodes of a partition after a join, by which they get the DC's configuration."""
+    """Check every node in a partition after a join, which distributes the DC's configuration."""
     for node in list_controllers(sim, event.node):
         _check(sim, node)
 
@@ -84,7 +84,7 @@ def _check(sim: Simulation, node: str) -> None:
 
 @on(events.StonithTimeoutTooLow)
 def raise_timeout(sim: Simulation, event: ScheduledEvent[events.StonithTimeoutTooLow]) -> None:
-    """Set the stonith-timeout that the agent external/sbd recommends, as it does itself before it fails."""
+    """Set the recommended stonith-timeout, as the external/sbd agent does before it fails."""
     if sim.stacks[event.node].cib is not None:
         cib = get_cib(sim, event.node)
         config = put_property(cib.crm_config, "stonith-timeout", str(event.data.seconds))

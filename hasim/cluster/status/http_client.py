@@ -25,9 +25,9 @@ if TYPE_CHECKING:
     from hasim.cluster.world import World
 
 INTERVAL = 1000
-"""Time in ms between two requests."""
+"""The interval between requests, in milliseconds."""
 ADDRESS = "192.168.0.10"
-"""The client's own address."""
+"""The client's IP address."""
 PORT, PATH = 80, "/"
 OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
 AGENTS = ("IPaddr2", "IPaddr")
@@ -35,7 +35,7 @@ AGENTS = ("IPaddr2", "IPaddr")
 
 @dataclass(frozen=True, slots=True)
 class ClientResponse:
-    """The answer to a request: ``seen`` is one of the words above, ``servers`` names the nodes with the address."""
+    """The response to a request. ``seen`` is the outcome, and ``servers`` lists the nodes that hold the address."""
 
     address: str
     seen: str
@@ -44,7 +44,7 @@ class ClientResponse:
 
 @dataclass(frozen=True, slots=True)
 class ClientOutage:
-    """A period in which the page was not served correctly, in seconds since the start; ``end`` is None if it lasts."""
+    """An outage observed by the client, in seconds since the start. ``end`` is None if it is ongoing."""
 
     start: float
     end: float | None
@@ -73,10 +73,10 @@ def stop_client(world: World) -> World:
 
 @on(events.ClientRequestDue)
 def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> None:
-    """Send one request; a record is written if the answer differs from the last one."""
+    """Send one request, and write a record if the response differs from the previous one."""
     last = event.data.last
     answer = _get_response(sim, last)
-    # An address that has never answered is not yet in service, so this is no outage.
+    # An address that has never responded is not in service yet, so this is not an outage.
     new = answer if answer is not None and (last is not None or answer.seen == OK) else last
     if new is not None and new != last:
         _record_response(sim, new)
@@ -111,10 +111,10 @@ def find_floating_address(sim: Simulation) -> str:
 
 
 def request_page(sim: Simulation, address: str) -> ClientResponse:
-    """Request the page from an address, and return the answer.
+    """Request the page from an address and return the response.
 
-    If two machines have the address, the client reaches now one and now the other, which counts as an error (DOUBLE)
-    unless the address is a globally unique clone.
+    If two machines hold the address, requests alternate between them. This counts as an error (`DOUBLE`) unless the
+    address is a globally unique clone.
     """
     servers = tuple(name for name in sim.nodes if _has_address(sim, name, address))
     if len(servers) > 1 and not all(list_shares(sim.machines[name], address) for name in servers):
@@ -138,7 +138,7 @@ def _has_address(sim: Simulation, name: str, address: str) -> bool:
 
 
 def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
-    """Return the outages in the records of a session; the different errors of one outage are joined by ", "."""
+    """Return the outages in a session's records. Multiple errors within one outage are joined with commas."""
     periods: list[ClientOutage] = []
     for record in records:
         if not isinstance(record, ClientRecord):

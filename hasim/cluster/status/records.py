@@ -20,7 +20,7 @@ class FaultRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class KillRecord(EventRecord):
-    """A daemon was killed or ``died`` by itself. ``pid`` is set for a web server only."""
+    """A daemon was killed, or exited on its own if ``died`` is set. ``pid`` is set only for a web server."""
 
     kind = "killed"
     process: str
@@ -30,7 +30,7 @@ class KillRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class PanicRecord(EventRecord):
-    """A node reset itself: because ``process`` died, because of an SBD ``message``, or else because it was fenced."""
+    """A node reset itself because ``process`` died, it received an SBD ``message``, or it was fenced."""
 
     kind = "panic"
     process: str | None = None
@@ -49,7 +49,7 @@ class WatchdogRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class FatalErrorRecord(EventRecord):
-    """Pacemaker exited and stays down, because its node does not fit the configuration."""
+    """Pacemaker exited without restarting, because the node is incompatible with the configuration."""
 
     kind = "fatal"
     reason: str
@@ -83,7 +83,7 @@ class DcElectionRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class JoinRecord(EventRecord):
-    """A node joined the cluster of ``dc``."""
+    """A node joined the partition whose DC is ``dc``."""
 
     kind = "join"
     dc: str
@@ -91,7 +91,7 @@ class JoinRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class NodeLossRecord(EventRecord):
-    """The DC noticed that a node has left."""
+    """The DC detected that a node left the cluster."""
 
     kind = "node-lost"
     orderly: bool
@@ -110,7 +110,7 @@ class TransitionRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class TransitionEndRecord(EventRecord):
-    """A transition ended; the sets hold action ids."""
+    """A transition ended. The sets contain action IDs."""
 
     kind = "transition-end"
     number: int
@@ -130,7 +130,7 @@ class OperationStartRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class OperationResultRecord(EventRecord):
-    """Base class of operation results. ``interval`` is in ms, and ``result`` is the outcome in words."""
+    """Base class for operation results. ``interval`` is in ms, and ``result`` describes the outcome."""
 
     resource: str
     operation: str
@@ -143,7 +143,7 @@ class OperationResultRecord(EventRecord):
 
 
 class OperationRecord(OperationResultRecord):
-    """A one-off operation ended, or a recurring operation reported success."""
+    """A non-recurring operation completed, or a recurring operation reported success."""
 
     kind = "operation"
 
@@ -156,7 +156,7 @@ class MonitorFailureRecord(OperationResultRecord):
 
 @dataclass(frozen=True, slots=True)
 class FailCountRecord(EventRecord):
-    """The total fail count of a resource on a node changed; ``forgotten`` means that it was lost with the node."""
+    """A resource's total fail count on a node changed. ``forgotten`` means it was cleared when the node left."""
 
     kind = "fail-count"
     resource: str
@@ -240,7 +240,7 @@ class FenceFailureRecord(FenceResultRecord):
 
 @dataclass(frozen=True, slots=True)
 class FencedAliveRecord(EventRecord):
-    """A running node learned that it is considered fenced."""
+    """A running node was notified that it has been fenced."""
 
     kind = "fenced-alive"
     target: str
@@ -248,7 +248,7 @@ class FencedAliveRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class ClientRecord(EventRecord):
-    """The response that the simulated HTTP client gets has changed."""
+    """The response received by the simulated HTTP client changed."""
 
     kind = "client"
     address: str

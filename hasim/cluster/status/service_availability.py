@@ -1,7 +1,7 @@
 """The definition of "the service is up", shared by ``Session.downtime``, the plots and ``hasim check``.
 
 A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
-that only monitor the cluster are not services. `assess_service` holds the rule.
+that only monitor the cluster are not services. `assess_service` implements the definition.
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ WATCHERS: Final = frozenset(
 """Agent types that only report to the cluster or its administrators."""
 ADDRESSES: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
 STORAGE: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
-"""Types of agents that let a machine write to a disk which others may reach too."""
+"""Agent types that give a machine write access to a disk that may be shared."""
 ASIDE: Final = ("/var/log/", "/var/lib/pacemaker/")
 """Directories whose files change frequently and do not affect any resource."""
 DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", "sybase", "sapdatabase", "mongod")
-"""How the types of agents begin whose programs write data of their own."""
+"""The name prefixes of agent types whose programs write their own data."""
 
 
 class ServicePartKind(StrEnum):
@@ -49,7 +49,7 @@ class ServicePartKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ServicePart:
-    """A primitive of a service, with the parameters of each instance that its agent can tell apart."""
+    """A primitive in a service, with the parameters of each instance that its agent can distinguish."""
 
     id: str
     agent: ResourceAgent
@@ -69,7 +69,7 @@ class ServicePart:
         return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
 
     def list_unique_instances(self, machine: Machine) -> list[str]:
-        """Return the ids of the globally unique instances serving on the machine, if the agent tells them apart."""
+        """Return the IDs of the globally unique instances serving on the machine, if the agent distinguishes them."""
         primitive, *unique = self.instances
         if not unique or self._resolve(machine).is_serving(machine, primitive):
             return []
@@ -82,9 +82,9 @@ class ServicePart:
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A service with the parts that it needs.
+    """A service and its required parts.
 
-    A clone runs on several machines, at most `clone_max` if that is set, and is promoted on `promoted` of them.
+    A clone runs on up to `clone_max` machines, if that is set, and is promoted on `promoted` of them.
     """
 
     name: str
@@ -109,7 +109,7 @@ class ServiceState:
 
 
 def find_services(world: World) -> tuple[Service, ...]:
-    """Return the services that are served now, each with the parts that run."""
+    """Return the services that are currently available, each with its running parts."""
     known = get_current_cib(world)
     candidates = (
         [_build_service(world, element, known) for element in known.resources.children] if known is not None else []
@@ -167,7 +167,7 @@ def _build_service(world: World, element: Element, known: Cib) -> Service | None
 
 
 def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int | None:
-    """Return the ``clone-max`` of a top-level resource, or None unless it is a clone that sets the option."""
+    """Return the ``clone-max`` of a top-level resource, or None if it is not a clone or the option is unset."""
     if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
         return None
     resources = unpack_cached(known, now, timezone).resources
@@ -269,7 +269,7 @@ def assess_service(
 
 
 def has_same_resources(old: Machine, new: Machine) -> bool:
-    """Return whether a machine has changed so little, such as in its logs, that the same resources must run on it."""
+    """Return whether a machine's changes, such as new log lines, cannot have affected its running resources."""
     return old is new or (
         old.power is new.power
         and old.storage_fenced == new.storage_fenced
@@ -292,7 +292,7 @@ class ServiceMonitor:
         self._last: tuple[ServiceState, ...] = ()
 
     def assess(self, machines: Mapping[str, Machine], network: Network) -> tuple[ServiceState, ...]:
-        """Return the state of each service; the identical tuple as long as nothing has changed."""
+        """Return the state of each service. The same tuple object is returned as long as nothing has changed."""
         changed = network is not self._network
         for name, machine in machines.items():
             old = self._machines.get(name)

@@ -1,8 +1,8 @@
-"""Every cluster property and meta-attribute of Pacemaker 1.1, 2.1 and 3.0, and how far it is simulated.
+"""The cluster properties and meta-attributes of Pacemaker 1.1, 2.1, and 3.0, with their level of support.
 
 `tests/cluster/test_settings.py` checks the table against the recordings.
 `docs/reference/settings.md` is generated from it.
-Names that are not in the table mean nothing to Pacemaker either; agents use them to store their own data.
+Pacemaker also ignores names that are not in the table. Agents use such names to store their own data.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ class SettingScope(Enum):
 
 
 class SettingSupport(Enum):
-    """How far a setting is simulated, and how that is known."""
+    """The extent to which a setting is simulated and verified."""
 
     RECORDED = "recorded"
     """Simulated, and compared with a recording from real nodes."""
     SCHEDULER = "scheduler"
     """Read only by the scheduler, which is compared with Pacemaker's."""
     INFORMATIONAL = "informational"
-    """Without effect in Pacemaker too."""
+    """Has no effect, even in Pacemaker."""
     UNVERIFIED = "unverified"
     """Simulated, but never compared with real nodes."""
     MINOR = "minor"
@@ -51,14 +51,14 @@ WARNED: Final = (SettingSupport.IGNORED, SettingSupport.MINOR, SettingSupport.UN
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """A row of the table.
+    """A row in the settings table.
 
     Attributes
     ----------
     name : str
         The name, or ``name=value`` for a value that has its own row.
     support : SettingSupport
-        How far it is simulated.
+        The level of support.
     recording : str
         A session in ``tests/data`` that sets it, without the file extension.
     default : str
@@ -320,7 +320,7 @@ def format_setting_warnings(uses: Mapping[SettingUse, SettingSupport], lang: str
 
 
 def group_setting_uses(uses: Mapping[SettingUse, SettingSupport]) -> dict[str, str]:
-    """Return comma-separated settings by the key of the import note that reports them."""
+    """Return comma-separated settings, grouped by the message key of the import note that reports them."""
     groups = {support: [str(use) for use in uses if uses[use] is support] for support in WARNED}
     return {f"settings.{support.value}": ", ".join(names) for support, names in groups.items() if names}
 

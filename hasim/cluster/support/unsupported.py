@@ -1,4 +1,4 @@
-"""Finds configurations that hasim cannot run in a simulated cluster, when they are stored."""
+"""Detect configurations that cannot run in a simulated cluster before they are stored."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from hasim.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
 MAX_CLONE_INSTANCES = 100
 MAX_INSTANCES = 500
 MAX_GUESTS = 24
-"""Machines that run within others: virtual machines that are nodes, and containers of bundles."""
+"""The maximum number of guest machines, counting both guest nodes and bundle containers."""
 
 
 def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
     """Raise Unsupported for features and resource agents that hasim does not simulate in a running cluster.
 
-    An agent in ``stub_agents`` is allowed, as its stub acts for it. So is an agent that is not installed on
-    ``machine``: as in a real cluster, its operations will fail. An OCF script that a user has written is allowed too.
+    Agents in ``stub_agents`` and user-written OCF scripts are allowed. An agent that is not installed on ``machine``
+    is also allowed, and its operations fail as they would in a real cluster.
     """
     for feature in find_unsupported_features(cib):
         raise feature
@@ -35,12 +35,12 @@ def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] 
 
 
 def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
-    """Return the features that the scheduler supports but no running cluster does."""
+    """Return the features that the scheduler supports but the running cluster does not simulate."""
     yield from _check_instance_count(cib)
 
 
 def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
-    """Too many instances: the scheduler would need minutes for each decision."""
+    """Yield an error if there are so many instances that each scheduler run would take minutes."""
     for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
         if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
             yield Unsupported(
@@ -63,7 +63,7 @@ def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
 
 
 def _count_guests(cib: Cib) -> int:
-    """Return how many machines the configuration may start within others."""
+    """Return the maximum number of guest machines that the configuration can start."""
     counts = [element.get("replicas") or element.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
              for element in bundle.children if element.get("image") is not None]  # fmt: skip
     guests = sum(
@@ -77,7 +77,7 @@ def _iter_primitives(resource: Element) -> Iterator[Element]:
 
 
 def _get_clone_max(cib: Cib, clone: Element) -> int:
-    """Return the highest clone-max that may apply to a clone; by default the number of nodes."""
+    """Return the highest clone-max that can apply to a clone, which defaults to the number of nodes."""
     places = [cib.configuration.first("rsc_defaults"), clone]
     pairs = (pair for place in places if place is not None for pair in place.walk() if pair.get("name") == "clone-max")
     limits = [int(text[:9]) for pair in pairs if (text := pair.get("value") or "").isdecimal()]
@@ -85,14 +85,14 @@ def _get_clone_max(cib: Cib, clone: Element) -> int:
 
 
 def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
-    """Return the path of an agent's file on a machine; None for a standard whose agents are not files."""
+    """Return the path of an agent's file, or None if agents of its class are not files."""
     if agent_class == "ocf":
         return f"{AGENT_DIRECTORY}/{provider}/{type_}"
     return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
 
 
 def _is_installed(primitive: Element, machine: Machine) -> bool:
-    """Return whether a real cluster would find the agent; those that are not files are assumed to be installed."""
+    """Return whether a real cluster would find the agent. Agents that are not files count as installed."""
     names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
     path = get_agent_path(*names)
     return path is None or machine.find_file(path) is not None

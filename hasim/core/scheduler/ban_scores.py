@@ -1,4 +1,4 @@
-"""Banning resources from nodes, by scores of -INFINITY.
+"""Ban resources from nodes by setting their scores to -INFINITY.
 
 Corresponds to `resource_location` in Pacemaker.
 """
@@ -20,7 +20,7 @@ def ban(
     through: str = "",
     detail: CauseDetail | None = None,
 ) -> None:
-    """Make the score of the resource and all its parts on `node` -INFINITY."""
+    """Set the score of a resource and its descendants on `node` to -INFINITY."""
     cause = resource.cluster.cause(kind, -INFINITY, id, through, detail=detail)
     for part in resource.walk():
         part.scores.ban(node, cause)
@@ -29,7 +29,7 @@ def ban(
 def ban_everywhere(
     resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: CauseDetail | None = None
 ) -> None:
-    """Ban the resource and all its parts from all nodes of the cluster, and take back its assignment to a node."""
+    """Ban a resource and its descendants from all nodes, and unassign it."""
     cause = resource.cluster.cause(kind, -INFINITY, id, through, detail=detail)
     for part in resource.walk():
         for node in part.cluster.nodes:
@@ -40,7 +40,7 @@ def ban_everywhere(
 def reset_to_banned(
     resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: CauseDetail | None = None
 ) -> None:
-    """Replace the score table of the resource by one that bans it from all nodes; its parts keep theirs."""
+    """Replace a resource's score table with one that bans all nodes. Its children are not affected."""
     resource.scores.clear()
     cause = resource.cluster.cause(kind, -INFINITY, id, through, detail=detail)
     for node in resource.cluster.nodes:

@@ -1,4 +1,4 @@
-"""Configured operations: their options, and the response to their failures (``on-fail`` and its many defaults).
+"""Look up configured operations, their options, and their failure policies (``on-fail``).
 
 Corresponds to `pcmk__parse_on_fail` and `pcmk__role_after_failure` in Pacemaker.
 """
@@ -26,9 +26,9 @@ _VALUES = {
 
 
 def find_operation(resource: Primitive, name: str, interval: int) -> Element | None:
-    """Return the first ``op`` with this name and interval (milliseconds), disabled ones included.
+    """Return the first ``op`` with the given name and interval (in milliseconds), even if it is disabled.
 
-    Both ends of a live migration fall back to an operation called ``migrate``.
+    ``migrate_to`` and ``migrate_from`` fall back to an operation named ``migrate``.
     """
     element = resource.operation_by_key.get((name, interval))
     if element is None and name in ("migrate_to", "migrate_from"):
@@ -37,9 +37,9 @@ def find_operation(resource: Primitive, name: str, interval: int) -> Element | N
 
 
 def operation_options(resource: Primitive, name: str, interval: int) -> dict[str, str]:
-    """Return the options of an operation: attributes of its ``op``, the op's meta-attributes, op_defaults.
+    """Return an operation's options, merged from its ``op`` attributes, its meta-attributes, and op_defaults.
 
-    `interval` is in milliseconds. An operation that is not configured has the defaults alone.
+    `interval` is in milliseconds. An operation that is not configured gets only the defaults.
     """
     cluster = resource.cluster
     context = cluster.rules.for_agent(resource.agent, (name, interval))
@@ -52,7 +52,7 @@ def operation_options(resource: Primitive, name: str, interval: int) -> dict[str
 
 
 def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
-    """Return the response to a failure of the operation `task` with `interval` (milliseconds)."""
+    """Return the failure policy for an operation. `interval` is in milliseconds."""
     fencing = resource.cluster.options.fencing_enabled
     options = operation_options(resource, task, interval)
     value = _valid(resource, task, interval, options)
@@ -74,14 +74,14 @@ def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
 
 
 def role_after_failure(resource: Primitive, task: str, response: OnFail) -> Role:
-    """Return the role that a resource should have after a failure of `task`, given the response to it."""
+    """Return the role that a resource should have after `task` fails under the given failure policy."""
     if response is OnFail.STOP or (response is OnFail.RESET_REMOTE and resource.reconnect_interval):
         return Role.STOPPED
     return Role.UNPROMOTED if task == "promote" else Role.STARTED
 
 
 def _valid(resource: Primitive, task: str, interval: int, options: dict[str, str]) -> str | None:
-    """Return the configured ``on-fail``, or None, or if it is not allowed for the operation."""
+    """Return the configured ``on-fail``, or None if it is unset or not allowed for the operation."""
     value = options.get("on-fail")
     if task == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         return None
@@ -94,7 +94,7 @@ def _valid(resource: Primitive, task: str, interval: int, options: dict[str, str
 
 
 def _of_promoted_monitor(resource: Primitive) -> str | None:
-    """Return the ``on-fail`` of the last recurring monitor of the promoted role that has one other than demote."""
+    """Return the last ``on-fail`` value other than ``demote`` among the recurring monitors for the promoted role."""
     response = None
     for (name, interval), element in resource.operation_by_key.items():
         if name != "monitor" or interval == 0 or parse_boolean(element.get("enabled")) is False:

@@ -1,4 +1,4 @@
-"""Finding the resources that constraints name, directly or by a template or tag.
+"""Resolve the resources that constraints refer to, either directly or through a template or tag.
 
 Corresponds to `pcmk__find_constraint_resource`, `pcmk__valid_resource_or_tag`, `pcmk__expand_tags_in_sets` and
 `pcmk__tag_to_set` in Pacemaker.
@@ -14,7 +14,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 
 
 def find_resource(cluster: WorkingSet, name: str) -> Resource | None:
-    """The resource with the id `name`; if only the history uses that name, the clone (or group) around the resource."""
+    """Return the resource with the ID `name`. If `name` is only a history name, return the enclosing clone or group."""
     resource = cluster.resource(name)
     if resource is not None and resource.id != name:
         return resource.top
@@ -22,12 +22,12 @@ def find_resource(cluster: WorkingSet, name: str) -> Resource | None:
 
 
 def is_collective_name(cluster: WorkingSet, name: str) -> bool:
-    """Return whether `name` is that of a template or tag rather than of a resource."""
+    """Return whether `name` refers to a template or tag rather than a resource."""
     return find_resource(cluster, name) is None and (name in cluster.templates or name in cluster.tags)
 
 
 def resolve(cluster: WorkingSet, name: str) -> list[Resource]:
-    """The resources that `name` stands for: one, those of a template, or those of a tag; none if it is unknown."""
+    """Return the resources that a resource, template, or tag name refers to. An unknown name matches nothing."""
     resource = find_resource(cluster, name)
     if resource is not None:
         return [resource]

@@ -1,4 +1,4 @@
-"""The entry point of the scheduler, which runs all phases of a decision in order.
+"""The entry point of the scheduler, which runs all scheduling phases in order.
 
 Corresponds to `pcmk__schedule_actions` in Pacemaker.
 """
@@ -36,7 +36,7 @@ from hasim.core.scheduler.working_set import RequestedAction, WorkingSet
 from hasim.core.scores import ScoreRecord
 
 _DEEP = 20_000
-"""The recursion limit during a decision: edges between actions are followed recursively, and chains can be long."""
+"""The recursion limit during scheduling. Ordering edges are followed recursively, and chains can be long."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,7 +107,7 @@ def schedule(
 
 
 def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
-    """Run all phases on a working set that was just unpacked; it is changed in place."""
+    """Run all scheduling phases on a freshly unpacked working set, modifying it in place."""
     plan = ActionPlan(cluster, sanitized=sanitized)
     create_requested_actions(plan, list(cluster.early))
     known = len(cluster.early)

@@ -1,4 +1,4 @@
-"""Findings of a decision that Pacemaker reports in its log. They have no effect on the decision itself."""
+"""Scheduler diagnostics that Pacemaker writes to its log. They do not affect the decision."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ NO_FENCE_DEVICE = (
     "Either configure some or disable STONITH with the stonith-enabled option",
     "NOTE: Clusters with shared data need STONITH to ensure data integrity",
 )
-"""The errors about a cluster that has fencing enabled but no fence device."""
+"""The error messages for a cluster that has fencing enabled but no fence device."""
 
 
 class FailureEffect(Enum):
-    """What a failed operation in the history means for its resource."""
+    """The effect of a recorded operation failure on its resource."""
 
     RECORDED = auto()
     BANNED_FROM_NODE = auto()

@@ -1,4 +1,4 @@
-"""Building the transition graph from the planned actions and their edges.
+"""Build the transition graph from the scheduled actions and their ordering edges.
 
 Corresponds to `pcmk__create_graph` and `pcmk__add_rsc_actions_to_graph` in Pacemaker.
 """
@@ -65,7 +65,7 @@ class _GraphBuilder:
     seen: set[int] = field(default_factory=set)
 
     def add_resource(self, resource: Resource) -> None:
-        """Add the actions of a resource: a clone's after those of its instances, a group's before its members'."""
+        """Add a resource's actions. A clone's actions follow its instances', and a group's precede its members'."""
         if isinstance(resource, Clone):
             send_notifications(self.plan, resource)
             for child in resource.children:
@@ -79,7 +79,7 @@ class _GraphBuilder:
                 self.add_resource(child)
 
     def _add_bundle(self, bundle: Bundle) -> None:
-        """Add the actions of a bundle's parts, the bundled resource first. `build_transition` adds the bundle's own."""
+        """Add the actions of a bundle's children, bundled resource first. `build_transition` adds the bundle's own."""
         if bundle.inner is not None:
             self.add_resource(bundle.inner)
         for replica in bundle.replicas:
@@ -92,7 +92,7 @@ class _GraphBuilder:
             self.add(action)
 
     def add(self, action: Action) -> None:
-        """Add a synapse for an action, if it is to be carried out and not there yet."""
+        """Add a synapse for an action, unless it is ineligible or already in the graph."""
         if action.id in self.seen:
             return
         self.seen.add(action.id)
@@ -112,7 +112,7 @@ class _GraphBuilder:
 
 
 def _merge_inputs(action: Action) -> None:
-    """Sort the edges from an action's predecessors by id, and merge those from the same one."""
+    """Sort an action's incoming edges by ID, and merge edges from the same predecessor."""
     if len(action.before) < 2:
         return
     merged: dict[int, OrderingEdge] = {}
@@ -126,7 +126,7 @@ def _merge_inputs(action: Action) -> None:
 
 
 def graph_action(plan: ActionPlan, action: Action) -> GraphAction:
-    """Return the `GraphAction` for a planned action."""
+    """Convert a scheduled action to a `GraphAction`."""
     pseudo = bool(action.flags & PSEUDO)
     kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
     node = action.node if not pseudo or action.task == "stonith" else None
@@ -153,7 +153,7 @@ def graph_action(plan: ActionPlan, action: Action) -> GraphAction:
 
 
 def _history_key(action: Action) -> str:
-    """Return the operation key with the name that the resource has in the history; empty if that is its id."""
+    """Return the operation key based on the resource's history name, or "" if that name equals its ID."""
     resource = action.resource
     if resource is None or resource.history_name is None:
         return ""
@@ -185,7 +185,7 @@ def _reference(resource: Primitive) -> PrimitiveReference:
 
 
 def _note_maintenance(plan: ActionPlan) -> None:
-    """Plan the pseudo-action that records which remote nodes entered or left maintenance, if any did."""
+    """Add the pseudo-action that records which remote nodes entered or left maintenance mode, if any did."""
     if _maintenance(plan.cluster):
         plan.pseudo("maintenance_nodes").flags |= FORCED
 
@@ -196,7 +196,7 @@ def _maintenance(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
 
 
 def _downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
-    """The ids of the nodes that an action takes down: fencing a node also its guests, a connection's stop its node."""
+    """Return the IDs of the nodes that an action takes down, including a fenced node's guests and remote nodes."""
     if action.node is None:
         return ()
     if action.task == "stonith" and action.meta.get("stonith_action") in ("off", "reboot"):

@@ -1,4 +1,4 @@
-"""All types of the scheduler's working set, to be imported from one place.
+"""Re-export the types that make up the scheduler's working set.
 
 =========== ===================================================================
 roles       `Role`, `OnFail`, `Requires`, `MultipleActive`

@@ -1,4 +1,4 @@
-"""Why the scheduler decides an action: a value whose text is the phrase that Pacemaker uses for it."""
+"""The reasons for scheduled actions, with the wording that Pacemaker displays."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ from enum import Enum
 
 
 class ReasonKind(Enum):
-    """The kinds of reasons, as Pacemaker phrases them; ``{what}`` stands for what else is mentioned."""
+    """The kinds of reasons, in Pacemaker's wording. ``{what}`` is a placeholder for a resource or operation."""
 
-    # actions of resources
+    # Reasons for resource actions
     NODE_AVAILABILITY = "node availability"
     NO_QUORUM = "no quorum"
     QUORUM_FREEZE = "quorum freeze"
@@ -20,12 +20,12 @@ class ReasonKind(Enum):
     UNMIGRATEABLE = "unmigrateable {what}"
     COLOCATION = "colocation with {what}"
 
-    # clearing fail counts
+    # Reasons for clearing fail counts
     EXPIRED = "it expired"
     RECONNECT = "reconnect interval is set"
     PARAMETERS = "resource parameters have changed"
 
-    # fencing
+    # Reasons for fencing
     NO_MEMBERSHIP_QUORUM = "cluster does not have quorum"
     NOT_SEEN = "peer has not been seen by the cluster"
     CRITERIA = "peer failed Pacemaker membership criteria"
@@ -50,7 +50,7 @@ class ReasonKind(Enum):
     CONNECTION_OF_ACTIVE = "resources are active but connection is unrecoverable"
     CONNECTION_OF_UNKNOWN = "resources are in unknown state and connection is unrecoverable"
 
-    # unfencing
+    # Reasons for unfencing
     REQUIRED_BY = "required by {what}"
     DEVICE_DEFINITION = "Device definition changed"
     DEVICE_PARAMETERS = "Device parameters changed"
@@ -68,7 +68,7 @@ class Reason:
 
     @property
     def what(self) -> str:
-        """The resource and the operation that are mentioned."""
+        """The resource and operation that the reason refers to."""
         return f"{self.resource} {self.task}".strip()
 
     def __str__(self) -> str:

@@ -1,7 +1,7 @@
-"""Remote and guest nodes: machines without cluster software, reached through a connection that is itself a resource.
+"""Remote and guest nodes, which do not run the full cluster stack and are managed through a connection resource.
 
-A remote node is a top-level ``ocf:pacemaker:remote`` primitive. A guest node is what a resource (a virtual machine,
-usually) launches: its meta-attribute ``remote-node`` names the node, and the connection is implied.
+A remote node is a top-level ``ocf:pacemaker:remote`` primitive. A guest node is launched by a resource, usually a
+virtual machine. That resource's ``remote-node`` meta-attribute names the node, and the connection is implicit.
 
 Corresponds to `link_rsc2remotenode` and `pe_create_remote_xml` in Pacemaker.
 """
@@ -18,16 +18,16 @@ from hasim.core.scheduler.working_set import WorkingSet
 
 _CONNECTION = {"class": "ocf", "provider": "pacemaker", "type": "remote"}
 _COPIED = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}
-"""Meta-attributes of the launcher, and what they are called for its connection."""
+"""Maps the launcher's meta-attributes to the corresponding meta-attributes of its connection."""
 
 
 def is_connection(element: Element) -> bool:
-    """Return whether an element (a primitive, or the history of one) is a connection to a node."""
+    """Return whether a primitive or resource history element is a remote connection."""
     return _CONNECTION.items() <= element.attributes.items()
 
 
 def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
-    """Add the remote and guest nodes that resources define; return the implied connections of the guest nodes."""
+    """Add the remote and guest nodes that resources define, and return the guest nodes' implicit connections."""
     connections = _connections(cluster.cib.resources)
     for element, _ in connections:
         add_remote_node(cluster, element.id)
@@ -38,7 +38,7 @@ def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
 
 @cache_by_identity(16)
 def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
-    """All connections to remote and guest nodes, and whether each is implied by the resource that launches its node."""
+    """Return all connections to remote and guest nodes, each with a flag for whether it is implicit."""
     connections = []
     for element in resources.all("primitive", "group"):
         if is_connection(element):
@@ -52,7 +52,7 @@ def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
 
 
 def add_remote_node(cluster: WorkingSet, name: str) -> Node:
-    """The node called `name`, added as a remote node if missing. The caller must call `WorkingSet.sort_nodes`."""
+    """Return the node `name`, adding it as a remote node if missing. The caller must call `WorkingSet.sort_nodes`."""
     node = cluster.node(name)
     if node is None:
         node = Node(name, name, NodeKind.REMOTE)
@@ -62,7 +62,7 @@ def add_remote_node(cluster: WorkingSet, name: str) -> Node:
 
 
 def _implied_connection(launcher: Element) -> Element | None:
-    """Return the connection to the guest node that a primitive launches, if it launches any."""
+    """Return the implicit connection to the guest node that a primitive launches, or None."""
     meta = dict(_literal_meta(launcher))
     name = meta.get("remote-node")
     if name is None:
@@ -88,7 +88,7 @@ def connection_element(
     *,
     start_timeout: str = "",
 ) -> Element:
-    """Return the configuration of an implied connection to the node `name`, which the resource `launcher` launches."""
+    """Return the configuration of the implicit connection to the guest node `name`, launched by `launcher`."""
     meta = {"container": launcher, "internal-rsc": "true", **options}
     operations = [
         Element("op", {"id": f"{name}-monitor-interval-30s", "name": "monitor", "interval": "30s", "timeout": "30s"})
@@ -123,7 +123,7 @@ def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
 
 
 def guest_of(resource: Resource) -> Primitive | None:
-    """Return the connection to the guest node that a resource launches; None if it launches none."""
+    """Return the connection to the guest node that a resource launches, or None."""
     for launched in resource.launched:
         if isinstance(launched, Primitive) and launched.is_remote_connection:
             return launched

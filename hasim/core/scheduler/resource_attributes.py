@@ -14,7 +14,7 @@ from hasim.core.resource import Primitive, Resource
 
 
 def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
-    """The context for rules in the configuration of `resource`; it has node attributes only if `node` is given."""
+    """Return the rule evaluation context for `resource`. It includes node attributes only if `node` is given."""
     rules = resource.cluster.rules
     if isinstance(resource, Primitive):
         return rules.for_agent(resource.agent, attributes=node.attributes if node is not None else None)
@@ -22,7 +22,7 @@ def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
 
 
 def ancestry(resource: Resource) -> Iterator[Resource]:
-    """Return the resource, its parent, and so on."""
+    """Iterate over a resource and its ancestors, innermost first."""
     ancestor: Resource | None = resource
     while ancestor is not None:
         yield ancestor
@@ -32,8 +32,8 @@ def ancestry(resource: Resource) -> Iterator[Resource]:
 def meta_attributes(resource: Resource) -> dict[str, str]:
     """Return the meta-attributes of a resource.
 
-    Each of these fills in what those before it left open: the XML attributes of the element, its own
-    meta-attributes, those of its parents, rsc_defaults, and the parent's whole table.
+    In order of precedence, the sources are the element's XML attributes, its meta-attributes, the meta-attributes of
+    its ancestors, rsc_defaults, and the parent's effective meta-attributes.
     """
     context = rule_context(resource)
     values = dict(resource.element.attributes)
@@ -50,7 +50,7 @@ def meta_attributes(resource: Resource) -> dict[str, str]:
 
 
 def parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
-    """The instance attributes of a resource as they apply on `node`. The result is cached and must not be changed."""
+    """Return a resource's instance attributes on `node`. The result is cached and must not be modified."""
     known = resource.parameters_on.get(node)
     if known is None:
         context = rule_context(resource, node)

@@ -1,4 +1,4 @@
-"""The transition summary: what a decision changes for each resource and node.
+"""The transition summary, which lists the scheduled changes for each resource and node.
 
 Corresponds to `pcmk__output_actions` and `pcmk__output_resource_actions` in Pacemaker.
 """
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class FencingRow:
-    """A node that is fenced, and why."""
+    """A summary row for a node that will be fenced, with the reason."""
 
     node: str
     operation: str
@@ -33,7 +33,7 @@ class FencingRow:
 
 @dataclass(frozen=True, slots=True)
 class ResourceRow:
-    """What happens to one resource. `origin` and `destination` are node names, empty for none.
+    """A summary row for one resource. `origin` and `destination` are node names or empty strings.
 
     `verb` is Start, Stop, Move, Migrate, Recover, Restart, Reload, Promote, Demote or Re-promote.
     """
@@ -46,12 +46,12 @@ class ResourceRow:
     next_role: Role
     reason: Reason | None = None
     runnable: bool = True
-    """False if the action behind the change cannot be run."""
+    """Whether the action that makes this change is runnable."""
 
 
 @dataclass(frozen=True, slots=True)
 class TransitionSummary:
-    """All rows, in the order in which they are shown."""
+    """The rows of a transition summary, in display order."""
 
     fencing: tuple[FencingRow, ...] = ()
     resources: tuple[ResourceRow, ...] = ()
@@ -84,7 +84,7 @@ def _add_rows(plan: ActionPlan, resource: Resource, rows: list[ResourceRow]) -> 
 
 
 def _parts(resource: Resource) -> Iterator[Resource]:
-    """Return the parts in the order of the summary: of a bundle, replica by replica."""
+    """Iterate over a resource's children in summary order. A bundle's children are grouped by replica."""
     if not isinstance(resource, Bundle):
         yield from resource.children
         return
@@ -95,7 +95,7 @@ def _parts(resource: Resource) -> Iterator[Resource]:
 
 
 class _RowBuilder:
-    """Makes the summary rows of one primitive from its actions."""
+    """Builds the summary rows for a primitive from its actions."""
 
     def __init__(self, plan: ActionPlan, resource: Primitive) -> None:
         self.plan = plan
@@ -136,7 +136,7 @@ class _RowBuilder:
     def _row(
         self, verb: str, action: Action | None, source: Action | None = None, stopped_on: Node | None = None
     ) -> ResourceRow:
-        """Return a row of the summary; with `stopped_on`, that of a stop on this node, without a destination."""
+        """Return a summary row. With `stopped_on`, the row describes a stop on that node and has no destination."""
         origin, destination = (stopped_on, None) if stopped_on is not None else (self.current, self.next)
         origin_action = source or action
         return ResourceRow(

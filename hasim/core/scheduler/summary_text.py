@@ -1,4 +1,4 @@
-"""The summary of a transition in words, as crm_simulate and the scheduler's log show it.
+"""Format a transition summary as it appears in crm_simulate and the scheduler log.
 
 Corresponds to `rsc_action_item` in Pacemaker.
 """
@@ -12,7 +12,7 @@ from hasim.core.scheduler.summary import ResourceRow, TransitionSummary
 
 
 def column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
-    """The widths of the columns for resources and for details, at least those in ``known`` from an earlier summary."""
+    """Return the widths of the resource and detail columns, which are at least the earlier widths in ``known``."""
     id_width, detail_width = known
     for row in summary.resources:
         if len(row.resource) > id_width:
@@ -22,7 +22,7 @@ def column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -
 
 
 def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
-    """Return the lines of the transition summary, with columns of the same width."""
+    """Return the lines of the transition summary, with aligned columns."""
     for fence in summary.fencing:
         launcher = f" (resource: {fence.launcher})" if fence.launcher else ""
         yield f"Fence ({fence.operation}) {fence.node}{launcher} '{fence.reason}'"

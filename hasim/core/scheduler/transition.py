@@ -1,7 +1,7 @@
-"""The transition graph: the actions that a decision asks the cluster to run, and their order.
+"""The transition graph, which holds the actions that the cluster must run and their order.
 
-All types are immutable. The controller (or the rehearsal of `crm_simulate`) starts a synapse once all its inputs are
-confirmed; a settled cluster has a transition without synapses.
+All types are immutable. The controller (or `crm_simulate`) fires a synapse once all of its inputs are confirmed. The
+transition of a stable cluster has no synapses.
 
 Corresponds to `pcmk__graph_t` and `pcmk__unpack_graph` in Pacemaker.
 """

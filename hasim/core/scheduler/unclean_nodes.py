@@ -1,4 +1,4 @@
-"""Marking nodes that must be fenced, and finding out whether they can be.
+"""Mark nodes for fencing, and determine whether they can be fenced.
 
 Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
 """
@@ -30,10 +30,10 @@ def request_fencing(
 
 
 def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
-    """Mark `node` as unclean; return whether a fencing action is needed for it.
+    """Mark `node` as unclean, and return whether it needs a fencing action.
 
-    None is needed for a cluster node that is unclean already, nor for a guest node: that is fenced by recovering its
-    launcher, which is marked as failed instead. If the launcher is not configured any more, the connection is marked.
+    A cluster node that is already unclean needs no new action. A guest node is fenced by recovering its launcher, so
+    the launcher is marked as failed instead, or the connection if the launcher is no longer configured.
     """
     if _is_newly_unclean(node):
         cluster.diagnostics.append(FencingDiagnostic(node, reason, can_fence(cluster, node)))
@@ -58,7 +58,7 @@ def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
 
 
 def _is_newly_unclean(node: Node) -> bool:
-    """Return whether a reason to fence `node` is its first; Pacemaker logs only that one."""
+    """Return whether this is the first reason to fence `node`, which is the only one that Pacemaker logs."""
     if node.is_guest:
         return node.launcher is not None and not node.launcher.failed
     if node.is_remote:
@@ -74,7 +74,7 @@ def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
 
 
 def is_unstarted_guest(node: Node) -> bool:
-    """Return whether `node` is a guest node that needs no recovery: if it is offline, it is just not started yet."""
+    """Return whether `node` is a guest node that needs no recovery, and is offline only if it has not started yet."""
     return node.is_guest and not node.needs_reset
 
 
@@ -96,7 +96,7 @@ def can_fence(cluster: WorkingSet, node: Node, beyond: frozenset[Node] = frozens
 
 
 def _is_reachable(cluster: WorkingSet, node: Node) -> bool:
-    """Whether a remote node may be fenced without quorum: all nodes that may host its connection must be online."""
+    """Return whether a remote node can be fenced without quorum, which requires all its possible hosts to be online."""
     if cluster.options.fence_remote_without_quorum:
         return True
     connection = node.connection

@@ -1,4 +1,4 @@
-"""How a CIB is read: the rules by which releases of Pacemaker differ."""
+"""Differences in how Pacemaker releases interpret a CIB."""
 
 from __future__ import annotations
 
@@ -10,43 +10,43 @@ from hasim.cib.score import INFINITY
 
 @dataclass(frozen=True, slots=True)
 class VersionPolicy:
-    """The rules by which a CIB is read, one for each difference between releases. The defaults are those of 3.0."""
+    """Options for interpreting a CIB, one for each difference between releases. The defaults match Pacemaker 3.0."""
 
-    # the configuration
+    # Configuration section
 
     rules_need_node: bool = False
-    """A rule's expression about a node attribute never holds where there is no node."""
+    """Whether a node attribute expression is always false when it is evaluated without a node."""
     keeps_removed_kinds: bool = False
-    """Resources of kinds that 3.0 has removed (agents of nagios and upstart, bundles of rkt) are read."""
+    """Whether the resource types removed in 3.0 (nagios and upstart agents, and rkt bundles) are supported."""
     keeps_inner_values: bool = False
-    """A ``#default`` in the meta-attributes of a parent does not remove what its members set."""
+    """Whether a child's meta-attributes are retained when its parent sets them to ``#default``."""
     finds_connections_in_groups: bool = True
-    """The connection of a remote node may be a member of a group."""
+    """Whether a remote node's connection can be a group member."""
     several_on_a_node_are_unique: bool = True
-    """A clone whose clone-node-max is above 1 is globally unique, unless it says otherwise."""
+    """Whether a clone with clone-node-max above 1 is globally unique by default."""
     invalid_threshold: int = INFINITY
-    """The migration-threshold that a text which is no score stands for."""
+    """The migration-threshold to use if the configured value is not a valid score."""
     invalid_is_managed: bool = True
-    """Whether a resource is managed if its is-managed is no boolean."""
+    """Whether a resource is managed if is-managed is not a valid boolean."""
     scores_without_value: bool = False
-    """A score-attribute gives a score even if the node lacks it (-INFINITY) or if it holds none (0)."""
+    """Whether a score-attribute yields a score if it is missing (-INFINITY) or invalid (0)."""
     or_rules_add_to_node: bool = False
-    """The score of a rule with ``or`` is added to what the node itself has, such as -INFINITY if it is offline."""
+    """Whether the score of an ``or`` rule is added to the node's base score, such as -INFINITY if it is offline."""
 
-    # the status
+    # Status section
 
     default_join: str = "down"
     """The default for a node state without ``join``."""
     failures_name_operation: bool = True
-    """The names of fail counts end in the operation and its interval (``fail-count-web#start_0``)."""
+    """Whether fail count names include the operation and interval (``fail-count-web#start_0``)."""
     takes_any_exit_status: bool = False
-    """Operations with an exit status outside 0 to 255 are read."""
+    """Whether operations with an exit status outside the range 0 to 255 are accepted."""
     only_monitors_find_degraded: bool = False
-    """The exit statuses for "degraded" are failures of operations other than monitors."""
+    """Whether the "degraded" exit statuses count as failures for operations other than monitors."""
     expired_stops_block: bool = False
-    """A stop that failed for good on a node that cannot be fenced blocks its resource even after failure-timeout."""
+    """Whether a fatal stop failure on a node that cannot be fenced still blocks the resource after failure-timeout."""
     pending_outranks_failure: bool = False
-    """A pending operation counts although the same one is recorded as failed at a later time."""
+    """Whether a pending operation takes precedence over a later recorded failure of the same operation."""
 
 
 PACEMAKER_3_0: Final = VersionPolicy()
@@ -66,4 +66,4 @@ PACEMAKER_2_1: Final = VersionPolicy(
     expired_stops_block=True,
     pending_outranks_failure=True,
 )
-"""Pacemaker 2.1.5, with the names of fail counts that it has since feature set 3.0.13."""
+"""The policy for Pacemaker 2.1.5, with the fail count names used since feature set 3.0.13."""

@@ -1,4 +1,4 @@
-"""The working set of one decision: options, nodes, resources, constraints, and what unpacking found.
+"""The working set of one scheduler run, which holds the options, nodes, resources, constraints, and history.
 
 Corresponds to `pcmk_scheduler_t` in Pacemaker.
 """
@@ -29,13 +29,13 @@ class RequestedActionKind(StrEnum):
     """The kinds of actions that unpacking can request (see `RequestedAction`)."""
 
     FENCE = "fence"
-    """`node` is to be fenced; it is marked (unclean, or its launcher failed) already."""
+    """Fence `node`, which is already marked as unclean or has a failed launcher."""
     RECURRING = "recurring"
     """The history shows that the recurring operation `task` with `interval` is active."""
     STOP = "stop"
     """A stop is required because of a failure."""
     STOPS_OPTIONAL = "stops-optional"
-    """Stops that were requested earlier for the resource on `node` become optional again: it is not active there."""
+    """Make earlier stop requests for the resource on `node` optional, because it is not active there."""
     DEMOTE = "demote"
     CLEAR_FAILCOUNT = "clear_failcount"
     LRM_DELETE = "lrm_delete"
@@ -44,19 +44,19 @@ class RequestedActionKind(StrEnum):
 
 @dataclass(slots=True, eq=False)
 class RequestedAction:
-    """An action that unpacking requests; the planning phases create it later, in the same order as Pacemaker."""
+    """An action requested during unpacking. It is created in a later phase, in the same order as in Pacemaker."""
 
     kind: RequestedActionKind
     resource: Primitive | None = None
     node: Node | None = None
     task: str = ""
     interval: int = 0
-    """Milliseconds."""
+    """The interval in milliseconds."""
     reason: Reason | None = None
     key: str = ""
-    """The operation key; only for recurring operations."""
+    """The operation key, for recurring operations only."""
     priority_delay: bool = False
-    """priority-fencing-delay applies to this fencing."""
+    """Whether priority-fencing-delay applies to this fencing request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,17 +69,17 @@ class ClusterOptions:
     have_watchdog: bool = False
     startup_fencing: bool = True
     no_quorum_policy: str = "stop"
-    """stop, freeze, ignore, demote or fence."""
+    """One of stop, freeze, ignore, demote, or fence."""
     maintenance_mode: bool = False
     stop_all_resources: bool = False
     stop_removed_resources: bool = True
     placement_strategy: str = "default"
-    """default, utilization, balanced or minimal."""
+    """One of default, utilization, balanced, or minimal."""
     shutdown_lock: bool = False
     shutdown_lock_limit: int = 0
-    """Seconds; 0 = no limit."""
+    """The maximum duration of a shutdown lock in seconds, or 0 for no limit."""
     node_pending_timeout: int = 0
-    """Seconds; 0 = none."""
+    """The time in seconds that a node may remain pending, or 0 for no limit."""
     health_strategy: str = "none"
     health_base: int = 0
     health_green: int = 0
@@ -94,20 +94,20 @@ class ClusterOptions:
 
 @dataclass(slots=True)
 class ResourceHistory:
-    """What a node's executor recorded of one resource (one ``lrm_resource``)."""
+    """The operation history of one resource on one node (an ``lrm_resource`` element)."""
 
     node: Node
     element: Element
     operations: list[HistoryEntry]
-    """In document order."""
+    """The history entries in document order."""
     sorted_operations: list[HistoryEntry]
-    """The oldest first."""
+    """The history entries in chronological order."""
     resource: Primitive | None = None
-    """The resource it was found to belong to."""
+    """The resource that the history belongs to."""
     start_index: int = -1
-    """Index (in `sorted_operations`) of the operation that made the resource active; -1 for none."""
+    """The index in `sorted_operations` of the operation that started the resource, or -1."""
     stop_index: int = -1
-    """Index of the last successful stop; -1 for none."""
+    """The index in `sorted_operations` of the last successful stop, or -1."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -119,59 +119,59 @@ class FailedOperation:
     resource: Primitive
     on_fail: OnFail = OnFail.IGNORE
     element: Element | None = None
-    """The entry as it is in the status section."""
+    """The original history entry from the status section."""
 
 
 @dataclass(slots=True, eq=False)
 class WorkingSet:
-    """The working set: everything that one decision reads from the CIB and changes in place."""
+    """The state of one scheduler run, which is unpacked from the CIB and then modified in place."""
 
     cib: Cib = field(repr=False)
     now: int
-    """Epoch seconds at which rules and timeouts are evaluated."""
+    """The Unix time at which rules and timeouts are evaluated."""
     options: ClusterOptions
     rules: RuleContext
-    """The context for rules, without the data of a particular node, resource or operation."""
+    """The base context for rule evaluation, without node, resource, or operation data."""
     policy: VersionPolicy = PACEMAKER_3_0
-    """How the CIB is read where releases differ."""
+    """The release-specific options for interpreting the CIB."""
     explain: bool = False
-    """Keep the causes of scores."""
+    """Whether to record the causes of each score."""
     quorate: bool = False
     dc_uuid: str = ""
 
     nodes: list[Node] = field(default_factory=list)
-    """In the natural order of names."""
+    """All nodes, in natural name order."""
     resources: list[Resource] = field(default_factory=list)
-    """The top-level resources, by descending priority; removed ones last."""
+    """The top-level resources by descending priority, with orphans last."""
     by_id: dict[str, Resource] = field(default_factory=dict)
     by_history_name: dict[str, Resource] = field(default_factory=dict)
-    """The first resource that got each history name."""
+    """The first resource registered under each history name."""
     templates: dict[str, list[str]] = field(default_factory=dict)
-    """Template id -> ids of the resources made from it."""
+    """Maps each template ID to the IDs of the resources that use it."""
     tags: dict[str, list[str]] = field(default_factory=dict)
     tickets: dict[str, Ticket] = field(default_factory=dict)
     has_fence_device: bool = False
-    """A fence device is configured, or a watchdog is there."""
+    """Whether a fence device or a watchdog is available."""
     unfencing_used: bool = False
     has_remote_nodes: bool = False
-    """There are remote or guest nodes."""
+    """Whether the cluster has any remote or guest nodes."""
 
     node_states: list[Element] = field(default_factory=list)
     """The ``node_state`` elements, in document order."""
     histories: list[ResourceHistory] = field(default_factory=list)
-    """In the order in which they were read."""
+    """The resource histories, in the order in which they were unpacked."""
     failures: list[FailedOperation] = field(default_factory=list)
     diagnostics: list[Diagnostic] = field(default_factory=list)
-    """Findings for the log, in the order of their discovery."""
+    """The diagnostics to log, in the order in which they were found."""
     early: list[RequestedAction] = field(default_factory=list)
     containers_to_stop: list[Primitive] = field(default_factory=list)
     """Containers whose connection failed; they are stopped on their current node once all histories have been read."""
     clearing: set[tuple[Resource, Node]] = field(default_factory=set)
-    """Pairs whose fail count is about to be cleared."""
+    """The (resource, node) pairs whose fail count is about to be cleared."""
 
     locations: list[Location] = field(default_factory=list)
     colocations: list[Colocation] = field(default_factory=list)
-    """In the order of creation: configured ones first."""
+    """All colocations in creation order, starting with the explicitly configured ones."""
     ticket_constraints: list[TicketConstraint] = field(default_factory=list)
     orderings: list[OrderingConstraint] = field(default_factory=list)
     constraint_log: list[OrderingConstraint | Colocation | RequestedAction] = field(default_factory=list)
@@ -190,15 +190,15 @@ class WorkingSet:
         rule: str = "",
         detail: CauseDetail | None = None,
     ) -> ScoreCause | None:
-        """Return a cause for a score; None unless `explain` is set."""
+        """Create a score cause, or return None if `explain` is not set."""
         return ScoreCause(kind, score, id, resource, rule, detail) if self.explain else None
 
     def node(self, name: str) -> Node | None:
-        """Return the node whose id or name is `name`, in any letter case."""
+        """Return the node with the given ID or name, ignoring case."""
         return self._nodes_by_name.get(name.lower())
 
     def sort_nodes(self) -> None:
-        """Put the nodes in the natural order of their names, and number them."""
+        """Sort the nodes in natural name order and update their positions."""
         self.nodes.sort(key=lambda node: natural_key(node.name))
         for position, node in enumerate(self.nodes):
             node.position = position
@@ -221,7 +221,7 @@ class WorkingSet:
 
     @property
     def recheck_by(self) -> int | None:
-        """The next time (epoch seconds) at which the decision may change although the CIB does not; None for never.
+        """The next Unix time at which the decision can change without a change to the CIB, or None.
 
         The reasons are dates in rules, the expiry of failures and shutdown locks, and node-pending-timeout.
         """
@@ -229,5 +229,5 @@ class WorkingSet:
 
     @property
     def frozen_without_quorum(self) -> bool:
-        """Whether nothing further may start because there is no quorum and no-quorum-policy is ``freeze``."""
+        """Whether new starts are blocked because there is no quorum and no-quorum-policy is ``freeze``."""
         return not self.quorate and self.options.no_quorum_policy == "freeze"

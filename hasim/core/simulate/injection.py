@@ -1,4 +1,4 @@
-"""Writes hypothetical events into a CIB, as ``crm_simulate`` does for "what if" questions."""
+"""Inject hypothetical events into a CIB, as ``crm_simulate`` does for what-if analysis."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ BOOTSTRAP = "cib-bootstrap-options"
 
 @dataclass(frozen=True, slots=True)
 class Injections:
-    """The events to be written; the texts are as the user gave them."""
+    """The events to inject, as entered by the user."""
 
     quorum: str = ""
     watchdog: str = ""
@@ -55,10 +55,10 @@ _TEXTS = {
 
 @dataclass(frozen=True, slots=True)
 class InjectedChange:
-    """One change that was written into the CIB.
+    """A change that was injected into the CIB.
 
-    `kind` is quorum, watchdog, node, ticket, operation or attribute; `name` is what was changed, `word` the tool's term
-    for the change of a node or ticket; `value` and `node` (its id) belong to an attribute.
+    `kind` is quorum, watchdog, node, ticket, operation, or attribute. `name` identifies the changed object, and `word`
+    is the verb that ``crm_simulate`` prints for a node or ticket. `value` and `node` (an ID) apply only to attributes.
     """
 
     kind: str
@@ -69,13 +69,13 @@ class InjectedChange:
 
     @property
     def text(self) -> str:
-        """The tool's message about the change."""
+        """The message that ``crm_simulate`` prints for the change."""
         return _TEXTS[self.word or self.kind].format(self)
 
 
 @dataclass(frozen=True, slots=True)
 class InjectionOutcome:
-    """The changed CIB, the changes, and the messages about events that could not be written."""
+    """The modified CIB, the changes, and the messages for events that could not be injected."""
 
     cib: Cib
     changes: tuple[InjectedChange, ...]
@@ -83,18 +83,18 @@ class InjectionOutcome:
 
     @property
     def items(self) -> tuple[str, ...]:
-        """The tool's messages about the changes."""
+        """The messages that ``crm_simulate`` prints for the changes."""
         return tuple(change.text for change in self.changes)
 
 
 class UnknownNodeError(Exception):
-    """Raised for a node that the CIB does not mention."""
+    """Raised when a node is not in the CIB."""
 
 
 def inject(cluster: WorkingSet, injections: Injections) -> InjectionOutcome:
     """Write `injections` into the cluster's CIB, in the same order as ``crm_simulate``.
 
-    Raises UnknownNode if a node that shall go down, fail or have an operation's result does not exist.
+    Raises UnknownNodeError if a node-down, node-fail, or operation injection refers to an unknown node.
     """
     injector = _Injector(cluster)
     injector.nodes_and_quorum(injections)
@@ -196,7 +196,7 @@ _ALL_FIELDS = 3
 
 
 def _count_fields(text: str) -> int:
-    """Return how many fields of an operation's specification could be read: key, node and number."""
+    """Return how many fields (key, node, and exit status) of an operation specification can be parsed."""
     key, _, rest = text.partition("@")
     node, _, number = rest.partition("=")
     if not key or not node:

@@ -23,7 +23,7 @@ class ResourceHistoryBuilder:
         self.entries = list(element.children)
 
     def last_call(self) -> int:
-        """Return the highest call id in the history; 0 if it is empty."""
+        """Return the highest call id in the history, or 0 if it is empty."""
         calls = [entry.get("call-id", "0") or "0" for entry in self.entries]
         return max((int(call) for call in calls if call.lstrip("-").isdecimal()), default=0)
 
@@ -49,15 +49,15 @@ class NodeStateBuilder:
     histories: list[ResourceHistoryBuilder] | None = None
 
     def take_down(self) -> None:
-        """Set the node to down as after successful fencing: its history and transient attributes are deleted."""
+        """Mark the node as down and delete its history and transient attributes, as after successful fencing."""
         self.attributes |= DOWN
         self.children = [child for child in self.children if child.tag not in ("lrm", "transient_attributes")]
         self.histories = None
 
     def resource(self, name: str, primitive: PrimitiveReference) -> ResourceHistoryBuilder:
-        """Return the history with the id `name`, else with the primitive's id, else a new one.
+        """Return the history with the ID `name` or the primitive's ID, creating it if neither exists.
 
-        An id that occurs more than once is ignored.
+        Duplicate IDs are ignored.
         """
         histories = self._open()
         for wanted in (name, primitive.id):
@@ -79,7 +79,7 @@ class NodeStateBuilder:
         return self.histories
 
     def attribute(self, name: str) -> str | None:
-        """Return the value of a transient attribute, None if it is not set."""
+        """Return the value of a transient attribute, or None if it is not set."""
         for set_ in self._attribute_sets():
             for pair in set_.children:
                 if pair.get("name") == name:
@@ -157,7 +157,7 @@ class StatusBuilder:
         self.others = [child for child in self.base.status.children if child.tag != "node_state"]
 
     def find(self, name: str, id: str = "") -> NodeStateBuilder | None:
-        """Return the state of the node with this name, else with this id, or None."""
+        """Return the state of a node, matched by name or else by ID, or None if there is no match."""
         for draft in self.nodes:
             if draft.attributes.get("uname", "").lower() == name.lower():
                 return draft

@@ -23,7 +23,7 @@ _CLUSTER_CLASSES = frozenset({"ocf", "stonith", "service", "systemd", "lsb"})
 
 @dataclass(frozen=True, slots=True)
 class OperationSpec:
-    """The result that the user wants for an operation: ``RESOURCE_TASK_INTERVAL@NODE=RC``."""
+    """An operation result to inject, in the form ``RESOURCE_TASK_INTERVAL@NODE=RC``."""
 
     resource: str
     task: str
@@ -33,11 +33,11 @@ class OperationSpec:
 
     @classmethod
     def parse(cls, text: str) -> OperationSpec | None:
-        """Parse a specification; None if it is invalid."""
+        """Parse a specification. Return None if it is invalid."""
         key, at, rest = text.partition("@")
         node, equals, rc = rest.partition("=")
         resource, task, interval = split_key(key)
-        number = re.match(r"\s*[+-]?\d+", rc)  # text after the number is ignored
+        number = re.match(r"\s*[+-]?\d+", rc)  # Trailing text is ignored.
         if not (at and equals and task and node) or number is None:
             return None
         return cls(resource, task, interval, node, int(number.group()))
@@ -45,7 +45,7 @@ class OperationSpec:
 
 @dataclass(frozen=True, slots=True)
 class SimulatedAction:
-    """One executed action; `resource` is its name as printed, "" for pseudo-actions and cluster actions."""
+    """An executed action. `resource` is the display name, or "" for pseudo-actions and cluster actions."""
 
     action: GraphAction
     resource: str = ""
@@ -56,9 +56,9 @@ class SimulatedAction:
 
 @dataclass(frozen=True, slots=True)
 class SimulatedTransition:
-    """The outcome: the CIB with all results, and the executed actions in order.
+    """The resulting CIB and the executed actions, in order.
 
-    `complete` is false if actions are left that wait for each other; actions left after a failure do not count.
+    `complete` is false if the remaining actions wait for each other. Actions skipped after a failure are not counted.
     """
 
     cib: Cib
@@ -78,8 +78,8 @@ def simulate_transition(
 ) -> SimulatedTransition:
     """Simulate `transition` on `cib`.
 
-    `known` has the ids and history names of all resources; they decide under which name an instance is recorded. `now`
-    (epoch seconds) is the time of every result.
+    `known` contains the IDs and history names of all resources, which determine the name under which an instance is
+    recorded. `now` is the Unix time of every result.
     """
     player = _TransitionSimulator(StatusBuilder(cib), known, failures, now, fatal_starts, feature_set)
     complete = player.run_all(transition)
@@ -98,7 +98,7 @@ class _TransitionSimulator:
     aborted: bool = False
 
     def run_all(self, transition: Transition) -> bool:
-        """Execute all synapses that are ready until there are none; return whether the transition is complete."""
+        """Fire synapses until none is ready, and return whether the transition is complete."""
         waiting = [(synapse, set(synapse.inputs)) for synapse in transition.synapses]
         failed: set[int] = set()
         confirmed: set[int] = set()
@@ -135,7 +135,7 @@ class _TransitionSimulator:
             self.draft.node(action.node, action.node_id).take_down()
 
     def printed_name(self, primitive: PrimitiveReference) -> str:
-        """Return the name by which ``crm_simulate`` calls a resource."""
+        """Return the name that ``crm_simulate`` prints for a resource."""
         if primitive.id in self.known:
             return primitive.id
         return primitive.long_id or primitive.id

@@ -62,7 +62,7 @@ def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -
 
 
 def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
-    """Return whether Delay would time out with its default delays, which differ between releases."""
+    """Return whether the Delay agent would time out with its default delays, which differ between releases."""
     if not isinstance(agent, DelayAgent):
         return False
     for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):

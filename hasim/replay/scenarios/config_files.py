@@ -91,9 +91,9 @@ def format_corosync_conf(
     *,
     for_pcs: bool = False,
 ) -> str:
-    """Return a corosync.conf. For Corosync 2 it uses multicast, and names the cluster and its nodes only `for_pcs`.
+    """Return a corosync.conf. With Corosync 2, it uses multicast and includes names only if `for_pcs` is true.
 
-    An empty `cluster_name` is omitted. `second` has the addresses for a second ring or link.
+    An empty `cluster_name` is omitted. `second` holds the addresses for a second ring or link.
     """
     nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
     nodelist = f"nodelist {{\n{nodes}}}\n"
@@ -116,7 +116,7 @@ def format_corosync_conf(
 def format_default_conf(
     dialect: Dialect, links: Sequence[Mapping[str, str]], cluster_name: str, sbd: SbdSetup | None, prefix: int = 24
 ) -> str:
-    """Return the corosync.conf of an imported cluster that has none: the release's default timeouts apply."""
+    """Return a corosync.conf with the release's default timeouts, for a cluster imported without one."""
     text = format_corosync_conf(dialect, links[0], cluster_name, links[1], prefix).replace("        token: 1000\n", "")
     if sbd is not None and sbd.needs_tie_breaker(len(links[0])):
         text = text.replace("        two_node: 1\n", "")

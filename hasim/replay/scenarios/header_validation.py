@@ -53,7 +53,7 @@ class ScenarioOptions:
     links: int = 1
     """The number of networks between the machines, 1 or 2."""
     corosync_conf: str = ""
-    """The corosync.conf of the members; empty for that of the tutorial."""
+    """The corosync.conf of the cluster nodes, or an empty string to use the tutorial's file."""
     sbd: SbdSetup | None = None
     """The SBD setup of an imported cluster that uses SBD."""
     os: OsProfile = DEFAULT_PROFILE
@@ -164,7 +164,7 @@ def _read_corosync_conf(header: Mapping[str, Any], scenario: str, dialect: Diale
 
 
 def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf | None) -> str:
-    """Return the corosync.conf of an imported cluster: its own, or one with the defaults."""
+    """Return the corosync.conf for an imported cluster, using the defaults if no file was imported."""
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)

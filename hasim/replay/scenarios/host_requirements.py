@@ -158,7 +158,7 @@ def _iter_orphans(status: WorkingSet | None) -> Iterator[Element]:
 
 
 def _launches_guest(primitive: Element) -> bool:
-    """Return whether a resource runs a guest node. Among the agents that fit any server, only a stub can."""
+    """Return whether a resource launches a guest node, which requires a stub agent."""
     return any(
         pair.get("name") == "remote-node" for block in primitive.all("meta_attributes") for pair in block.children
     )

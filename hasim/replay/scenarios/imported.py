@@ -105,7 +105,7 @@ def _configure_remote_addresses(
         machines[name] = machine
         if server and not is_address(server) and server != name:
             hosts_line = f"{machine.addresses[0]} {server}\n"
-            # The line comes first because a former cluster node may have the same name.
+            # The hosts entry goes first, because a former cluster node may have the same name.
             machines = {
                 node: host.with_file("/etc/hosts", hosts_line + host.files.read("/etc/hosts"), now=now)
                 for node, host in machines.items()
@@ -153,7 +153,7 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     if any(virtual_ip.ip in network for network in _list_networks(machine)):
         return machine
     network = virtual_ip.network
-    if network.prefixlen > 29:  # too small for the servers' own addresses
+    if network.prefixlen > 29:  # The network is too small for the servers' own addresses.
         network = IPv4Network(f"{virtual_ip.ip}/24", strict=False)
     host_address = _find_free_address(network, reserved)
     reserved.add(host_address)

@@ -1,4 +1,4 @@
-"""Reading of the resource instances and node attributes that the status section of a CIB records."""
+"""Read the resource instances and node attributes recorded in the status section of a CIB."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _NUMBERED_SCORE = re.compile(r"master-(.+):\d+")
 
 
 def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
-    """Unpack a CIB, in which pending starts and promotions count as successful; return None if no node was online."""
+    """Unpack a CIB, treating pending starts and promotions as successful. Return None if no node was online."""
     if not cib.status.children:
         return None
     cluster = unpack_cluster(cib.with_section(cib.status.with_children(map(_complete, cib.status.children))), now)
@@ -48,7 +48,7 @@ def _complete(element: Element) -> Element:
 
 
 def is_shutting_down(cluster: WorkingSet) -> bool:
-    """Return whether all online cluster nodes are shutting down. This is not resumed, as no cluster would be left."""
+    """Return whether all online cluster nodes are shutting down, a state that is not restored."""
     return all(node.shutting_down for node in cluster.nodes if node.online and not node.is_remote)
 
 
@@ -129,7 +129,7 @@ class RecordedInstance:
 
     @property
     def failures(self) -> list[HistoryEntry]:
-        """The operations that failed; a probe that found the resource active or stopped is not one."""
+        """The failed operations, excluding probes that found the resource active or stopped."""
         return [
             operation
             for operation in self.operations

@@ -76,12 +76,12 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
         _restore_ping_losses(sim, instance)
     _run_operations(
         sim, "stop", [instance for instance in instances if not instance.is_active]
-    )  # including services that started at boot
+    )  # This includes services that started at boot.
     active = [instance for instance in instances if instance.is_active]
     _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
     _run_operations(
         sim, "start", [instance for instance in active if instance.is_connection]
-    )  # a guest boots with the resource that launches it
+    )  # A guest boots when its launcher starts.
     _run_operations(sim, "start", [instance for instance in active if instance.node.is_guest])
     _run_operations(sim, "promote", [instance for instance in instances if instance.is_promoted])
     settle(sim)
@@ -96,7 +96,7 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     _restore_daemon_state(sim, cib, cluster, instances)
     for node in nodes:
         if node.online and read_transient_attributes(cluster, node).get("shutdown", "0") not in ("", "0"):
-            if node.is_remote:  # The cluster reconnects at once, so the daemon is assumed to come back.
+            if node.is_remote:  # The cluster reconnects immediately, so assume that the daemon restarts.
                 systemd.restart(sim, node.name, "pacemaker_remote.service")
             else:
                 systemd.stop(sim, node.name, "pacemaker.service")
@@ -189,7 +189,7 @@ def _restore_quorum(sim: Simulation, cib: Cib) -> None:
 def _find_persistent_failures(
     instances: list[RecordedInstance],
 ) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
-    """Yield the operations that failed and have not succeeded since; they will fail again."""
+    """Yield the operations that failed and have not succeeded since, which are made to fail again."""
     for instance in instances:
         for operation in instance.failures:
             reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
@@ -201,7 +201,7 @@ def _find_persistent_failures(
 
 
 def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance]) -> dict[str, dict[str, str]]:
-    """Return the promotion scores by resource and node; "" for an active instance without one."""
+    """Return the promotion scores by resource and node, with "" for an active instance that has no score."""
     promotable = {
         leaf.id if leaf.unique else leaf.configured_id: leaf.meta.get("container-attribute-target", "").lower()
         for leaf in cluster.leaves()

@@ -64,7 +64,7 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     if machine.os.is_stock:
         machine = install(machine, ("httpd",), options.start)
     apache = machine.os.apache
-    if machine.os.family == "rhel":  # The other families' packages come with both settings.
+    if machine.os.family == "rhel":  # The packages of the other OS families already include both settings.
         machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=options.start)
         machine = machine.append_to_file(apache.config, "PidFile /var/run/httpd/httpd.pid\n", now=options.start)
     page = f"<html><body>{machine.name}</body></html>\n"
@@ -122,7 +122,7 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
         start(sim, name, "pacemaker.service")
         finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))
         if name == dc:
-            sim.wait(1000)  # the longest-running controller wins the election, measured in whole seconds
+            sim.wait(1000)  # The controller with the longest uptime, in whole seconds, wins the election.
     settle(sim)
     if conf and sim.stacks[find_first_online(sim)].cib is None:
         raise CibError("Pacemaker does not start with these Corosync and SBD settings; check them on a real node")
@@ -167,8 +167,9 @@ def commit_config(sim: Simulation, cib: Cib) -> None:
             f"<{element.tag}> has the invalid ID {element.id!r}: use only letters, digits, '.', '-', and '_'"
         )
     reject_unsupported(cib, sim.machines[first], sim.stub_agents)
-    update_configuration(sim, first, cib, "cibadmin", "root", rejoin=False)  # A restored status is current.
-    for node in list_controllers(sim, first):  # as if the cluster had started with this configuration
+    # A restored status is already up to date, so the nodes do not rejoin.
+    update_configuration(sim, first, cib, "cibadmin", "root", rejoin=False)
+    for node in list_controllers(sim, first):  # Behave as if the cluster had started with this configuration.
         announce_action_limit(sim, node)
 
 
@@ -184,7 +185,8 @@ def adopt_config(sim: Simulation, imported: Cib) -> Cib:
     if any(element.get("attribute") == "#id" for element in configuration.walk()):
         configuration = _renumber_rules(configuration, renumbered)
     merged = current.with_section(configuration)
-    if imported.root.get("validate-with") == "none":  # The tools would reject what no schema allows.
+    # Otherwise, the tools would reject a configuration that matches no schema.
+    if imported.root.get("validate-with") == "none":
         merged = merged.with_root_attributes({"validate-with": "none"})
     return _copy_dc_properties(merged, current)
 

@@ -22,14 +22,14 @@ from hasim.linux.storage.mount_table import with_device
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
 DEFAULT_DISK = next(iter(STORAGES))
-"""The disk for a fence device that names none and so relies on /etc/sysconfig/sbd."""
+"""The disk for a fence device that does not specify one and relies on /etc/sysconfig/sbd."""
 SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
 """The variables of /etc/sysconfig/sbd that an imported cluster can set."""
 
 
 @dataclass(frozen=True, slots=True)
 class SbdSetup:
-    """The SBD disks, which are empty for watchdog-only SBD, the watchdog timeout in seconds, and other variables."""
+    """The SBD disks (none for diskless SBD), the watchdog timeout in seconds, and the other variables."""
 
     disks: tuple[str, ...] = ()
     timeout: int = DEFAULT_WATCHDOG
@@ -60,8 +60,8 @@ def infer_sbd_setup(
 ) -> SbdSetup | None:
     """Return the SBD setup, or None if the cluster does not use SBD.
 
-    `variables` are those of /etc/sysconfig/sbd. If they are unknown, the configuration and the quorum
-    `device` imply them.
+    `variables` holds the contents of /etc/sysconfig/sbd. If they are unknown, they are inferred from the
+    configuration and the quorum `device`.
     """
     fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
     devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
@@ -74,7 +74,8 @@ def infer_sbd_setup(
     if devices:
         return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
     timeout = read_configured_timeout(cib)
-    least = 0 if device is None else -(-device.sync_timeout // 1000)  # sbd distrusts a slower quorum device.
+    # sbd ignores a quorum device that is slower than the watchdog.
+    least = 0 if device is None else -(-device.sync_timeout // 1000)
     default = SbdSetup(timeout=max(DEFAULT_WATCHDOG, least))
     if timeout.startswith("-"):
         return default

@@ -26,7 +26,7 @@ DEFAULT_PREFIX: Final = 24
 
 @dataclass(frozen=True, slots=True)
 class SiteNetwork:
-    """The validated network settings of a session header. Pairs of machine name and address keep it hashable."""
+    """The validated network settings of a session header. Addresses are stored as pairs to keep it hashable."""
 
     addresses: tuple[tuple[str, str], ...]
     bmcs: tuple[tuple[str, str], ...]
@@ -59,7 +59,7 @@ class SiteNetwork:
         return str(IPv4Address((int(IPv4Address(address)) + self.subnet.num_addresses) % 2**32))
 
     def find_virtual_address(self) -> str:
-        """Return an unused address in the subnet: the lessons' one if possible, or else the highest."""
+        """Return the lessons' virtual IP address if it is free, or else the highest free address in the subnet."""
         taken = {*dict(self.addresses).values(), *self.build_network({}).hosts}
         subnet = self.subnet
         candidates = chain([IPv4Address(VIRTUAL_ADDRESS)], (subnet[-n] for n in range(2, subnet.num_addresses)))
@@ -218,7 +218,7 @@ def _parse_address(text: object, lang: str) -> IPv4Interface:
 
 
 def _parse_power_switch(given: object, count: int, lang: str) -> list[str]:
-    """Return the addresses or host names of the fencing hardware: none, one that is shared, or one per machine."""
+    """Return the addresses or host names of the fencing hardware: none, a shared device, or one per machine."""
     if given is None:
         return []
     if not isinstance(given, str) and (not isinstance(given, Sequence) or len(given) != count):

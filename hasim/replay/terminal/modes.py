@@ -1,11 +1,11 @@
-"""What a terminal is waiting for."""
+"""The input modes of a terminal."""
 
 from dataclasses import dataclass
 
 
 @dataclass(frozen=True, slots=True)
 class PromptMode:
-    """A line is read after `prompt`, which has no line break. `echo` is False for a password."""
+    """The terminal reads a line after `prompt`, which has no line break. `echo` is False for a password."""
 
     prompt: str
     echo: bool = True

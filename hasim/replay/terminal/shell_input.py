@@ -46,7 +46,7 @@ def is_complete_command(command: str) -> bool:
     except ShellSyntaxError as error:
         return not str(error).startswith(INCOMPLETE_ERRORS)
     except UnsupportedSyntaxError:
-        return True  # Running it prints the refusal.
+        return True  # Running the command prints the "not simulated" message.
     return True
 
 

@@ -16,7 +16,7 @@ _CONTROL_CHARACTERS = re.compile(r"\x1b\[[0-9;?]*[a-zA-Z]|[\x00-\x08\x0b-\x1f\x7
 
 @dataclass(frozen=True, slots=True)
 class NodeLogin:
-    """A login on a node during one boot. `host` and `address` are those that ssh used, if it did."""
+    """A login session on a node during one boot. `host` and `address` are set for an ssh login."""
 
     node: str
     booted: int
@@ -50,7 +50,7 @@ class ForegroundJob:
 
 @dataclass(frozen=True, slots=True)
 class TerminalState:
-    """Everything that undo restores. Without `logins` the connection is closed."""
+    """The terminal state that undo restores. The connection is closed if `logins` is empty."""
 
     logins: tuple[NodeLogin, ...]
     scrollback: tuple[str, ...] = ()
@@ -62,7 +62,7 @@ class TerminalState:
 
     @property
     def is_in_dialog(self) -> bool:
-        """Whether a command has been begun that is not in the session yet."""
+        """Whether a command is in progress and not yet recorded."""
         return bool(self.unfinished) or not (self.job is None or self.job.checkpoint or self.job.is_following)
 
     def with_output(self, text: str) -> TerminalState:

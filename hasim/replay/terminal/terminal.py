@@ -1,7 +1,7 @@
 """The `Terminal` class.
 
-A line first runs on a copy of the world; see `linux.shell.tty`. It is added to the session, with the replies that it
-read, once it needs no more of them. The output of a live program is computed from the current world.
+A line first runs on a copy of the world; see `linux.shell.tty`. Once it needs no more input, it is added to the
+session together with its replies. The output of a live program is computed from the current world.
 """
 
 from __future__ import annotations
@@ -77,14 +77,14 @@ class Terminal:
         self._attach(session)
 
     def _attach(self, session: Session) -> None:
-        """Start over with the commands that a session has run on the node."""
+        """Reset the terminal to show the commands that a session has run on the node."""
         self.session = session
         self._typeahead: deque[str] = deque()
         self._recall: dict[str, list[str]] = {"": []}
         self._live: tuple[TerminalWait, World, str] | None = None
         world = session.initial_world
         self._state = TerminalState(self._log_in(world))
-        # The state to restore when a step is the last one that this terminal added. The step keeps its id in use.
+        # Map each step that this terminal added to the state to restore. Storing the step prevents reuse of its id().
         self._saved: dict[int, tuple[Step | None, TerminalState]] = {id(None): (None, self._state)}
         self._last_step: Step | None = None
         state = self._state
@@ -113,7 +113,7 @@ class Terminal:
 
     @property
     def mode(self) -> TerminalMode:
-        """What the terminal is waiting for."""
+        """The current input mode."""
         state = self._state
         if not state.logins:
             return ClosedMode()
@@ -232,7 +232,7 @@ class Terminal:
         self._update(replace(self._state, scrollback=()))
 
     def sync(self, session: Session | None = None) -> None:
-        """Catch up after time has passed, an undo or another change. This never changes the session.
+        """Update the terminal after time has passed or the history has changed. This never modifies the session.
 
         Parameters
         ----------
@@ -257,7 +257,7 @@ class Terminal:
         self._update(self._check_connections(state))
 
     def _update(self, state: TerminalState) -> None:
-        """Make a state current, and bring the output of its live program up to date."""
+        """Set the current state, and refresh the output of its live program."""
         self._state, world = state, self.session.world
         if not state.is_in_dialog:
             self._saved[id(self._last_step)] = self._last_step, state
@@ -274,7 +274,7 @@ class Terminal:
         return text[-SCROLLBACK_LENGTH:].partition("\n")[2] if len(text) > SCROLLBACK_LENGTH else text
 
     def _get_recall(self) -> list[str]:
-        """Return the lines typed at prompts like the current one; answers to questions are not kept."""
+        """Return the input history for the current type of prompt, which excludes answers to questions."""
         job = self._state.job
         if job is None:
             return self._recall[""]
@@ -334,7 +334,7 @@ class Terminal:
             login = NodeLogin(request.node, world.machines[request.node].booted, request.host, request.address)
             state = replace(state, logins=(*state.logins, login))
         elif tty.wait and tty.wait.process:
-            node = tty.wait.process.node  # It differs from the login's after "ssh NODE COMMAND".
+            node = tty.wait.process.node  # After "ssh NODE COMMAND", this differs from the login node.
             waiting = replace(waiting, login=NodeLogin(node, world.machines[node].booted, node))
             if checkpoint := waiting.checkpoint:
                 waiting = replace(waiting, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
@@ -348,7 +348,7 @@ class Terminal:
         return (NodeLogin(self.node, machine.booted, self.node),) if machine is not None and machine.on else ()
 
     def _log_out(self, state: TerminalState) -> TerminalState:
-        """End the innermost login. The outermost one is opened again at once."""
+        """End the innermost login. The outermost login is reopened immediately."""
         host = state.logins[-1].host
         state = state.with_output(f"logout\nConnection to {host} closed." if host else "logout")
         return replace(state, logins=state.logins[:-1] or state.logins)

@@ -1,6 +1,6 @@
 """Cluster access backed by a CIB file (`CIB_file`) and an in-memory file store.
 
-Nothing here reads or writes the real file system: the caller reads files before and writes them afterwards.
+This module never accesses the real file system. The caller loads the files beforehand and saves them afterward.
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ from hasim.cib.cluster_connection import ClusterMember, NotConnectedError, Pacem
 
 
 class MemoryFiles:
-    """Files kept as a mapping from absolute path to text.
+    """An in-memory mapping from absolute paths to file contents.
 
-    `changed` holds the paths that were written or removed since the object was made.
+    `changed` holds the paths that have been written or removed since the object was created.
     """
 
     def __init__(self, files: Mapping[str, str] | None = None) -> None:
@@ -64,8 +64,8 @@ class MemoryFiles:
 def bump_version(old: Cib, new: Cib) -> Cib:
     """Return `new` with the version that the CIB manager assigns when it replaces `old`, or `old` if they are equal.
 
-    A change of the configuration raises epoch and sets num_updates to 0; a change of status alone raises num_updates.
-    If `new` already has a higher version than that, it keeps its own.
+    A configuration change increments epoch and resets num_updates to 0. A status change only increments num_updates.
+    If `new` already has a higher version, that version is retained.
     """
     if _get_content(old.root) == _get_content(new.root):
         return old
@@ -83,10 +83,10 @@ def _get_content(root: Element) -> tuple[tuple[tuple[str, str], ...], tuple[Elem
 
 
 class CibFile:
-    """`ClusterConnection` to a CIB file: only queries and replacements work, everything else raises NotConnected.
+    """A `ClusterConnection` to a CIB file. Methods other than `query` and `replace` raise NotConnected.
 
-    `text` is what the file contains after each change. Versions are raised, but `update-origin` and the like are not
-    written, as with the real tools.
+    `text` holds the current file contents. As with the real tools, the version is incremented, but attributes such as
+    `update-origin` are not written.
     """
 
     live = False
@@ -98,7 +98,7 @@ class CibFile:
 
     @property
     def text(self) -> str:
-        """The text of the file: exactly as it was read, until something changes."""
+        """The file contents, which are preserved verbatim until the CIB changes."""
         return self._cib.text() if self.changed else self._read
 
     def query(self) -> Cib:
@@ -114,65 +114,65 @@ class CibFile:
     def update_attribute(
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
     ) -> None:
-        """There is no attribute daemon."""
+        """Raise NotConnected, because a CIB file has no attribute daemon."""
         raise NotConnectedError("attrd")
 
     def update_attribute_delay(self, name: str, delay_ms: int) -> None:
-        """There is no attribute daemon."""
+        """Raise NotConnected, because a CIB file has no attribute daemon."""
         raise NotConnectedError("attrd")
 
     def attribute_values(self, name: str) -> dict[str, str]:
-        """There is no attribute daemon."""
+        """Raise NotConnected, because a CIB file has no attribute daemon."""
         raise NotConnectedError("attrd")
 
     def refresh_attributes(self) -> None:
-        """There is no attribute daemon."""
+        """Raise NotConnected, because a CIB file has no attribute daemon."""
         raise NotConnectedError("attrd")
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
     ) -> None:
-        """There is no attribute daemon."""
+        """Raise NotConnected, because a CIB file has no attribute daemon."""
         raise NotConnectedError("attrd")
 
     def delete_history(self, resource: str, node: str) -> None:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def fail_resource(self, resource: str, node: str) -> None:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def refresh_all(self, node: str | None) -> None:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def replies(self) -> int:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def remove_node(self, name: str) -> None:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def launcher(self) -> PacemakerdStatus:
-        """There is no pacemakerd."""
+        """Raise NotConnected, because a CIB file has no pacemakerd."""
         raise NotConnectedError("pacemakerd")
 
     def designated_controller(self) -> str:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def controller_state(self, node: str) -> str:
-        """There is no controller."""
+        """Raise NotConnected, because a CIB file has no controller."""
         raise NotConnectedError("controld")
 
     def members(self) -> list[ClusterMember]:
-        """There is no membership layer."""
+        """Raise NotConnected, because a CIB file has no membership layer."""
         raise NotConnectedError("corosync")
 
     def quorate(self) -> bool:
-        """There is no membership layer."""
+        """Raise NotConnected, because a CIB file has no membership layer."""
         raise NotConnectedError("corosync")
 
 

@@ -230,5 +230,5 @@ LEGACY = {
 
 
 def describe_exit_status(status: int) -> str:
-    """Return an exit status in words."""
+    """Return the description of an exit status."""
     return EXITS.get(status, ("", "Unknown exit status"))[1]

@@ -1,4 +1,4 @@
-"""Command-line options: one definition of each option serves the parser, the usage text and completion."""
+"""Command-line option definitions, which are shared by the parser, the usage text, and completion."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Option:
-    """One option. `name` is the key under which the program asks for it; `short` and `long` are without dashes."""
+    """A command-line option. `name` is its lookup key, and `short` and `long` are its spellings without dashes."""
 
     name: str
     short: str = ""
@@ -29,23 +29,23 @@ class Option:
     takes: OptionArity = OptionArity.NOTHING
     help: str = ""
     more: tuple[str, ...] = ()
-    """Further long spellings."""
+    """Additional long spellings."""
     old: tuple[str, ...] = ()
-    """Further long spellings that only Pacemaker 1.1 has."""
+    """Additional long spellings that only Pacemaker 1.1 accepts."""
     modelled: bool = True
-    """False for an option of the real program that is refused here."""
+    """False for an option of the real program that is not simulated."""
     idle: bool = False
-    """True for an option that is accepted but has no effect here."""
+    """Whether the option is accepted but has no effect in the simulation."""
 
     @property
     def spellings(self) -> tuple[str, ...]:
-        """All long spellings except those of Pacemaker 1.1 alone."""
+        """All long spellings, except those specific to Pacemaker 1.1."""
         return tuple(spelling for spelling in (self.long, *self.more) if spelling)
 
 
 @dataclass(slots=True)
 class ParsedArgs:
-    """A parsed command line: `given` holds (name, value) of each option in order, `words` all other words."""
+    """A parsed command line. `given` holds the (name, value) pairs in order, and `words` holds the operands."""
 
     given: list[tuple[str, str | None]] = field(default_factory=list)
     words: list[str] = field(default_factory=list)
@@ -58,7 +58,7 @@ class ParsedArgs:
         return any(given == name for given, _ in self.given)
 
     def get(self, name: str, default: str = "") -> str:
-        """Return the last value given for an option; `default` if it was not given or has no value."""
+        """Return the last value of an option, or `default` if it was not given or has no value."""
         return next((value for given, value in reversed(self.given) if given == name and value is not None), default)
 
     def get_all(self, name: str) -> list[str]:
@@ -71,9 +71,9 @@ class ParsedArgs:
 
 
 def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
-    """Define options of the real program that are not modelled, so that `parse_args` refuses them by name.
+    """Define real options that are not simulated, so that `parse_args` can report them by name.
 
-    Each is spelled without dashes, with `=` at the end if it requires a value.
+    Each spelling omits the dashes, and ends with `=` if the option requires a value.
     """
     names = [
         (spelling.rstrip("="), OptionArity.VALUE if spelling.endswith("=") else OptionArity.MAYBE)
@@ -88,7 +88,7 @@ def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
 
 
 def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bool = False) -> ParsedArgs:
-    """Parse a command line. Raises UsageError if it is wrong, and Unsupported if it has an option that is not modelled.
+    """Parse a command line. Raises UsageError if it is invalid, or Unsupported for an option that is not simulated.
 
     With `abbreviate`, an unambiguous prefix of a long option is accepted, as by getopt.
     """
@@ -109,7 +109,7 @@ def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviat
 
 
 def format_usage(program: str, summary: str, options: Sequence[Option]) -> str:
-    """Return the usage text: every option with its help."""
+    """Return the usage text, listing every option with its help."""
     lines = ["Usage:", f"  {program} [OPTION…]", "", summary, "", "Options:"]
     for option in options:
         if not option.modelled:

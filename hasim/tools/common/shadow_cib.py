@@ -1,6 +1,6 @@
-"""Shadow configurations: copies of the CIB in files, on which changes are tried out before they are committed.
+"""Shadow CIBs, which are file copies of the CIB for trying out changes before committing them.
 
-Each is the file `shadow.NAME` in Pacemaker's CIB directory, or in the one that `CIB_shadow_dir` names.
+Each is stored as `shadow.NAME` in `CIB_shadow_dir`, which defaults to Pacemaker's CIB directory.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ _PREFIX = "shadow."
 
 
 def get_shadow_dir(context: ProgramContext) -> str:
-    """Return where this host keeps shadow configurations."""
+    """Return the directory that holds this host's shadow CIBs."""
     return context.environment.get("CIB_shadow_dir") or "/var/lib/pacemaker/cib"
 
 
 def get_shadow_path(context: ProgramContext, name: str) -> str:
-    """Return the file of a shadow configuration."""
+    """Return the path of a shadow CIB's file."""
     return posixpath.join(get_shadow_dir(context), _PREFIX + name)
 
 
@@ -55,12 +55,12 @@ def open_shadow(context: ProgramContext, name: str) -> ShadowCib:
 
 
 def get_active_shadow(context: ProgramContext) -> str:
-    """Return the shadow configuration that the variable CIB_shadow names; empty for none."""
+    """Return the name of the shadow CIB in CIB_shadow, or an empty string."""
     return context.environment.get("CIB_shadow", "")
 
 
 def run_in_shadow(context: ProgramContext, run: Callable[[ProgramContext], int]) -> int:
-    """Call `run` with access to the shadow configuration that `CIB_shadow` names, if it exists; else to the cluster."""
+    """Call `run` against the shadow CIB in `CIB_shadow` if it exists, or else against the cluster."""
     name = get_active_shadow(context)
     if not name or not context.files.exists(get_shadow_path(context, name)):
         return run(context)

@@ -1,7 +1,7 @@
-"""Definitions of Pacemaker's low-level tools, and the handling of their command lines that they all share.
+"""Definitions of Pacemaker's low-level tools, and their shared command-line handling.
 
-A `ToolSpec` serves parsing, the usage text, completion and the table of all commands. The real tools use GLib's option
-parser, getopt, or are shell scripts; `ParserStyle` says which, because each reports a wrong command line differently.
+A `ToolSpec` is used for parsing, the usage text, completion, and the command reference. `ParserStyle` records whether
+the real tool uses GLib's option parser or getopt, or is a shell script, because each reports usage errors differently.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ FORMAT = (
 )
 """The options for formatted output that many tools have in common."""
 PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", modelled=True, idle=True))
-"""The same for tools that print no lists, where `--text-fancy` changes nothing."""
+"""The output options for tools that print no lists, where `--text-fancy` has no effect."""
 _EARLY_OPTIONS = {
     "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
     "crm_mon": "-C --snmp-community -F --mail-from -H --mail-host -P --mail-prefix -S --snmp-traps -T --mail-to",
@@ -72,7 +72,7 @@ class ToolSpec:
     unknown_form: tuple[str, int] = ("{name}: Error creating output format {form}: Unknown output format", 1)
     """The message for an unknown output format, and the exit status."""
     refused_forms: tuple[str, ...] = ()
-    """Output formats that the real tool has and that are refused here."""
+    """Output formats of the real tool that are not simulated."""
     errors_apart: bool = False
     """Whether errors go to standard error even in formatted output, instead of into the document."""
 
@@ -147,7 +147,7 @@ Body = Callable[[ProgramContext, ParsedArgs], int]
 
 
 def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], Program]:
-    """Decorator: register the function as the program `tool`. It is called with the parsed command line.
+    """Return a decorator that registers a function as the program `tool`, called with the parsed command line.
 
     Unless `shadowed` is False, the program works on the shadow configuration that `CIB_shadow` names, if there is one.
     """
@@ -181,7 +181,7 @@ def redirect_output(context: ProgramContext, parsed: ParsedArgs) -> ProgramConte
 def _run_formatted(
     tool: ToolSpec, body: Body, context: ProgramContext, parsed: ParsedArgs, arguments: list[str]
 ) -> int:
-    """Run the tool and print its output in the format and to the file that its options ask for."""
+    """Run the tool and write its output in the requested format to the requested destination."""
     form = parsed.get("output-as", "text")
     context = redirect_output(context, parsed)
     if form == "text":

@@ -30,12 +30,12 @@ TOOL_MODULES = {
     "crmadmin": "hasim.tools.pacemaker.crmadmin",
     "stonith_admin": "hasim.tools.pacemaker.stonith_admin",
 }
-"""Name of a tool -> the module whose `TOOL` is its definition."""
+"""Maps each tool name to the module that defines its `TOOL`."""
 
 
 @cache
 def get_tool(name: str) -> ToolSpec | None:
-    """Return the definition of a tool; None for a program that has none."""
+    """Return the definition of a tool, or None for a program that has none."""
     if name not in TOOL_MODULES:
         return None
     spec: ToolSpec = import_module(TOOL_MODULES[name]).TOOL

@@ -1,4 +1,4 @@
-"""The versions that each dialect stands for: of Pacemaker, its feature set and its newest schema."""
+"""The Pacemaker version, feature set, and latest schema of each dialect."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _FEATURES = "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha mono
 
 
 def get_pacemaker_version(dialect: Dialect) -> str:
-    """Return the version of Pacemaker that a dialect stands for."""
+    """Return the Pacemaker version of a dialect."""
     return _VERSIONS[dialect]
 
 
@@ -24,7 +24,7 @@ def get_feature_set(dialect: Dialect) -> str:
 
 
 def get_newest_schema(dialect: Dialect) -> str:
-    """Return the schema that a new, empty CIB of this dialect names."""
+    """Return the schema of a new, empty CIB in a dialect."""
     return SCHEMAS[dialect]
 
 

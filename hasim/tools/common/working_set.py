@@ -1,4 +1,4 @@
-"""Unpacks a CIB into the scheduler's `WorkingSet` for a tool, as the release of the tool's dialect reads it."""
+"""Unpack a CIB into a `WorkingSet` for a tool, as the Pacemaker release of its dialect would."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def has_legacy_failures(cib: Cib) -> bool:
 
 
 def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPolicy:
-    """Return how `unpack_working_set` reads a CIB.
+    """Return the version policy that `unpack_working_set` uses for a CIB.
 
     Pacemaker 2.1.5 looks for fail counts without the operation in their names (`fail-count-<resource>`) if the feature
     set that the CIB names is below 3.0.13.
@@ -53,7 +53,7 @@ def _upgrade_legacy_histories(cib: Cib) -> Cib:
     """Rewrite history entries that only releases before 3.0 accept into the form that 3.0 understands.
 
     Up to 2.1 a pending operation may have the exit status -1, and an operation of any name (such as the `fail` that
-    reports a failure by hand) counts for the state of its resource; 3.0 ignores such entries. The original values stay
+    reports a failure manually) counts for the state of its resource; 3.0 ignores such entries. The original values stay
     in attributes of their own for listings.
     """
     for entry in [element for element in cib.status.walk() if element.tag == "lrm_rsc_op"]:

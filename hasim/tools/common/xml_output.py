@@ -9,11 +9,11 @@ from hasim.cib import Dialect, Element, write_xml
 from hasim.cib.xml import escape_non_ascii
 
 _API = {Dialect.V1_1: "2.2", Dialect.V2_1: "2.25", Dialect.V3_0: "2.38"}
-"""The version of the output schema (`api-version`) that each dialect names."""
+"""The output schema version (`api-version`) of each dialect."""
 
 
 def format_boolean(value: bool) -> str:
-    """Return a truth value as XML text: true or false."""
+    """Format a boolean as "true" or "false"."""
     return "true" if value else "false"
 
 

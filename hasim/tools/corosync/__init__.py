@@ -1,1 +1,1 @@
-"""Corosync's command-line tools, one module for each."""
+"""Corosync's command-line tools, one module per program."""

@@ -81,7 +81,7 @@ def _format_legacy_links(context: NodeContext, corosync: CorosyncState) -> str:
     for link in range(count_links(context.sim, context.node)):
         address = _get_local_id(context, link) if link else corosync.bound
         faulty = address not in context.machine.addresses and not is_loopback(address)
-        if corosync.conf.links > 1:  # a ring is faulty for all as soon as a member no longer answers in it
+        if corosync.conf.links > 1:  # A ring is faulty on all nodes as soon as one member stops responding on it.
             others = [name for name in corosync.members if name != context.node]
             faulty = faulty or not all(is_link_up(context.sim, context.node, name, link) for name in others)
         state = f"Marking ringid {link} interface {address} FAULTY" if faulty else f"ring {link} active with no faults"
@@ -118,7 +118,7 @@ def _list_nodes(context: NodeContext, corosync: CorosyncState) -> list[tuple[int
 
 
 def _resolve_node(context: NodeContext, entry: NodeEntry) -> str:
-    """Return the name of the node that an entry of the nodelist stands for; the entry's address may be a host name."""
+    """Return the node name for a nodelist entry, whose address may be a host name."""
     known = context.sim.network.find_machine_name(entry.address)
     return known or (entry.address if entry.address in context.sim.nodes else entry.name)
 
@@ -134,7 +134,7 @@ def _get_link_state(context: NodeContext, name: str, link: int = 0) -> str:
 def _format_nodes(context: NodeContext, corosync: CorosyncState) -> str:
     """Return the output of `-n`."""
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
-    if corosync.conf.transport != "knet":  # the members only
+    if corosync.conf.transport != "knet":  # Other transports list only the current members.
         for node_id, name in _list_nodes(context, corosync):
             if name != context.node and _get_link_state(context, name) == "connected":
                 way = f"({context.sim.network.addresses[name]}) enabled connected mtu: 1410"

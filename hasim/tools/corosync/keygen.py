@@ -11,7 +11,7 @@ from hasim.linux.programs.registry import program
 from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 ENTROPY_SECONDS = 30
-"""How long the Corosync 2 tool waits for key presses unless ``-l`` is given, in seconds."""
+"""The time in seconds that the Corosync 2 tool waits for key presses unless ``-l`` is given."""
 
 
 @program("corosync-keygen")

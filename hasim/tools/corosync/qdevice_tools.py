@@ -19,7 +19,7 @@ _EPHEMERAL_PORTS = 40000
 
 
 def _parse_options(name: str, arguments: list[str], letters: str) -> dict[str, str]:
-    """Return the options; none if they are invalid."""
+    """Parse the options. Return an empty dictionary if they are invalid."""
     try:
         options = dict(getopt(arguments, letters)[0])
     except GetoptError:

@@ -95,7 +95,7 @@ def _show(context: NodeContext, corosync: CorosyncState, options: dict[str, str]
 
 
 def _set_expected_votes(context: NodeContext, corosync: CorosyncState, votes: int) -> int:
-    """Set the expected votes of all members, without a change of corosync.conf."""
+    """Set the expected votes on all members without modifying corosync.conf."""
     if not can_set_expected_votes(corosync, votes):
         return context.fail("Unable to set expected votes: CS_ERR_INVALID_PARAM")
     set_expected_votes(context.sim, corosync.members, votes)
@@ -129,7 +129,7 @@ def _format_status(context: NodeContext, corosync: CorosyncState) -> str:
 
 
 def format_ring_id(dialect: Dialect, corosync: CorosyncState) -> str:
-    """Return the ring id as the tools print it: hexadecimal with a dot; in Corosync 2, decimal with a slash."""
+    """Format the ring ID as hexadecimal with a dot or, for Corosync 2, as decimal with a slash."""
     lowest, sequence = corosync.ring
     return f"{lowest}/{sequence}" if dialect.has_corosync_2 else f"{lowest:x}.{sequence:x}"
 

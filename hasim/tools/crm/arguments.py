@@ -45,7 +45,7 @@ def manage_attribute(
 
 
 def validate_names(shell: CrmShell, *names: str | None) -> bool:
-    """Return whether no name contains a single quote; prints an error otherwise."""
+    """Return whether the names are valid, and print an error if one contains a single quote."""
     for name in names:
         if name and "'" in name:
             shell.console.error(f"{name}: bad name")
@@ -64,12 +64,12 @@ def list_node_names(shell: CrmShell) -> list[str]:
 
 
 def is_known_node(shell: CrmShell, name: str) -> bool:
-    """Return whether there is a node of that name; case is ignored."""
+    """Return whether a node exists, ignoring case."""
     return name.lower() in (known_name.lower() for known_name in list_node_names(shell))
 
 
 def get_node_id(shell: CrmShell, name: str) -> str | None:
-    """Return the id of a node according to ``crm_node -l``; None for an unknown node."""
+    """Return the id of a node according to ``crm_node -l``, or None for an unknown node."""
     _, text, error = shell.capture("crm_node", "-l")
     shell.context.err(error)
     rows = (line.split() for line in text.splitlines())
@@ -80,7 +80,7 @@ _VERBOSE = re.compile("v+")
 
 
 def parse_simulation_options(shell: CrmShell, words: list[str]) -> list[str] | None:
-    """Return the options of ``crm_simulate`` for these words; prints an error and returns None if one is unknown."""
+    """Convert words to ``crm_simulate`` options. Print an error and return None if a word is unknown."""
     known = {"nograph": [], "actions": [], "scores": ["-s"], "utilization": ["-U"]}
     options: list[str] = []
     for word in words:

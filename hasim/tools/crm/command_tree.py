@@ -14,14 +14,14 @@ Function = Callable[["CrmShell", list[str]], bool | None]
 
 
 class CommandError(Exception):
-    """A command failed; the text is printed after the command's name."""
+    """Raised when a command fails. The message is printed after the command name."""
 
 
 @dataclass(frozen=True, slots=True)
 class CrmCommand:
-    """A command of crm. `usage` lists its arguments as ``a [b] [rest ...]``; `aliases` are other, older names.
+    """A crm command. `usage` lists its arguments as ``a [b] [rest ...]``, and `aliases` lists its older names.
 
-    `waits` marks a command after which ``crm -w`` waits until the cluster is idle again.
+    If `waits` is true, ``crm -w`` waits for the cluster to become idle after the command.
     """
 
     name: str
@@ -33,7 +33,7 @@ class CrmCommand:
     newer: tuple[str, ...] = ()
     """The names and aliases that crmsh lacks in dialect 1.1."""
     modelled: bool = True
-    """False for a command of the real crm that is refused here."""
+    """False for a real crm command that is not simulated."""
 
     def check_argument_count(self, arguments: list[str]) -> None:
         """Raise CommandError if the number of arguments does not fit the usage."""
@@ -51,14 +51,14 @@ class CrmCommand:
 
 @dataclass
 class CommandLevel:
-    """A level of crm (such as ``resource``) with its commands and the levels below it."""
+    """A crm level, such as ``resource``, with its commands and sublevels."""
 
     name: str
     help: str = ""
     needs_cib: bool = False
-    """Whether it can only be entered if the CIB can be read."""
+    """Whether entering the level requires a readable CIB."""
     on_leave: Callable[[CrmShell], bool] | None = None
-    """Called when the level is left; returns False if that failed."""
+    """A hook that is called when leaving the level and returns False on failure."""
     commands: dict[str, CrmCommand] = field(default_factory=dict)
     levels: dict[str, CommandLevel] = field(default_factory=dict)
 
@@ -73,7 +73,7 @@ class CommandLevel:
         help: str = "",
         modelled: bool = True,
     ) -> Callable[[Function], Function]:
-        """Decorator: add a function as a command of this level; `help`, or else its docstring, is the help text."""
+        """Return a decorator that registers a command at this level. `help` defaults to the function's docstring."""
 
         def register(function: Function) -> Function:
             text = help or (function.__doc__ or "").strip()
@@ -83,7 +83,7 @@ class CommandLevel:
         return register
 
     def get_entries(self, *, old: bool = False) -> dict[str, CrmCommand | CommandLevel]:
-        """Return the levels and commands here by name and alias; with `old` only those names that crmsh of 1.1 has."""
+        """Return the sublevels and commands by name and alias. With `old`, include only those in dialect 1.1."""
         entries: dict[str, CrmCommand | CommandLevel] = {**self.levels}
         for command in self.commands.values():
             newer = command.newer if old else ()

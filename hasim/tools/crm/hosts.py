@@ -40,7 +40,7 @@ class Host:
         return MachineFiles(self.context.sim, self.name)
 
     def run(self, line: str) -> tuple[int, str]:
-        """Run a shell line and return its exit status and combined output. Refusals propagate as Unsupported."""
+        """Run a shell command and return its exit status and combined output. Unsupported exceptions propagate."""
         output: list[str] = []
         streams = CommandStreams(InputStream(""), {1: output.append, 2: output.append})
         status = self.context.run_text(self.name, line, self.context.fresh_state(self.name), streams)
@@ -75,7 +75,7 @@ class Host:
         self.files.write(path, text)
 
     def copy_to(self, hosts: list[Host], *paths: str) -> None:
-        """Copy those of the files and directories that exist to the other hosts."""
+        """Copy files and directories to the other hosts, skipping any that do not exist."""
         for host in hosts:
             if host.name != self.name:
                 copy_files(self.context.sim, self.name, host.name, paths)

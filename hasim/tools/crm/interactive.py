@@ -14,7 +14,7 @@ _CONTINUATION_PROMPT = "   > "
 
 
 def run_interactively(shell: CrmShell, terminal: Tty) -> int:
-    """Read and run lines until crm is left; return the exit status."""
+    """Read and run lines until the user exits crm, and return the exit status."""
     shell.is_interactive = True
     try:
         try:
@@ -32,7 +32,7 @@ def run_interactively(shell: CrmShell, terminal: Tty) -> int:
 
 @dataclass
 class _CommandLoop:
-    """Runs typed lines, and remembers those that are needed to restore the state of the shell."""
+    """Runs interactive input, and records the lines needed to restore the shell's state."""
 
     shell: CrmShell
     terminal: Tty

@@ -13,7 +13,7 @@ from hasim.tools.crm.root_level import ROOT
 
 @registry.program("crm")
 def crm(context: ProgramContext, arguments: list[str]) -> int:
-    """Run crm. The exit status is 0, 1 if a command failed, 2 for a wrong command line."""
+    """Run crm. The exit status is 0 on success, 1 if a command failed, and 2 for a usage error."""
     return run(context, arguments, ROOT)
 
 

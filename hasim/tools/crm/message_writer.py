@@ -11,10 +11,10 @@ _COLOURS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
 
 
 class CrmMessageWriter:
-    """Writes messages in the form that the installed crmsh gives them.
+    """Writes messages in the format of the installed crmsh version.
 
-    crmsh 4 colours the level in front of a message even if the output is no terminal. This is done for a CIB file only;
-    on a simulated node the text has no colours, so that lessons can search it.
+    crmsh 4 colors the severity prefix even if the output is not a terminal. This is reproduced only for a CIB file. On
+    a simulated node, the text is uncolored so that lessons can search it.
     """
 
     def __init__(self, context: ProgramContext) -> None:
@@ -41,7 +41,7 @@ class CrmMessageWriter:
         self.write_message(Diagnostic(Severity.WARNING, text))
 
     def info(self, text: str) -> None:
-        """Write an information message."""
+        """Write an informational message."""
         self.write_message(Diagnostic(Severity.INFO, text))
 
     def write_messages(self, messages: Iterable[Diagnostic]) -> None:
@@ -50,7 +50,7 @@ class CrmMessageWriter:
             self.write_message(message)
 
     def write_message(self, message: Diagnostic) -> None:
-        """Write one message with its level and, if it has one, the number of the input line that it is about."""
+        """Write a message with its severity and, if known, its input line number."""
         colour = self.coloured and not message.line
         level = f"\x1b[{_COLOURS[message.level]}m{message.level}\x1b[0m" if colour else message.level
         place = f"{message.line}: " if message.line else ""
@@ -64,7 +64,7 @@ _WIDTH = 80
 
 
 def format_columns(names: Sequence[str]) -> list[str]:
-    """Return the lines of such a list, filled row by row with as many columns of equal width as fit."""
+    """Format names row by row in as many equal-width columns as fit."""
     columns = max(1, _WIDTH // (max([8, *map(len, names)]) + 2))
     width = _WIDTH // columns
     lines: list[str] = []

@@ -13,7 +13,7 @@ _COLOURS = (
 )
 
 Check = Callable[[str], str]
-"""A function that returns the error for an impossible value, or an empty string."""
+"""A function that returns an error message for an invalid value, or an empty string."""
 
 
 def _check_any(value: str) -> str:
@@ -42,7 +42,7 @@ def _check_colour(value: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Preference:
-    """One preference: its default, and the check of its values."""
+    """A preference's default value and validator."""
 
     default: str
     check: Check = _check_any
@@ -99,7 +99,7 @@ GIVEN = {
     "path.crm_daemon_user": "hacluster",
     "color.style": "color",
 }
-"""The values that the configuration file of the crmsh package sets, in its order."""
+"""The values set by the crmsh package's configuration file, in file order."""
 
 
 @dataclass
@@ -113,7 +113,7 @@ class Preferences:
         return self.values.get(name, KNOWN[name].default)
 
     def set(self, name: str, value: str) -> str:
-        """Set a preference. Returns an error text and sets nothing if the name is unknown or the value impossible."""
+        """Set a preference. If the name or value is invalid, change nothing and return an error message."""
         if name not in KNOWN:
             section = name.split(".")[0]
             known = any(known_name.startswith(f"{section}.") for known_name in KNOWN)

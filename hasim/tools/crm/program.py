@@ -36,7 +36,7 @@ Without a subcommand crm reads lines: from standard input, or from the file that
 
 
 def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> int:
-    """Run crm with these arguments; returns its exit status."""
+    """Run crm with the given arguments and return its exit status."""
     options, words = _split(arguments)
     try:
         parsed = parse_args(OPTIONS, options)
@@ -73,7 +73,7 @@ def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> in
 
 
 def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
-    """Set preferences from the options -D and -o; returns an error text, empty if all are valid."""
+    """Set preferences from the -D and -o options. Return an error message, or an empty string on success."""
     if style:
         problem = shell.preferences.set("color.style", style)
         if problem:

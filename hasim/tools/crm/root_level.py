@@ -45,7 +45,7 @@ STATUS_OPTIONS = {
     "brief": "-b",
     "full": "-ncrft",
 }
-"""Arguments of ``crm status`` and the options of crm_mon that they stand for."""
+"""Maps the arguments of ``crm status`` to crm_mon options."""
 
 
 @ROOT.command("status", "[args ...]")

@@ -31,7 +31,7 @@ class EditableCibStatus:
 
 
 _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
-"""How the real crm names an XML comment between objects. The memory address in it differs in each real run."""
+"""The name that the real crm prints for an XML comment between objects. The real address varies between runs."""
 
 
 class QuitShell(Exception):
@@ -43,14 +43,14 @@ class QuitShell(Exception):
 
 
 class CrmShell:
-    """One run of crm: executes lines on a node or on a CIB file."""
+    """A crm session, which executes command lines against a node or a CIB file."""
 
     def __init__(self, context: ProgramContext, root: CommandLevel) -> None:
         self.context = context
         self.live = context.cluster
-        """Access to the cluster, also while a shadow configuration is in use."""
+        """The connection to the live cluster, even while a shadow CIB is in use."""
         self.shadow = ""
-        """The shadow configuration in use, empty for none."""
+        """The name of the active shadow CIB, or an empty string."""
         self.shadow_is_temporary = False
         self.scratch_status = EditableCibStatus()
         self.report: object = None
@@ -65,7 +65,7 @@ class CrmShell:
         self.command_name = ""
         self._draft: DraftCib | None = None
         self.read: Cib | None = None
-        """The CIB as it was when the edit began."""
+        """The CIB as it was when editing began."""
 
     @property
     def level(self) -> CommandLevel:
@@ -83,7 +83,7 @@ class CrmShell:
         return ".".join([*(level.name for level in self.stack[1:]), self.command_name])
 
     def run_program(self, name: str, *arguments: str) -> int:
-        """Run a program of the node with crm's own output streams; returns its exit status."""
+        """Run a program on the node with crm's output streams, and return its exit status."""
         return run_program(self.context, name, list(arguments))
 
     def capture(self, name: str, *arguments: str) -> tuple[int, str, str]:
@@ -93,12 +93,12 @@ class CrmShell:
         return status, "".join(out), "".join(err)
 
     def use_shadow(self, name: str) -> None:
-        """Make the following commands work on a shadow configuration, or for an empty name on the cluster again."""
+        """Switch to a shadow CIB, or back to the live cluster if the name is empty."""
         self.shadow = name
         self.context = replace(self.context, cluster=open_shadow(self.context, name) if name else self.live)
 
     def reopen_shadow(self) -> None:
-        """Read the shadow configuration in use again, after its file was changed."""
+        """Reload the active shadow CIB after its file has changed."""
         if self.shadow:
             self.use_shadow(self.shadow)
 
@@ -120,7 +120,7 @@ class CrmShell:
             return None
 
     def get_draft(self) -> DraftCib | None:
-        """Return the configuration that is being edited, read from the CIB on first use; None without connection."""
+        """Return the draft configuration, loading it on first use. Return None if there is no connection."""
         if self._draft is None:
             cib = self.query_cib()
             if cib is not None:
@@ -136,11 +136,11 @@ class CrmShell:
 
     @property
     def open_draft(self) -> DraftCib | None:
-        """The configuration that is being edited; None if it has not been read yet."""
+        """The configuration that is being edited, or None if it has not been read yet."""
         return self._draft
 
     def load(self, cib: Cib) -> None:
-        """Make `cib` the configuration to edit, with warnings about unknown elements. May raise CommandError."""
+        """Load `cib` as the draft, and warn about unknown elements. May raise CommandError."""
         self.read = cib
         cib = cib.with_section(normalize_for_storage(normalize_cibadmin_output(cib.configuration)))
         self._draft = DraftCib(cib, is_running=self.is_running, dialect=self.context.dialect)
@@ -174,7 +174,7 @@ class CrmShell:
         self._draft = None
 
     def make_formatter(self, draft: DraftCib) -> ConfigFormatter:
-        """Return a `ConfigFormatter`, which shows the objects of a draft as statements."""
+        """Return a `ConfigFormatter` for the objects of a draft."""
         return ConfigFormatter(draft.cib.configuration, CibSchema(draft.cib.root.get("validate-with") or ""))
 
     def flush_messages(self, messages: DiagnosticList) -> None:
@@ -195,7 +195,7 @@ class CrmShell:
         return above.id if above is not None and above.element.tag in ("clone", "master") else None
 
     def confirm(self, question: str) -> bool:
-        """Return the answer to a question: yes with --force, else the user's, and no without a terminal."""
+        """Ask for confirmation. The answer is always yes with --force, and no without a terminal."""
         if self.preferences.force:
             self.console.info(f"{question} [YES]")
             return True
@@ -206,7 +206,7 @@ class CrmShell:
         return False
 
     def run(self, line: str) -> bool:
-        """Run one line. False if it failed; the error has been printed."""
+        """Run one command line. On failure, print the error and return False."""
         line = line.strip()
         if not line or line.startswith("#"):
             return True
@@ -253,7 +253,7 @@ class CrmShell:
         self.console.info(f'"{word}" is accepted as "{entry.name}"')
 
     def enter(self, level: CommandLevel) -> None:
-        """Go to a level below the current one."""
+        """Enter a sublevel of the current level."""
         if level.needs_cib and self.get_draft() is None:
             raise CommandError("Missing requirements")
         self.stack.append(level)
@@ -292,7 +292,7 @@ class CrmShell:
         return self.level.on_leave is None or self.level.on_leave(self)
 
     def wait_for_idle(self) -> bool:
-        """Wait until the DC is idle, at most an hour. False if there is no DC or it is still busy."""
+        """Wait up to an hour for the DC to become idle. Return False if there is no DC or it is still busy."""
         cluster = self.context.cluster
         try:
             controller = cluster.designated_controller()

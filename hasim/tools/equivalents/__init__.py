@@ -21,7 +21,7 @@ def translate_change(
 
     The commands have to be run in order, on a node or on a file by `CIB_file`. If a language has no command for a part
     of the change, the low-level command takes its place and is marked as not native. The status section and versions
-    are ignored, except to see where a resource that is moved runs. If nothing changed, the lists are empty. The
+    are ignored, except to find the node of a moved resource. If nothing changed, the lists are empty. The
     dialect selects the release of pcs.
     """
     # Imported here so that the other functions of this package do not load the tools.

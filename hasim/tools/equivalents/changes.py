@@ -26,21 +26,21 @@ class AttributeKind(Enum):
 
     @property
     def section(self) -> str:
-        """The section of the configuration."""
+        """The name of the configuration section."""
         return self.value[0]
 
     @property
     def set_tag(self) -> str:
-        """The tag of the sets."""
+        """The XML tag of the attribute sets."""
         return self.value[1]
 
 
 @dataclass(frozen=True, slots=True)
 class AttributeChange:
-    """An attribute is set, or deleted if `new` is None.
+    """A change that sets an attribute, or deletes it if `new` is None.
 
-    `owner` is the id of the node or resource, empty for properties and defaults. `set_id` is the id of the set that
-    has the value or, for a new one, of the first set of its kind; empty if there is none.
+    `owner` is the ID of the node or resource, or "" for properties and defaults. `set_id` is the ID of the set that
+    holds the value. For a new value, it is the ID of the first set of that kind, or "" if there is none.
     """
 
     kind: AttributeKind
@@ -64,7 +64,7 @@ class AttributeChange:
 
 
 def find_value_owner(cib: Cib, kind: AttributeKind, owner: str) -> Element | None:
-    """Return the element that contains the sets for this kind of value; None if there is none."""
+    """Return the element that contains the sets for this kind of value, or None if there is none."""
     if kind.section == "nodes":
         return next((node for node in cib.nodes.all("node") if node.id == owner), None)
     if owner:
@@ -74,7 +74,7 @@ def find_value_owner(cib: Cib, kind: AttributeKind, owner: str) -> Element | Non
 
 @dataclass(frozen=True, slots=True)
 class OperationChange:
-    """An operation of a resource is added (`old` is None), changed, or deleted (`new` is None)."""
+    """A change that adds (`old` is None), updates, or deletes (`new` is None) a resource operation."""
 
     resource: str
     old: Element | None
@@ -95,7 +95,7 @@ class OperationChange:
 
 @dataclass(frozen=True, slots=True)
 class ObjectCreation:
-    """An object is added at the end of a section."""
+    """A change that appends an object to a section."""
 
     section: str
     element: Element
@@ -107,7 +107,7 @@ class ObjectCreation:
 
 @dataclass(frozen=True, slots=True)
 class ObjectDeletion:
-    """An object is deleted from a section."""
+    """A change that deletes an object from a section."""
 
     section: str
     element: Element
@@ -122,7 +122,7 @@ class ObjectDeletion:
 
 @dataclass(frozen=True, slots=True)
 class ConstraintClearing:
-    """All constraints that moving and banning created for a resource are deleted."""
+    """A change that deletes all move and ban constraints of a resource."""
 
     resource: str
     elements: tuple[Element, ...]
@@ -136,7 +136,7 @@ class ConstraintClearing:
 
 @dataclass(frozen=True, slots=True)
 class ObjectReplacement:
-    """An object is replaced by another one with the same id, because no smaller change describes the difference."""
+    """A change that replaces an object with another of the same ID, used if no smaller change applies."""
 
     section: str
     old: Element
@@ -155,7 +155,7 @@ class ObjectReplacement:
 
 @dataclass(frozen=True, slots=True)
 class ContainerCreation:
-    """Existing resources become members of a new group or clone, which is put at the end of the resources."""
+    """A change that moves existing resources into a new group or clone at the end of the resources section."""
 
     element: Element
 
@@ -168,7 +168,7 @@ class ContainerCreation:
 
 @dataclass(frozen=True, slots=True)
 class ContainerRemoval:
-    """A group or clone is dissolved; its members take its place or, with `at_end`, go to the end of the resources."""
+    """A change that removes a group or clone. Its members take its place or, with `at_end`, move to the end."""
 
     element: Element
     at_end: bool = False
@@ -187,7 +187,7 @@ class ContainerRemoval:
 
 @dataclass(frozen=True, slots=True)
 class SectionReplacement:
-    """A whole section is replaced, or deleted if `new` is None, because no smaller change describes the difference."""
+    """A change that replaces a whole section, or deletes it if `new` is None. Used if no smaller change applies."""
 
     name: str
     new: Element | None

@@ -22,14 +22,14 @@ from hasim.tools.equivalents.language import ShellCommand
 
 
 class CommandGenerator(ABC):
-    """Turns changes into commands of one language; a subclass has one method for each kind of change."""
+    """Translates changes into commands of one language. Subclasses implement one method per type of change."""
 
     def __init__(self, before: Cib) -> None:
         self.cib = before
-        """The current configuration: `before` with all changes applied for which commands were made."""
+        """The current configuration, which is `before` with all translated changes applied."""
 
     def generate_all(self, changes: Sequence[Change]) -> list[ShellCommand]:
-        """Return the commands for a list of changes that are made one after the other."""
+        """Return the commands for a sequence of changes."""
         commands: list[ShellCommand] = []
         superfluous = self.find_redundant(changes)
         for change in changes:
@@ -39,7 +39,7 @@ class CommandGenerator(ABC):
         return commands
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
-        """Return those of the changes that need no command, because the commands for the others make them too."""
+        """Return the changes that need no command, because they are side effects of the other commands."""
         return ()
 
     def generate(self, change: Change) -> list[ShellCommand]:

@@ -55,13 +55,13 @@ def is_plain(attributes: Element) -> bool:
 
 
 def is_default_meta_value(cib: Cib, resource: str, name: str, value: str) -> bool:
-    """Return whether this value of a resource's meta-attribute is the one that applies without it."""
+    """Return whether `value` is the default for a resource's meta-attribute."""
     element = next((descendant for descendant in cib.resources.walk() if descendant.id == resource), None)
     return element is not None and _ConfigNormalizer(cib).is_default(element, name, value)
 
 
 class _ConfigNormalizer:
-    """Reads elements of one configuration into their normal form."""
+    """Converts the elements of a configuration to their normal form."""
 
     def __init__(self, cib: Cib) -> None:
         self.referenced = {
@@ -91,7 +91,7 @@ class _ConfigNormalizer:
         return child.tag in SET_TAGS and is_plain(child) and child.id not in self.referenced
 
     def _list_unmerged(self, element: Element) -> Iterator[Element]:
-        """Yield the children that are read one by one, not merged with others."""
+        """Yield the children that are normalized individually rather than merged."""
         for child in element.children:
             empty = child.tag == "operations" and not child.children and not child.attributes
             if child.tag != "#comment" and not empty and not self._is_merged(child):
@@ -122,7 +122,7 @@ class _ConfigNormalizer:
         return self.is_default(element, name, value)
 
     def is_default(self, element: Element, name: str, value: str) -> bool:
-        """Return whether this value of a resource's meta-attribute is the one that applies without it."""
+        """Return whether `value` is the default for a resource's meta-attribute."""
         relatives = [*self.ancestors.get(element.id, ()), *_list_members(element)]
         if not self.all_plain or name in self.defaults or element.get("template") is not None:
             return False
@@ -134,7 +134,7 @@ class _ConfigNormalizer:
 
 
 def _index_ancestors(resources: Element) -> dict[str, tuple[Element, ...]]:
-    """Return the containers around each resource, by its id."""
+    """Map each resource ID to the resource's ancestors."""
     ancestors: dict[str, tuple[Element, ...]] = {}
     for top in resources.children:
         for child in top.all("primitive", "group"):

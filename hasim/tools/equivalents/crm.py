@@ -1,4 +1,4 @@
-"""Changes as crm commands: `crm resource`, `crm node`, and statements of `crm configure`."""
+"""Translate changes into `crm resource`, `crm node`, and `crm configure` commands."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ _WRITTEN = {"standby": "on", "maintenance": "true"}
 
 
 class CrmGenerator(HighLevelGenerator):
-    """Turns changes into crm commands."""
+    """Translates changes into crm commands."""
 
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
@@ -50,7 +50,7 @@ class CrmGenerator(HighLevelGenerator):
     def _is_referenced(self, ids: Set[str]) -> bool:
         """Return whether a constraint or tag refers to one of these resources.
 
-        crm would change such a reference, to a member's container for example.
+        crm would rewrite such a reference, for example to point to a member's container.
         """
         names = ("rsc", "with-rsc", "first", "then")
         parts = [descendant for section in ("constraints", "tags") for descendant in self.cib.section(section).walk()]
@@ -107,7 +107,7 @@ class CrmGenerator(HighLevelGenerator):
         return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
     def _find_meta_verb(self, change: changes.AttributeChange) -> str:
-        """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
+        """Return the verb that sets this meta-attribute on only this resource, or an empty string."""
         if change.kind is not changes.AttributeKind.META:
             return ""
         value = change.new

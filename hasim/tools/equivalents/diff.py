@@ -1,8 +1,8 @@
-"""Finds the changes that lead from one configuration to another.
+"""Compute the changes that transform one configuration into another.
 
-Properties and defaults come first, then deletions of constraints and the like, then nodes and resources, then new
-constraints, so that the configuration is valid after every step. The list is checked by applying it; if the result
-does not mean the same as the target, the section is replaced as a whole.
+Changes are ordered so that the configuration is valid after every step: properties and defaults, deletions of
+constraints and similar objects, nodes and resources, and finally new constraints. The list is verified by applying it.
+If the result is not equivalent to the target, the whole section is replaced instead.
 """
 
 from __future__ import annotations
@@ -96,7 +96,7 @@ def _reaches_target(before: Cib, after: Cib, changes: Sequence[Change], name: st
 
 
 def _diff_within_section(old: Element, new: Element, name: str) -> list[Change] | None:
-    """Return the changes within a section; None if it can only be replaced as a whole."""
+    """Return the changes within a section, or None if it can only be replaced as a whole."""
     if name in _VALUE_SECTIONS:
         return _diff_values(old, new, (_VALUE_SECTIONS[name],), "")
     if name == "nodes":
@@ -107,7 +107,7 @@ def _diff_within_section(old: Element, new: Element, name: str) -> list[Change] 
 
 
 def _diff_values(old: Element, new: Element, kinds: Sequence[AttributeKind], owner: str) -> list[Change] | None:
-    """Return the changes of attributes; None if sets differ that are not plain."""
+    """Return the attribute changes, or None if any of the differing sets is not plain."""
     changes: list[Change] = []
     for kind in kinds:
         theirs, ours = old.all(kind.set_tag), new.all(kind.set_tag)
@@ -173,7 +173,7 @@ def _get_remainder(element: Element) -> tuple[object, ...]:
 def _diff_objects(old: Element, new: Element, name: str) -> list[Change] | None:
     """Return the deleted, changed and new objects of a section.
 
-    None if the section is a fencing topology that was empty before: it is created as a whole.
+    Return None for a previously empty fencing topology, which must be created as a whole.
     """
     theirs, ours = _index_by_id(old), _index_by_id(new)
     if name == "fencing-topology" and not theirs:
@@ -194,7 +194,7 @@ def _diff_objects(old: Element, new: Element, name: str) -> list[Change] | None:
 def _list_deleted_constraints(theirs: dict[str, Element], ours: dict[str, Element]) -> list[Change]:
     """Return the deleted constraints.
 
-    Those that moving and banning created form one `ConstraintClearing` if all of a resource's are deleted.
+    If all move and ban constraints of a resource are deleted, they are combined into one `ConstraintClearing`.
     """
     changes: list[Change] = []
     by_resource: dict[str, list[Element]] = {}
@@ -221,7 +221,7 @@ def is_cli_constraint(constraint: Element) -> bool:
 
 
 def _diff_resources(old: Element, new: Element) -> list[Change] | None:
-    """Return the changes of resources; None if one moved between containers in a way that no change describes."""
+    """Return the resource changes, or None if a resource moved between containers in an unsupported way."""
     theirs, ours = _index_by_id(old), _index_by_id(new)
     inside_now = {child.id: child for top in ours.values() for child in top.all(*_MEMBERS)}
     inside_before = {child.id for top in theirs.values() for child in top.all(*_MEMBERS)}
@@ -279,7 +279,7 @@ def _diff_resource(old: Element, new: Element) -> Iterator[Change]:
 def _diff_operations(old: Element, new: Element) -> list[Change] | None:
     """Return the new, changed and deleted operations.
 
-    None if they cannot be compared one by one: one occurs twice or has values of its own.
+    Return None if an operation is duplicated or has its own attribute sets, which prevents pairwise comparison.
     """
     theirs, ours = _index_operations(old), _index_operations(new)
     if theirs is None or ours is None:

@@ -19,9 +19,9 @@ class HighLevelGenerator(CommandGenerator):
     """Base class for crm and pcs, the tools that work on top of Pacemaker's own."""
 
     NODE_VERBS: ClassVar[Mapping[tuple[str, bool], str]]
-    """(Node attribute, on or off) -> the verb that sets it so."""
+    """Maps (node attribute, on or off) to the verb that sets it."""
     WRITTEN: ClassVar[Mapping[str, str]]
-    """Node attribute -> the value that its verb writes to switch it on."""
+    """Maps each node attribute to the value that its verb writes to enable it."""
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
         """Return the constraint deletions that crm and pcs perform implicitly when a resource is deleted."""

@@ -9,7 +9,7 @@ from hasim.linux.shell.quoting import quote_command
 
 
 class CommandLanguage(StrEnum):
-    """The tools to which a command belongs."""
+    """The family of tools that a command belongs to."""
 
     CRM = "crm"
     PCS = "pcs"

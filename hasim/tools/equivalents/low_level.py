@@ -1,4 +1,4 @@
-"""Changes as commands of Pacemaker's own tools: crm_resource, crm_attribute, crm_standby, and cibadmin for the rest."""
+"""Translate changes into crm_resource, crm_attribute, crm_standby, and cibadmin commands."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def match_move_or_ban(cib: Cib, change: changes.ObjectCreation) -> tuple[str, st
 
 
 class LowLevelGenerator(CommandGenerator):
-    """Turns changes into commands of the low-level tools."""
+    """Translates changes into commands of the low-level tools."""
 
     def _change_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         return [
@@ -61,7 +61,7 @@ class LowLevelGenerator(CommandGenerator):
         return make_command(*words, *self.get_set_name_option(change))
 
     def get_set_name_option(self, change: changes.AttributeChange) -> list[str]:
-        """Return the option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
+        """Return the `--set-name` option if a new value belongs in a set whose ID is not the tool's default."""
         section = change.kind.section
         usual = {
             changes.AttributeKind.PROPERTY: "cib-bootstrap-options",

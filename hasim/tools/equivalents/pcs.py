@@ -1,4 +1,4 @@
-"""Changes as pcs commands."""
+"""Translate changes into pcs commands."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _META_VERBS = {
 
 
 class PcsGenerator(HighLevelGenerator):
-    """Turns changes into pcs commands."""
+    """Translates changes into pcs commands."""
 
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
@@ -94,12 +94,12 @@ class PcsGenerator(HighLevelGenerator):
         return [make_command("pcs", noun, "update", change.owner, value, *force)]
 
     def _find_meta_verb(self, change: changes.AttributeChange) -> str:
-        """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
+        """Return the verb that sets this meta-attribute on only this resource, or an empty string."""
         resource = self.get_resource(change.owner)
         if not self._affects_only_itself(change):
             return ""
         if change.name == "is-managed" and resource.tag != "primitive":
-            return ""  # pcs would set it in the members
+            return ""  # pcs would set the attribute on the members.
         value = change.new
         default = META_DEFAULTS.get(change.name)
         if default is not None and value in (None, default):
@@ -128,7 +128,7 @@ class PcsGenerator(HighLevelGenerator):
             if move_or_ban is not None:
                 verb = "move-with-constraint" if move_or_ban[0] == "move" else "ban"
                 if verb != "ban" and self.get_resource(move_or_ban[1]).tag in ("clone", "master", "bundle"):
-                    return self._fall_back(change)  # pcs refuses to move these
+                    return self._fall_back(change)  # pcs cannot move these resources.
                 return [make_command("pcs", "resource", verb, move_or_ban[1], move_or_ban[2])]
             words = build_constraint_arguments(self.cib, element)
             return [make_command("pcs", "constraint", *words)] if words else self._fall_back(change)
@@ -171,7 +171,7 @@ class PcsGenerator(HighLevelGenerator):
         return build_container_commands(change.element) or self._fall_back(change)
 
     def _unwrap(self, change: changes.ContainerRemoval) -> list[ShellCommand]:
-        """Use `ungroup` and `unclone` only where it is right that they move the members to the end of the resources."""
+        """Use `ungroup` or `unclone` only if the members should move to the end of the resources section."""
         if not change.at_end and self.cib.resources.children[-1].id != change.element.id:
             return self._fall_back(change)
         verb = "ungroup" if change.element.tag == "group" else "unclone"

@@ -1,4 +1,4 @@
-"""Constraints as arguments of `pcs constraint`."""
+"""Translate constraints into `pcs constraint` arguments."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _SET_OPTIONS = {
 
 
 def build_constraint_arguments(cib: Cib, element: Element) -> list[str]:
-    """Return the words after `pcs constraint` that create this constraint; empty if pcs cannot create it."""
+    """Return the `pcs constraint` arguments that create a constraint, or an empty list if pcs cannot create it."""
     if element.first("resource_set") is not None:
         words = _format_sets(element)
         return _protect_negative_scores([*words, *_get_force_option(cib, element)]) if words else []
@@ -45,7 +45,7 @@ def _protect_negative_scores(words: Sequence[str]) -> list[str]:
 def _get_force_option(cib: Cib, element: Element) -> list[str]:
     """Return `--force` if pcs would otherwise reject the constraint.
 
-    It refuses one about a resource inside a clone or bundle, and one that repeats another about the same resources.
+    pcs rejects duplicate constraints and constraints on a resource inside a clone or bundle.
     """
     inside = {
         child.id
@@ -71,7 +71,7 @@ def _has_location(cib: Cib, element: Element) -> bool:
 
 
 def _list_resources(element: Element) -> list[str]:
-    """Return the resources that a constraint is about, in order."""
+    """Return the resources that a constraint refers to, in order."""
     names = (element.get(name) for name in ("rsc", "with-rsc", "first", "then"))
     return [name for name in names if name] + [
         descendant.id for descendant in element.walk() if descendant.tag == "resource_ref"
@@ -79,7 +79,7 @@ def _list_resources(element: Element) -> list[str]:
 
 
 def _has_only(element: Element, *names: str) -> bool:
-    """Return whether the element has no attributes but its id and these."""
+    """Return whether the element has no attributes other than its ID and `names`."""
     return set(element.attributes) <= {"id", *names}
 
 

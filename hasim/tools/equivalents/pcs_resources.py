@@ -1,4 +1,4 @@
-"""Resources as the pcs commands that create them."""
+"""Translate resources into the pcs commands that create them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from hasim.tools.equivalents.language import ShellCommand, make_command
 
 
 def get_pcs_noun(element: Element) -> str:
-    """Return the noun of pcs for a resource: `stonith` for fence devices, `resource` for all others."""
+    """Return the pcs command for a resource, which is `stonith` for a fence device and `resource` otherwise."""
     return "stonith" if element.get("class") == "stonith" else "resource"
 
 
@@ -21,7 +21,7 @@ def format_assignments(element: Element, without: Sequence[str]) -> list[str]:
 
 
 def _format_values(element: Element, tag: str) -> Mapping[str, str] | None:
-    """Return the values of the plain sets with this tag; None if a set is not plain or a value is empty."""
+    """Return the values of the plain sets with this tag, or None if a set is not plain or a value is empty."""
     values: dict[str, str] = {}
     for nvset in element.all(tag):
         if not is_plain(nvset):
@@ -37,7 +37,7 @@ def has_parameters(agent: AgentMetadata | None, names: Sequence[str]) -> bool:
 
 
 def build_resource_commands(element: Element) -> list[ShellCommand] | None:
-    """Return the commands that create a resource with its members; None if pcs cannot create it."""
+    """Return the commands that create a resource with its members, or None if pcs cannot create it."""
     if element.tag == "primitive":
         return _build_primitive_commands(element)
     if element.tag not in ("group", "clone", "master"):
@@ -87,7 +87,7 @@ def _build_primitive_commands(element: Element) -> list[ShellCommand] | None:
 def _iter_fixup_commands(
     element: Element, utilization: Mapping[str, str], operations: Sequence[Element]
 ) -> Iterator[ShellCommand]:
-    """Yield the commands that delete the monitor which pcs adds by itself, and that set utilization."""
+    """Yield the commands that remove the monitor that pcs adds by default, and that set utilization."""
     if not any(operation.get("name") == "monitor" for operation in operations):
         yield make_command("pcs", get_pcs_noun(element), "op", "delete", element.id, "monitor")
     if utilization:
@@ -96,7 +96,7 @@ def _iter_fixup_commands(
 
 
 def build_container_commands(element: Element) -> list[ShellCommand] | None:
-    """Return the commands that put existing resources into a new group or clone; None if pcs cannot do it."""
+    """Return the commands that put existing resources into a new group or clone, or None if pcs cannot do it."""
     meta = _format_values(element, "meta_attributes")
     extra = [
         child for child in element.children if child.tag not in ("meta_attributes", "primitive", "group", "#comment")

@@ -1,7 +1,7 @@
-"""Equivalents of commands that change no configuration: showing, cleaning up, restarting, fencing, starting, stopping.
+"""Equivalents of commands that do not change the configuration, such as status, cleanup, restart, and fence.
 
-One table has the forms of each command in the three languages. A typed line is found in it however its options are
-spelled. Words in braces stand for names.
+A table lists the forms of each command in the three languages. A command line matches regardless of how its options
+are spelled. Words in braces are placeholders for names.
 """
 
 from __future__ import annotations
@@ -85,13 +85,13 @@ ROWS: Sequence[Row] = (
     (["crm corosync show"], ["pcs cluster corosync"], ["cat /etc/corosync/corosync.conf"]),
     (["crm corosync reload"], ["pcs cluster reload corosync"], ["corosync-cfgtool -R"]),
 )
-"""For each command its forms in crm, pcs and the low-level tools. The first form is shown; all are recognised."""
+"""The crm, pcs, and low-level forms of each command. All forms are recognized, and the first is displayed."""
 _IDLE = frozenset({"quiet", "quieter", "verbose", "force", "sync", "as-html"})
-"""Options that do not make it a different command."""
+"""The options that are ignored when matching commands."""
 _TOOLS = ("crm_mon", "crm_resource", "crm_failcount", "crm_node", "crm_verify", "cibadmin", "stonith_admin")
 
 Form = tuple[tuple[str, str | None], ...]
-"""A parsed line: pairs of an option and its value, or of a position and the word there."""
+"""A parsed command line, as (option, value) and (position, word) pairs."""
 
 
 def translate_runtime_command(
@@ -135,7 +135,7 @@ def _parse_template(line: str) -> Form:
 
 
 def _parse_form(line: str) -> Form | None:
-    """Return the form of a line; None if it is empty, or its quotes or options are wrong."""
+    """Parse a command line. Return None if it is empty or has invalid quotes or options."""
     try:
         words = shlex.split(line)
     except ValueError:
@@ -151,7 +151,8 @@ def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
     known = get_tool(name)
     if known is None:
         return None
-    options = [replace(option, modelled=True) for option in known.options]  # accept lines that the tool would refuse
+    # Also accept options that are not simulated.
+    options = [replace(option, modelled=True) for option in known.options]
     try:
         parsed = parse_args(options, arguments)
     except (UsageError, CibError):
@@ -161,7 +162,7 @@ def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
 
 
 def _match(template: Form, form: Form) -> Mapping[str, str] | None:
-    """Return the names that stand in a line where the template has braces; None if the line does not match."""
+    """Return the placeholder values if a command line matches the template, or else None."""
     if len(template) != len(form):
         return None
     names: dict[str, str] = {}

@@ -187,8 +187,8 @@ _CREATE = "cibadmin --create --scope constraints --xml-text {xml}"
 _ADD_DEVICE = "fence_ipmilan{} ip=ADDRESS username=USER password=PASSWORD {{pair}}"
 _CRM_ADD_DEVICE = "crm configure primitive {target} stonith:" + _ADD_DEVICE.format(" params")
 
-# Commands that only remedies suggest, and their variants of the verbs above.
-# {pair} is a name=value argument that is quoted as a whole.
+# Commands that only remedies suggest, including variants of the verbs above. {pair} is a name=value argument that is
+# quoted as a whole.
 _REMEDY = (
     _derive(_RESOURCE, "clear", crm="crm resource unmove {target}"),
     _derive(_RESOURCE, "move", pcs="pcs constraint location {target} prefers {node}"),

@@ -37,7 +37,7 @@ TOOL = ToolSpec(
 
 @tool_program(TOOL)
 def attrd_updater(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """query or change an attribute, or write all attributes into the CIB again."""
+    """Query or update an attribute, or rewrite all attributes to the CIB."""
     if not parsed.get("name") and "refresh" not in parsed:
         return context.fail("attrd_updater: Command requires --name argument", 64)
     for letter, name in (("B", "update-both"), ("Y", "update-delay")):

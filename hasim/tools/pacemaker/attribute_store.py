@@ -15,7 +15,7 @@ _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets
 
 
 def find_node_id(cib: Cib, name: str) -> str | None:
-    """Return the id of the node with this name (ignoring case); None if the CIB does not know it.
+    """Return the id of the node with this name (ignoring case), or None if the CIB does not know it.
 
     Remote and guest nodes that are not in the nodes section are found by their resources; their id is their name.
     Cluster nodes that only the status section has are not found.
@@ -37,7 +37,7 @@ def _list_remote_nodes(cib: Cib) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class AttributeLocation:
-    """A place for attributes in the CIB; `scope` is crm_config, nodes, status, rsc_defaults, op_defaults or tickets."""
+    """An attribute location in the CIB. `scope` is crm_config, nodes, status, rsc_defaults, op_defaults, or tickets."""
 
     scope: str
     node: str = ""
@@ -48,11 +48,11 @@ class AttributeLocation:
 
     @property
     def set_tag(self) -> str:
-        """The XML tag of the sets in this place."""
+        """The XML tag of the attribute sets at this location."""
         return "utilization" if self.utilization else _SET_TAGS.get(self.scope, "instance_attributes")
 
     def find_pairs(self, cib: Cib, name: str = "") -> list[NvpairMatch]:
-        """Return the pairs with this name in this place, or all for an empty name."""
+        """Return the nvpairs with the given name at this location, or all of them if the name is empty."""
         holder = self._find_owner(cib)
         if holder is None:
             return []
@@ -111,6 +111,6 @@ class AttributeLocation:
 
 
 def get_stored_value(place: AttributeLocation, cib: Cib, name: str) -> str | None:
-    """Return the first value with this name; None if there is none."""
+    """Return the first value with this name, or None if there is none."""
     pairs = place.find_pairs(cib, name)
     return pairs[0].value if pairs else None

@@ -113,7 +113,7 @@ _WARNING = (
 
 
 class _CibadminError(Exception):
-    """The tool failed; has the text for standard error and the exit status."""
+    """Raised when cibadmin fails. It holds the error message and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
         super().__init__(text)
@@ -123,7 +123,7 @@ class _CibadminError(Exception):
 
 @tool_program(TOOL)
 def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     commands = [name for name, _ in parsed.given if name in _COMMANDS]
     if not commands:
         context.err(TOOL.usage)
@@ -267,7 +267,7 @@ def _apply_change(context: ProgramContext, command: str, cib: Cib, parsed: Parse
 
 
 def _change_at_xpath(context: ProgramContext, command: str, cib: Cib, piece: Element, parsed: ParsedArgs) -> Cib:
-    """Modify or replace the element that an XPath selects. A replaced element is moved behind its siblings."""
+    """Modify or replace the element that an XPath selects. A replaced element is moved after its siblings."""
     matches = _select(cib, parsed)
     if not matches:
         raise _make_request_error(context, "No such device or address", f"cib_{command}")
@@ -335,7 +335,7 @@ def _store(context: ProgramContext, cib: Cib, call: str) -> None:
     known = (context.cluster.query().root.get("validate-with"), get_newest_schema(context.dialect), *_SCHEMAS)
     if cib.root.get("validate-with") not in known or find_schema_violations(cib):
         if context.cluster.live and context.dialect.shows_refused_requests:
-            context.out(write_xml(cib.root))  # the rejected CIB
+            context.out(write_xml(cib.root))  # Print the rejected CIB.
         old = context.dialect.has_early_messages
         text = "Call failed" if old else _make_request_error(context, "", call).text.removesuffix(": ")
         raise _CibadminError(f"{text}: Update does not conform to the configured schema", 78)

@@ -46,7 +46,7 @@ _MISSING, _INVALID = 105, 78
 
 
 class _RequestError(Exception):
-    """The command line asks for something impossible; has the error text and the exit status."""
+    """Raised for an invalid request. It holds the error message and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
         super().__init__(text)
@@ -56,7 +56,7 @@ class _RequestError(Exception):
 
 @tool_program(TOOL)
 def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """query, set or delete an attribute."""
+    """Query, set, or delete an attribute."""
     try:
         named = _expand_promotion_option(context, parsed)
         return _run(context, replace(named, content=parsed.content))
@@ -132,7 +132,7 @@ def _report_unset(context: ProgramContext, name: str, value: str, place: Attribu
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
-    """Return the scope that the options select; empty for an unknown one."""
+    """Return the scope that the options select, or an empty string for an unknown one."""
     given = parsed.get("type") or parsed.get("lifetime")
     if given in _SCOPES:
         return _SCOPES[given]
@@ -160,7 +160,7 @@ def _find_pairs(cib: Cib, parsed: ParsedArgs, place: AttributeLocation) -> list[
 
 
 def _list_all_pairs(cib: Cib, place: AttributeLocation) -> list[NvpairMatch]:
-    """Return all pairs in a place, from which a pattern selects; --id is ignored."""
+    """Return all nvpairs at a location for pattern matching, ignoring --id."""
     return replace(place, pair_id="").find_pairs(cib)
 
 

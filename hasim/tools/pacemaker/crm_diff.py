@@ -25,16 +25,16 @@ TOOL = ToolSpec(
 )
 _DATA = 65
 _VERSION_2 = (3, 0, 9)
-"""The first feature set whose differences have format 2."""
+"""The first feature set that uses version 2 of the patch format."""
 
 
 class _InputError(Exception):
-    """An input is missing or is not valid XML."""
+    """Raised when an input is missing or is not valid XML."""
 
 
 @tool_program(TOOL)
 def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """print a difference and return 1, or nothing and 0; with -p, print the patched document."""
+    """Print the differences and return 1 if there are any. With -p, print the patched document."""
     try:
         old = _read_input(context, parsed, "first", "original", "original-string", stdin="stdin" in parsed)
         new = _read_input(context, parsed, "second", "patch" if "patch" in parsed else "new", "new-string")

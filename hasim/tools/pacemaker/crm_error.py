@@ -25,12 +25,12 @@ TOOL = ToolSpec(
 _NO_NUMBER = -(2**31)
 """The value of an argument that is not a number."""
 Meaning = tuple[int, str, str]
-"""A number, its name and its text."""
+"""An error number, its name, and its description."""
 
 
 @tool_program(TOOL)
 def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """explain the given numbers; without any, list all."""
+    """Describe the given error numbers, or list all of them if none is given."""
     listing = "list" in parsed or not parsed.words
     codes = (
         _list_codes(parsed) if listing else (_describe_code(_parse_leading_int(word), parsed) for word in parsed.words)

@@ -36,7 +36,7 @@ TOOL = ToolSpec(
 
 @tool_program(TOOL)
 def crm_failcount(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """query or delete a fail count."""
+    """Query or delete a fail count."""
     delete = "delete" in parsed or parsed.get("update") == "0"
     if "update" in parsed and parsed.get("update") != "0":
         context.err("warning: ignoring deprecated option '-v' with nonzero value\n")

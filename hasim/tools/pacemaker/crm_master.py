@@ -31,7 +31,7 @@ _SPELLINGS |= {"lifetime": "-l"}
 
 @tool_program(TOOL)
 def crm_master(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """call crm_attribute with the corresponding options."""
+    """Call crm_attribute with the corresponding options."""
     resource = parsed.get("resource") or context.environment.get("OCF_RESOURCE_INSTANCE", "")
     if not resource:
         context.out(TOOL.usage)

@@ -30,7 +30,7 @@ _COMMANDS = ("list", "partition", "quorum", "name", "cluster-id", "name-for-id",
 
 @tool_program(TOOL)
 def crm_node(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     commands = [name for name, _ in parsed.given if name in _COMMANDS]
     if not commands:
         return context.fail("crm_node: Must specify a command option", 64)

@@ -1,4 +1,4 @@
-"""`crm_rule`: says whether a rule with a date expression is in effect."""
+"""`crm_rule`: reports whether a rule with a date expression is in effect."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _IN_WORDS = {_EXPIRED: "is expired", _EARLY: "has not yet taken effect", 113: "d
 
 
 class _UndeterminedError(Exception):
-    """The tool cannot determine whether a rule is in effect; has the reason and the exit status."""
+    """Raised when a rule cannot be evaluated. It holds the reason and the exit status."""
 
     def __init__(self, reason: str, status: int) -> None:
         super().__init__(reason)
@@ -37,7 +37,7 @@ class _UndeterminedError(Exception):
 
 @tool_program(TOOL)
 def crm_rule(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """check the given rules; the exit status is that of the last one."""
+    """Check the given rules, and return the exit status for the last one."""
     if "check" not in parsed:
         return context.fail("crm_rule: No mode operation given", 64)
     if not parsed.get_all("rule"):

@@ -52,7 +52,7 @@ _USAGE, _EXISTS, _MISSING = 64, 73, 105
 
 @tool_program(TOOL, shadowed=False)
 def crm_shadow(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     command, name = next(((name, value or "") for name, value in reversed(parsed.given) if name in _COMMANDS), ("", ""))
     if not command:
         context.err(TOOL.usage)

@@ -1,4 +1,4 @@
-"""`crm_standby`: shows whether a node is in standby, and puts it into standby or back."""
+"""`crm_standby`: queries, sets, and clears the standby state of a node."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ TOOL = ToolSpec(
 
 @tool_program(TOOL)
 def crm_standby(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """call crm_attribute for the attribute standby; without a command, show it."""
+    """Call crm_attribute for the standby attribute. The default command is to query it."""
     node = parsed.get("node") or context.node
     if not node:
         context.err("error: Could not connect to controller: Connection refused\n")
@@ -51,7 +51,7 @@ def crm_standby(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _delete(context: ProgramContext, words: list[str], single: bool) -> int:
-    """Delete the setting; without a lifetime both the permanent and the transient one, ignoring errors."""
+    """Delete the attribute. Without a lifetime, delete both the permanent and transient values, ignoring errors."""
     if single:
         return run_program(context, "crm_attribute", [*words, "-D"])
     for lifetime in ("forever", "reboot"):

@@ -48,7 +48,7 @@ _FORBIDDEN, _MISSING, _USAGE = 4, 105, 64
 
 @tool_program(TOOL)
 def crm_ticket(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     given = [name for name, _ in parsed.given]
     command = next((name for name in reversed(given) if name in (*_QUERIES, *_CHANGES)), "")
     if not command:
@@ -190,7 +190,7 @@ def _change(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
 
 
 def _collect_changes(parsed: ParsedArgs) -> dict[str, str | None]:
-    """Return the attributes to change: None deletes one, an empty string means that the value is missing."""
+    """Return the attributes to change. None means deletion, and an empty string means that the value is missing."""
     fixed = {"grant": ("granted", "true"), "revoke": ("granted", "false")}
     fixed |= {"standby": ("standby", "true"), "activate": ("standby", "false")}
     changes: dict[str, str | None] = {}

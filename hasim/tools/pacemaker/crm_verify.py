@@ -1,7 +1,7 @@
 """`crm_verify`: checks whether a configuration is valid.
 
-It prints nothing for a valid one. One -V shows errors, two also warnings. Of the scheduler's warnings about the state
-of the nodes, only those about nodes that will be fenced are modelled.
+Nothing is printed for a valid configuration. -V shows errors, and -VV also shows warnings. The only simulated
+warnings about node state are those for nodes that will be fenced.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _UNCHECKED = (
 
 
 class _InputError(Exception):
-    """There is no configuration to check; has the error text and the exit status."""
+    """Raised when there is no configuration to check. It holds the error message and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
         super().__init__(text)
@@ -50,7 +50,7 @@ class _InputError(Exception):
 
 @tool_program(TOOL)
 def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """check a configuration; the exit status is 0 if it is valid, else 78."""
+    """Check a configuration. Return 0 if it is valid and 78 otherwise."""
     try:
         cib = _read_cib(context, parsed)
     except NotConnectedError:
@@ -134,7 +134,7 @@ def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
 
 def _report(context: ProgramContext, lines: list[str], status: int, verbosity: int) -> None:
     issues, verdict = (lines[:-1], lines[-1:]) if status else (lines, [])
-    validator = ("element ", "Entity: ", "Relax-NG ")  # errors of the XML library are always shown
+    validator = ("element ", "Entity: ", "Relax-NG ")  # Errors from the XML library are always shown.
     shown = [
         line for line in issues if verbosity > 1 or line.startswith(validator) or (verbosity and "warning:" not in line)
     ]

@@ -38,7 +38,7 @@ _COMMANDS = ("dc", "status", "nodes", "pacemakerd")
 
 @tool_program(TOOL)
 def crmadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     commands = [name for name, _ in parsed.given if name in _COMMANDS]
     if not commands:
         return context.fail("error: Must specify a command option", 64)

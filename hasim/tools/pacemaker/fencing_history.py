@@ -64,7 +64,7 @@ def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool =
 
 
 def format_fencing_action(action: str) -> str:
-    """Return the text for a fencing action.
+    """Return the display name of a fencing action.
 
     >>> format_fencing_action("off"), format_fencing_action("reboot")
     ('turning off', 'reboot')

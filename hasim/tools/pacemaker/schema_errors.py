@@ -19,7 +19,7 @@ Fault = list[tuple[Element | None, str]]
 
 
 def format_schema_errors(cib: Cib) -> list[str]:
-    """Return the lines about the first error; an empty list if none is found."""
+    """Return the lines about the first error, or an empty list if none is found."""
     schema = CibSchema(cib.root.get("validate-with") or "")
     for section in (cib.resources, cib.constraints):
         for element in section.walk():

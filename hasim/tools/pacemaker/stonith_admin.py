@@ -75,7 +75,7 @@ _USAGE, _NOT_CONNECTED, _NO_DEVICE, _TIMED_OUT = 64, 102, 105, 124
 
 @tool_program(TOOL)
 def stonith_admin(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line."""
+    """Run the last command given on the command line."""
     command = next((name for name, _ in reversed(parsed.given) if name in (*_COMMANDS, *_WITHOUT_FENCER)), "")
     if not command:
         context.err(TOOL.usage)
@@ -101,7 +101,7 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 def _print_counted(
     context: ProgramContext, parsed: ParsedArgs, names: list[str], noun: str, title: str, *, item: str = "device"
 ) -> int:
-    """Print a list and its length. In XML output each line is an element ``item`` with the name `item`."""
+    """Print a list and its length. In XML output, each line is an ``item`` element named by `item`."""
     for name in names:
         context.out(f"{name}\n")
     context.out(f"{len(names)} {noun}{'' if len(names) == 1 else 's'} found\n")
@@ -138,7 +138,7 @@ def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _query_agent(context: ProgramContext, parsed: ParsedArgs, missing: str, say: Callable[[str], None]) -> int:
-    """Answer a query about a fence agent: fails for an unknown one; the texts of known ones are not included here."""
+    """Answer a query about a fence agent. Unknown agents fail, and the metadata of known agents is not bundled."""
     agent = parsed.get("agent")
     if not agent:
         return context.fail(f"Please specify an agent to query using -a,--agent [value]\n{TOOL.usage}", _USAGE)

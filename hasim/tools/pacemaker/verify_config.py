@@ -69,11 +69,11 @@ _OPTIONS: dict[str, Callable[[str], bool]] = {
     "node-health-red": _is_score,
     "placement-strategy": _make_choice_check("default", "utilization", "minimal", "balanced"),
 }
-"""The scheduler's options with the check of their values, in the order in which they are checked."""
+"""The scheduler options and their validators, in the order in which they are checked."""
 
 
 def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
-    """Return the lines about a configuration, and crm_verify's exit status: 0 or 78."""
+    """Return crm_verify's messages for a configuration and its exit status (0 or 78)."""
     grammar = format_schema_errors(cib)
     errors = [*grammar, *find_schema_violations(cib, shape=not grammar)]
     if errors:
@@ -125,7 +125,7 @@ def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
 
 
 def _get_properties(cib: Cib) -> dict[str, str]:
-    """Return the cluster properties; if several sets have the same one, the first counts."""
+    """Return the cluster properties. If a property is in several sets, the first takes precedence."""
     options: dict[str, str] = {}
     for nvset in cib.crm_config.all("cluster_property_set"):
         for pair in nvset.all("nvpair"):

@@ -14,7 +14,7 @@ from hasim.cib.value_parsing import parse_boolean
 from hasim.core.scheduler.unpack.resources import MOST_INSTANCES
 
 Issue = tuple[str, str, str]
-"""The function of Pacemaker that logs it, the level, the text."""
+"""An issue as (Pacemaker function that logs it, severity, message)."""
 ROLES = ("stopped", "started", "promoted", "unpromoted", "master", "slave")
 _TIME = re.compile(r"\s*\d+\s*(us|usec|ms|msec|s|sec|m|min|h|hr)?|P.*", re.I)
 _NUMBER = re.compile(r"[+-]?\d+")
@@ -104,7 +104,7 @@ class _MetaValidator:
             raise CibError(f"clone {resource.id}: clone-max is {instances}, more than {MOST_INSTANCES}")
         first = list(self.check_children(resource, passed, ":0"))
         yield from first
-        if first:  # if the first instance has no findings, the others have none either
+        if first:  # If the first instance has no issues, neither do the others.
             for number in range(1, instances):
                 yield from self.check_children(resource, passed, f":{number}")
 

@@ -1,4 +1,4 @@
-"""Parses the words of a command line: `name=value` words, and keywords that begin a group of words."""
+"""Parse `name=value` arguments and the keywords that group them."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from hasim.tools.pcs.errors import PcsUsageError
 
 
 def split_option(word: str, *, allow_empty: bool = True) -> tuple[str, str]:
-    """Split a word `name=value`; raises PcsUsageError if it has another form."""
+    """Split a `name=value` argument. Raises PcsUsageError if it is malformed."""
     if "=" not in word:
         raise PcsUsageError(f"missing value of '{word}' option")
     name, value = word.split("=", 1)
@@ -35,7 +35,7 @@ def parse_option_pairs(words: Sequence[str]) -> list[tuple[str, str]]:
 
 
 def parse_allowed_assignments(words: Sequence[str], allowed: Collection[str]) -> dict[str, str]:
-    """Like `parse_assignments`, but PcsUsageError if a name is not among the allowed ones."""
+    """Parse arguments like `parse_assignments`, and raise PcsUsageError if a name is not in `allowed`."""
     assignments = parse_assignments(words)
     unknown = sorted(set(assignments) - set(allowed))
     if unknown:

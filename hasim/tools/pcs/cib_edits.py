@@ -1,6 +1,6 @@
-"""Edits the CIB as pcs does: sets of name/value pairs, and elements found by their id.
+"""Edit attribute sets and elements in the CIB as pcs does.
 
-pcs never deletes a set, even an empty one: users whom ACLs allow to write values may not be allowed to write sets.
+pcs never deletes a set, even an empty one, because ACLs may allow a user to write values but not to create sets.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def replace_child(element: Element, old: Element, new: Element | None) -> Elemen
 
 
 def get_value(element: Element, tag: str, name: str) -> str:
-    """Return the value that the element's sets with this tag have for a name; empty if there is none."""
+    """Return the value of `name` in the element's attribute sets with the given tag, or an empty string."""
     pairs = (pair for nvset in element.all(tag) for pair in nvset.all("nvpair") if pair.get("name") == name)
     return next((text for pair in pairs if (text := pair.get("value"))), "")
 
@@ -60,7 +60,7 @@ def _set(attributes: Element, pairs: Pairs) -> Element:
 def set_values_in_first_set(
     cib: Cib, holder: Element, tag: str, pairs: Iterable[tuple[str, str]], set_id: str = ""
 ) -> Cib:
-    """Like `set_values`, but as newer commands of pcs do it: pairs sorted by name, a new set before other children."""
+    """Write values like `set_values`, but sort them by name and insert a new set first, as newer pcs commands do."""
     used = collect_used_ids(cib)
     present = holder.first(tag)
     attributes = update_nvset(

@@ -1,4 +1,4 @@
-"""The registry of pcs commands: one definition of each serves parsing, its options, its help and completion."""
+"""The registry of pcs commands, which is used for parsing, option checking, help, and completion."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ Function = Callable[["Invocation", list[str]], None]
 
 @dataclass(frozen=True, slots=True)
 class PcsCommand:
-    """One command of pcs.
+    """A pcs command.
 
-    `path` are the words that name it, `arguments` describes what follows them, `options` are the ones that it accepts.
+    `path` holds the words of its name, `arguments` describes its arguments, and `options` lists the accepted options.
     """
 
     path: tuple[str, ...]
@@ -32,7 +32,7 @@ class PcsCommand:
     options: tuple[str, ...]
     function: Function
     modelled: bool = True
-    """False for a command that the real pcs has and that is refused here."""
+    """False for a real pcs command that is not simulated."""
 
 
 _commands: dict[PcsRelease, dict[tuple[str, ...], PcsCommand]] = {release: {} for release in PcsRelease}
@@ -97,7 +97,7 @@ NOUNS: dict[str, tuple[str, ...]] = {
     "acl": ("settings.acl",),
     "alert": ("settings.alert",),
 }
-"""Noun (the first word after `pcs`) -> the modules that define its commands; they are imported at its first use."""
+"""Maps each top-level pcs command to the modules that define its subcommands, which are imported on first use."""
 NOT_MODELLED = ("booth", "dr")
 
 
@@ -109,11 +109,11 @@ def command(
     default_of: str | None = None,
     only: Collection[PcsRelease] = (),
 ) -> Callable[[Function], Function]:
-    """Decorator: register the function as the command of these words. The first paragraph of its docstring is the help.
+    """Return a decorator that registers a command. The first paragraph of the function's docstring is the help text.
 
-    The last word may list alternatives (`a|b`). If only the words of `default_of` are typed, this command is meant.
-    A command belongs to every release that does not lack it (see `PcsRelease.lacks`), unless `only` names releases;
-    in those it overrides a general command of the same name.
+    The last word of the path may list alternatives (`a|b`). `default_of` makes this the default subcommand of that
+    path. A command is available in every release that does not lack it (see `PcsRelease.lacks`). If `only` lists
+    releases, it is available only in those, where it overrides a general command of the same name.
     """
 
     def register(function: Function) -> Function:
@@ -137,7 +137,7 @@ def _add(entry: PcsCommand, only: Collection[PcsRelease] = (), default_of: str |
 
 
 def register_deprecated(path: str, newer: str) -> None:
-    """Register the name that a command has in 0.9 (`a|b`: alternatives); 0.11 warns about it and 0.12 rejects it."""
+    """Register a command's name in pcs 0.9 (`a|b` for alternatives), which 0.11 deprecates and 0.12 rejects."""
     meant = _commands[PcsRelease.V0_11][tuple(newer.split())]
 
     def run_it(run: Invocation, words: list[str]) -> None:
@@ -151,9 +151,9 @@ def register_deprecated(path: str, newer: str) -> None:
 
 
 def register_unsupported(path: str, help: str, options: str = "") -> None:
-    """Register a command of the real pcs that is not modelled and is refused (`a|b`: alternatives of the last word).
+    """Register a real pcs command that is not simulated. The last word may list alternatives (`a|b`).
 
-    `options` are those that the real pcs accepts for it; any other is rejected with its own message.
+    `options` lists the options that the real pcs accepts for it. Other options get the usual pcs error message.
     """
     *head, last = path.split()
     for name in last.split("|"):
@@ -185,7 +185,7 @@ def list_commands(noun: str, release: PcsRelease = PcsRelease.V0_11) -> list[Pcs
 def find_command(words: Sequence[str], release: PcsRelease = PcsRelease.V0_11) -> tuple[PcsCommand | None, list[str]]:
     """Return the command that the words begin with, and the words after it.
 
-    If there is no such command: None, and the words from the beginning that do lead to some command.
+    If no command matches, return None and the longest prefix of the words that can start a command.
     """
     commands = _load(words[0] if words else "", release)
     path: tuple[str, ...] = ()
@@ -204,7 +204,7 @@ def find_command(words: Sequence[str], release: PcsRelease = PcsRelease.V0_11) -
 
 
 def list_next_words(words: Sequence[str], release: PcsRelease) -> dict[str, str]:
-    """Return the words that can follow these on the way to a command (word -> help); empty if there are none."""
+    """Return the subcommands that can follow `words`, mapped to their help text."""
     if not words:
         return dict.fromkeys(list_nouns(release), "")
     next_words: dict[str, str] = {}
@@ -236,7 +236,7 @@ _ABOUT = {
 
 
 def format_main_usage(release: PcsRelease) -> str:
-    """Return the usage of pcs itself."""
+    """Return the top-level usage text of pcs."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
     lines += ["Commands:", *(f"    {noun:<12}{_ABOUT[noun]}" for noun in list_nouns(release)), "", "Options:"]
     for option in list_options(release):
@@ -246,7 +246,7 @@ def format_main_usage(release: PcsRelease) -> str:
 
 
 def format_usage(path: Sequence[str], release: PcsRelease) -> str:
-    """Return the usage of all commands that begin with these words; if there are none, of all commands of the noun."""
+    """Return the usage of the commands that start with `path`, falling back to all commands of its first word."""
     commands = list_commands(path[0], release)
     chosen = [command for command in commands if command.path[: len(path)] == tuple(path)] or commands
     title = " ".join(path) if len(path) > 1 and chosen and len(chosen) < len(commands) else path[0]

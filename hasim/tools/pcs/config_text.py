@@ -1,4 +1,4 @@
-"""Resources, bundles and attribute sets as the text that `pcs ... config` prints."""
+"""Format resources, bundles, and attribute sets for `pcs ... config`."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Texts = Callable[[Iterable[tuple[str, str]]], list[str]]
 
 
 def find_container(bundle: Element) -> Element | None:
-    """Return the element with the container options (docker, podman or rkt); None for another container type."""
+    """Return the element with the container options (docker, podman or rkt), or None for another container type."""
     return next(iter(bundle.all(*_CONTAINERS)), None)
 
 
@@ -131,13 +131,13 @@ def format_nvset(
 
 
 def _format_first_set(element: Element, tag: str, label: str) -> list[str]:
-    """Return the lines for the element's first set with this tag; none if it has no values."""
+    """Format the element's first attribute set with the given tag. Return no lines if it is empty."""
     nvset = element.first(tag)
     return format_nvset(label, nvset) if nvset is not None and nvset.all("nvpair") else []
 
 
 def _convert_master(master: Element) -> Element:
-    """Return an element `master`, the older form of a promotable clone, as a clone with `promotable=true`."""
+    """Convert a legacy `master` element to a clone with `promotable=true`."""
     pair = Element("nvpair", {"name": "promotable", "value": "true"})
     present = master.first("meta_attributes")
     if present is None:

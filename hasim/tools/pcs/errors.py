@@ -6,11 +6,11 @@ CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"
 
 
 class PcsError(Exception):
-    """The command fails with this message, which is printed after `Error: `; the exit status is 1."""
+    """Raised when a command fails. The message is printed after `Error: `, and the exit status is 1."""
 
 
 class PcsExit(Exception):
-    """The command ends here, after all its messages were written. `status` is its exit status."""
+    """Raised to exit with `status` after all messages have been printed."""
 
     def __init__(self, status: int = 1) -> None:
         super().__init__(status)
@@ -18,9 +18,10 @@ class PcsExit(Exception):
 
 
 class PcsUsageError(Exception):
-    """The words of a command are wrong.
+    """Raised when a command's arguments are invalid.
 
-    Without a message, the usage of the command is printed; with one, the message (and a hint) instead, or `both`.
+    Without a message, the command's usage is printed. Otherwise, the message and any hint are printed instead, or in
+    addition if `both` is true.
     """
 
     def __init__(self, message: str = "", hint: str = "", *, both: bool = False) -> None:

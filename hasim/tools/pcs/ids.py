@@ -31,7 +31,7 @@ def _list_guest_names(cib: Cib) -> set[str]:
 
 
 def make_unique_id(wanted: str, used: Collection[str]) -> str:
-    """Return the wanted id; with a number appended if it is taken."""
+    """Return `wanted`, with a number appended if it is already in use."""
     candidate, number = wanted, 1
     while candidate in used:
         candidate = f"{wanted}-{number}"
@@ -40,7 +40,7 @@ def make_unique_id(wanted: str, used: Collection[str]) -> str:
 
 
 def find_id_error(text: str, description: str = "id") -> str:
-    """Return why a string is not a valid id; empty if it is one."""
+    """Return why a string is not a valid ID, or an empty string if it is valid."""
     if not text:
         return f"{description} cannot be empty"
     if _NOT_FIRST.match(text[0]):
@@ -56,5 +56,5 @@ def sanitize_id(text: str) -> str:
 
 
 def make_child_id(parent: Element, name: str, used: Collection[str]) -> str:
-    """Return a free id for a child of an element."""
+    """Return an unused ID for a child of an element."""
     return make_unique_id(sanitize_id(f"{parent.id or parent.tag}-{name}"), used)

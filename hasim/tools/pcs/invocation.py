@@ -51,9 +51,9 @@ def format_quoted_list(words: Collection[str], separator: str = ", ") -> str:
 
 @dataclass
 class Invocation:
-    """One run of pcs, which every command function receives.
+    """The state of one pcs invocation, which is passed to every command function.
 
-    `options` maps the name of each given option to its value. `failed` tells whether an error was reported.
+    `options` maps the name of each given option to its value. `failed` is true once an error has been reported.
     """
 
     context: ProgramContext
@@ -87,14 +87,14 @@ class Invocation:
 
     @property
     def cib(self) -> Cib:
-        """The current CIB; raises PcsError if the cluster does not answer."""
+        """The current CIB. Raises PcsError if the cluster does not answer."""
         try:
             return self.context.cluster.query()
         except NotConnectedError as error:
             raise PcsError(_format_cib_error(error)) from error
 
     def store(self, cib: Cib) -> None:
-        """Store a changed CIB; raises PcsError if it violates the schema or the cluster does not answer."""
+        """Store a changed CIB. Raises PcsError if it violates the schema or the cluster does not answer."""
         if find_schema_violations(cib) or has_unknown_attributes(cib):
             raise PcsError(f"Unable to update cib\n{_number_lines(bump_version(self.cib, cib))}\n{_REFUSED}\n\n")
         try:
@@ -107,7 +107,7 @@ class Invocation:
         self.context.out(text + "\n")
 
     def err(self, text: str, end: str = "\n") -> None:
-        """Write a message. Since 0.11 all go to standard error; before, only errors do."""
+        """Write a message to standard error. Before 0.11, only errors go there."""
         is_output = self.release is PcsRelease.V0_9 and not text.startswith("Error: ")
         (self.context.out if is_output else self.context.err)(text + end)
 
@@ -148,7 +148,7 @@ class Invocation:
         return _tolerant.get()
 
     def report_unknown(self, text: str) -> None:
-        """Report something that the software installed here does not know, unless a real cluster has accepted it."""
+        """Report an unknown agent or option, unless `tolerate_unknown_agents` is in effect."""
         if not self.is_tolerant:
             self.error_unless_forced(text)
 

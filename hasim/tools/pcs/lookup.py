@@ -1,4 +1,4 @@
-"""Finds resources and their containers in a configuration, and describes missing elements as pcs does."""
+"""Find resources and their containers in a configuration, and describe missing elements as pcs does."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ _CLONES = ("clone", "master")
 
 
 def find_resource(cib: Cib, id: str, *tags: str) -> Element | None:
-    """Return the resource with this id and one of these tags; None if there is none."""
+    """Return the resource with this id and one of these tags, or None if there is none."""
     return next((candidate for candidate in cib.resources.walk() if candidate.tag in tags and candidate.id == id), None)
 
 
 def find_any_resource(cib: Cib, id: str) -> Element | None:
-    """Return the resource with this id; None if there is none."""
+    """Return the resource with this id, or None if there is none."""
     return find_resource(cib, id, *RESOURCE_TAGS)
 
 
 def find_parent(cib: Cib, element: Element) -> Element | None:
-    """Return the resource that directly contains this one; None if there is none."""
+    """Return the resource that directly contains this one, or None if there is none."""
     for candidate in cib.resources.walk():
         if candidate.tag in RESOURCE_TAGS and any(child is element for child in candidate.children):
             return candidate
@@ -39,12 +39,12 @@ def _find_ancestor(cib: Cib, element: Element, tags: tuple[str, ...]) -> Element
 
 
 def find_parent_clone(cib: Cib, element: Element) -> Element | None:
-    """Return the clone that contains the resource, directly or in a group; None if there is none."""
+    """Return the clone that contains the resource, directly or in a group, or None if there is none."""
     return _find_ancestor(cib, element, _CLONES)
 
 
 def find_parent_bundle(cib: Cib, element: Element) -> Element | None:
-    """Return the bundle that contains the resource; None if there is none."""
+    """Return the bundle that contains the resource, or None if there is none."""
     return _find_ancestor(cib, element, ("bundle",))
 
 
@@ -54,9 +54,9 @@ def list_members(element: Element) -> list[Element]:
 
 
 def find_node(cib: Cib, name: str) -> Element | None:
-    """Return the node with this name; None if there is none.
+    """Return the node with the given name, or None.
 
-    Of a remote or guest node that the nodes section does not have yet, it is the element that belongs there.
+    For a remote or guest node that is not in the nodes section yet, return a new element for that section.
     """
     known = next((entry for entry in cib.nodes.all("node") if entry.get("uname") == name), None)
     if known is None and any(
@@ -68,7 +68,7 @@ def find_node(cib: Cib, name: str) -> Element | None:
 
 
 def get_guest_name(primitive: Element) -> str:
-    """Return the guest node that a resource launches; "" if it launches none."""
+    """Return the guest node that a resource launches, or an empty string if it launches none."""
     pairs = (pair for block in primitive.all("meta_attributes") for pair in block.all("nvpair"))
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") == "remote-node"), "")
 
@@ -79,7 +79,7 @@ def describe_tag(tag: str) -> str:
 
 
 def find_defining_element(cib: Cib, id: str) -> Element | None:
-    """Return the element with this id, ignoring references to other elements; None if there is none."""
+    """Return the element with this id, ignoring references to other elements, or None if there is none."""
     names = ("acl_target", "obj_ref", "resource_ref", "role")
     return next(
         (candidate for candidate in cib.configuration.walk() if candidate.id == id and candidate.tag not in names), None
@@ -108,7 +108,7 @@ def has_other_type(cib: Cib, id: str, tags: Collection[str]) -> bool:
 
 
 def format_not_found(cib: Cib, id: str, tags: Collection[str]) -> str:
-    """Return the message for an id that no element has, or only one with another tag."""
+    """Return the error message for an ID that does not exist or belongs to an element of another type."""
     type_names = format_type_names(tags)
     if not has_other_type(cib, id, tags):
         return f"{type_names} '{id}' does not exist"

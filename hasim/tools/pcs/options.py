@@ -1,4 +1,4 @@
-"""All options of pcs. They may stand anywhere on the line; the definition of each command says which it accepts."""
+"""The pcs options. They may appear anywhere on the command line, and each command declares which it accepts."""
 
 from __future__ import annotations
 
@@ -124,7 +124,7 @@ def split_options(arguments: Sequence[str], release: PcsRelease) -> tuple[dict[s
 
 
 def find_negative_numbers(arguments: Sequence[str]) -> list[str]:
-    """Return the words that are negative numbers and look like options; none if the line contains `--`."""
+    """Return the negative numbers that look like options, or an empty list if the command line contains `--`."""
     return [] if "--" in arguments else [arguments[at] for at in _find_number_positions(arguments)]
 
 

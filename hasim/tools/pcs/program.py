@@ -1,4 +1,4 @@
-"""The program `pcs`: it parses the options, finds the command, runs it and returns the exit status."""
+"""The `pcs` entry point, which parses the options and dispatches the command."""
 
 from __future__ import annotations
 
@@ -114,7 +114,7 @@ def _check_options(run: Invocation, command: command_registry.PcsCommand, option
     if "--master" in options and "--promoted" in command.options:
         run.warn_deprecated("Option '--master' is deprecated and has been replaced by option '--promoted' ")
         options["--promoted"] = options.pop("--master")
-    if run.release is PcsRelease.V0_9:  # It ignores the options that a command has no use for.
+    if run.release is PcsRelease.V0_9:  # pcs 0.9 ignores options that a command does not use.
         return
     is_wait_deprecated = command.path[0] == "resource" and command.path[1] not in ("move", "restart")
     if run.release is PcsRelease.V0_12 and "--wait" in options and is_wait_deprecated:
@@ -130,7 +130,7 @@ def _check_options(run: Invocation, command: command_registry.PcsCommand, option
 
 
 def _report_usage_error(context: ProgramContext, command: command_registry.PcsCommand, fault: PcsUsageError) -> int:
-    """Print why the words of a command are wrong, or its usage; return the exit status."""
+    """Print a usage error or the command's usage, and return the exit status."""
     release = PcsRelease.from_dialect(context.dialect)
     if fault.message:
         context.err(f"Error: {fault.message}\n")

@@ -1,4 +1,4 @@
-"""Quotes values in pcs's output where they need it."""
+"""Quote values in pcs output where necessary."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 
 def quote_if_needed(text: str, characters: str) -> str:
-    """Return the text in quotes if it contains any of the characters; in single quotes if it contains double ones."""
+    """Quote text that contains any of `characters`, using single quotes if it contains double quotes."""
     if not set(characters) & set(text):
         return text
     if '"' not in text:
@@ -17,5 +17,5 @@ def quote_if_needed(text: str, characters: str) -> str:
 
 
 def format_pairs(pairs: Iterable[tuple[str, str]]) -> list[str]:
-    """`name=value` texts, quoted where they contain a space or an equals sign."""
+    """Format pairs as `name=value`, quoting the parts that contain a space or an equals sign."""
     return [f"{quote_if_needed(name, '= ')}={quote_if_needed(value, '= ')}" for name, value in pairs]

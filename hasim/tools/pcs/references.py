@@ -1,4 +1,4 @@
-"""Finds and removes what refers to a resource: constraints, resource sets, tags and fencing levels."""
+"""Find and remove references to a resource in constraints, resource sets, tags, and fencing levels."""
 
 from __future__ import annotations
 

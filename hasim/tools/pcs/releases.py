@@ -1,4 +1,4 @@
-"""The releases of pcs, and the spellings that each of them lacks."""
+"""The simulated pcs releases, and the command spellings that each one lacks."""
 
 from __future__ import annotations
 

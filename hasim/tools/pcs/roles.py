@@ -1,4 +1,4 @@
-"""Names of roles: Master and Slave are the older names of Promoted and Unpromoted, which schemas before 3.7 require."""
+"""Convert between the role names Promoted and Unpromoted and the legacy Master and Slave (schemas before 3.7)."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ def format_attribute_value(name: str, value: str) -> str:
 
 
 def get_schema_role(cib: Cib, role: str) -> str:
-    """Return the name of a role that the schema of this CIB has."""
+    """Return the name that the CIB's schema uses for a role."""
     return modernize_role(role) if get_schema_version(cib) >= (3, 7) else _OLDER.get(role, role)
 
 
 def get_schema_version(cib: Cib) -> tuple[int, int]:
-    """Return the version of the schema that a CIB names; (0, 0) if it names none with a number."""
+    """Return the version of a CIB's schema, or (0, 0) if the schema has no version number."""
     major, _, minor = (cib.root.get("validate-with") or "").removeprefix("pacemaker-").partition(".")
     return (int(major), int(minor)) if major.isdigit() and minor.isdigit() else (0, 0)

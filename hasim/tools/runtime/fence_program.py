@@ -100,7 +100,7 @@ def _parse_options(name: str, arguments: Sequence[str]) -> dict[str, str]:
 
 
 def _find_target(host: MachineHost, name: str, plug: str, parameters: dict[str, str]) -> str:
-    """Return the node that a plug or a BMC's address stands for, according to the configured fence devices."""
+    """Return the node that a plug or BMC address refers to, according to the configured fence devices."""
     if plug in host.sim.nodes:
         return plug
     for device in list_configured_devices(host.sim, host.node):

@@ -32,13 +32,13 @@ class LiveClusterConnection(LiveCluster):
 
 @dataclass(kw_only=True)
 class NodeContext(MachineContext):
-    """The context of a program on a simulated machine whose `Simulation` also holds the cluster software."""
+    """The context of a program on a simulated machine that has the cluster software."""
 
     sim: Simulation
 
 
 def require_node_context(context: ProgramContext) -> NodeContext:
-    """Return the context as a `NodeContext`; TypeError if the program runs on a plain CIB file."""
+    """Return the context as a `NodeContext`. Raises TypeError if the program runs against a CIB file."""
     if not isinstance(context, NodeContext):
         raise TypeError("this program needs a simulated node")
     return context

@@ -80,7 +80,7 @@ def _build_request(provider: str, type_: str, action: str, environment: Mapping[
 
 
 def _query_status(host: MachineHost, agent: ResourceAgent, request: OperationRequest) -> int:
-    """Return the status of a monitor from the machine alone, as a model's own monitor may need the cluster."""
+    """Return the monitor status from the machine state alone, because the agent's own monitor may need the cluster."""
     machine = host.sim.machines[host.node]
     parameters = {**request.parameters, "#id": request.resource, "#type": request.type}
     if agent.in_executor or not agent.is_running(machine, parameters):
@@ -89,7 +89,7 @@ def _query_status(host: MachineHost, agent: ResourceAgent, request: OperationReq
 
 
 def _render_metadata(name: str, agent: ResourceAgent | None) -> str:
-    """Return OCF metadata with the names, flags and advised values of an agent. hasim has no descriptions."""
+    """Return an agent's OCF metadata with names, flags, and recommended values, but without descriptions."""
     known = get_packaged_agent(name)
     if known is None:
         raise Unsupported(f"the metadata of the agent {name}")

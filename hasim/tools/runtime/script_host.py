@@ -1,4 +1,4 @@
-"""Runs the shell script of a resource agent while the rest of the cluster goes on.
+"""Run the shell script of a resource agent concurrently with the rest of the simulation.
 
 An event handler cannot block, and a suspended interpreter cannot be stored in an immutable world. A script that waits
 is therefore abandoned and later run again from its start. A journal of its effects lets the second run skip what has
@@ -32,9 +32,9 @@ from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_
 T = TypeVar("T")
 
 _STEPS_PER_RUN = 300_000
-"""The budget of one run, which is enough for about 2,000 commands."""
+"""The execution budget for one run, which is enough for about 2,000 commands."""
 _STEPS_PER_ACTION = 3_000_000
-"""The budget of all runs of one action."""
+"""The total execution budget for all runs of one action."""
 _FIRST_POLL_MS, _LAST_POLL_MS = 50, 1000
 _WORKING_DIRECTORY = "/var/lib/pacemaker/cores"
 _EXEC_FAILED = f"{EXIT_REASON_PREFIX}Child process was unable to execute file\n"
@@ -43,7 +43,7 @@ _ENDLESS = "not simulated by hasim: a script that runs this many commands; treat
 _WRAPPERS = frozenset(["bash", "env", "nohup", "service", "sh", "sleep", "su", "sudo", "timeout", "xargs"])
 """Programs that only wait or run other commands. They are run again, and those commands are journaled."""
 _NETWORK_CLIENTS = frozenset(["curl", "ping", "scp", "ssh", "wget"])
-"""Programs whose waits can be postponed to their end, because they have their result before they wait."""
+"""Programs whose waits can be deferred until they exit, because their result is known before they wait."""
 _LOCAL_PROGRAMS = _WRAPPERS | frozenset({
     "[", "awk", "basename", "cat", "chmod", "chown", "cmp", "cp", "cut", "diff", "dirname", "echo", "egrep", "expr",
     "false", "fgrep", "gawk", "grep", "head", "hostname", "id", "ip", "kill", "ln", "logger", "ls", "mkdir", "mv",
@@ -54,7 +54,7 @@ _LOCAL_PROGRAMS = _WRAPPERS | frozenset({
 
 
 class _Entry(NamedTuple):
-    """An effect's result or exception, with the files and the time in ms after it."""
+    """A journal entry: an effect's result or exception, and the files and time (ms) after it."""
 
     label: str
     value: Any
@@ -66,8 +66,8 @@ class _Entry(NamedTuple):
 class _Continuation(NamedTuple):
     """The journal of a waiting script and its remaining steps.
 
-    ``polls`` is 0 if the script sleeps. Otherwise it counts the attempts to finish a systemctl command, which has had
-    the ``unfinished`` effects.
+    ``polls`` is 0 if the script sleeps. Otherwise it counts the attempts to finish a systemctl command, whose effects
+    so far are in ``unfinished``.
     """
 
     entries: tuple[_Entry, ...]
@@ -77,7 +77,7 @@ class _Continuation(NamedTuple):
 
 
 class _Suspended(Exception):
-    """The script waits for ``delay`` ms, or without a delay for systemd."""
+    """Raised to suspend the script for ``delay`` ms or, without a delay, until systemd is ready."""
 
     def __init__(self, delay: int | None = None) -> None:
         super().__init__(delay)
@@ -101,7 +101,7 @@ class _Journal:
         self.entries.append(_Entry(label, value, error, self.sim.machines[self.node].files, self.sim.time))
 
     def run_once(self, label: str, effect: Callable[[], T]) -> T:
-        """Return the recorded result of the next effect, or carry it out and record it."""
+        """Return the recorded result of the next effect, or execute and record it."""
         if not self.is_replaying:
             try:
                 self.append(label, effect())
@@ -196,7 +196,7 @@ class _ScriptHost(MachineHost):
             self.run.journal.run_once("sleep", lambda: None)
 
     def run_text(self, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
-        # Refusals must end the whole action; the script would take them for an ordinary exit status.
+        # An unsupported command must abort the whole action, or the script would treat it as an ordinary failure.
         return ShellInterpreter(_ScriptHost(self.sim, node, self.run), state).run_script(text, streams)
 
     def create_context(self, **fields: Any) -> NodeContext:

@@ -21,7 +21,7 @@ from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import LoginShell, PowerState
 from hasim.linux.network.reachability import ConnectFailure
 from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
-from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the base system's programs known)
+from hasim.linux.programs import module_index as _table  # noqa: F401 (registers the base system's programs)
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
 from hasim.linux.services.exec_lines import UnitCommand
@@ -50,27 +50,27 @@ _TOOL = 0.03
 
 
 def get_startup_latency(program: str) -> float:
-    """Return seconds from typing a program's name to its first effect."""
+    """Return the delay in seconds between starting a program and its first effect."""
     if program in _SECONDS:
         return _SECONDS[program]
     return _TOOL if program.startswith(_PREFIXES) else 0.0
 
 
 def get_exit_latency(program: str) -> float:
-    """Return seconds from a program's last effect until its command has returned."""
+    """Return the delay in seconds between a program's last effect and its exit."""
     return _ENDING.get(program, 0.0)
 
 
 REFUSED = 3
-"""The exit status of a command that uses something which is not modelled."""
+"""The exit status of a command that uses a feature that is not simulated."""
 UNUSABLE = 78
-"""The exit status of a tool that gets a configuration which no cluster could use."""
+"""The exit status of a tool that is given an unusable configuration."""
 CONNECTION_LOST = 255
 INTERRUPTED = 130
 _PROGRAM = 150
-"""The cost of running a program, in steps of the input's budget."""
+"""The execution budget cost of running a program."""
 _CLUSTER_TOOL = 2_000
-"""The additional cost of a cluster tool."""
+"""The additional execution budget cost of running a cluster tool."""
 _SHOWN = 10
 """The cost per printed character, so that a command with huge output is interrupted."""
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin"
@@ -120,10 +120,10 @@ class CommandResult:
 
 
 def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None) -> CommandResult:
-    """Run a command line in the node's login shell until it ends; simulated time passes meanwhile.
+    """Run a command line in a node's login shell, advancing simulated time until it exits.
 
-    With a terminal, the line also ends when a program waits for more replies than the terminal has.
-    ValueError if there is no such node. A node that is off cannot be reached, as by ssh.
+    With a terminal, the command also stops when a program needs more replies than the terminal holds. A node that is
+    off is unreachable, as with ssh. Raises ValueError if the node does not exist.
     """
     if node not in sim.machines:
         raise ValueError(f"unknown node {node!r}; choose from: {', '.join(sim.machines)}")
@@ -221,7 +221,7 @@ def run_text(
 ) -> int:
     """Run shell text with the given state and streams, on a machine that is on; return the exit status.
 
-    If the text uses something that is not modelled, or a configuration that no cluster could use, it ends with a
+    If the text uses something that is not modeled, or a configuration that no cluster could use, it ends with a
     message and the exit status `REFUSED` or `UNUSABLE`.
     """
     shell = ShellInterpreter(MachineHost(sim, node), state)
@@ -246,15 +246,15 @@ def run_text(
 
 
 def describe_refusal(refusal: Exception) -> str:
-    """Return the one-line message for something that is not modelled or not usable."""
+    """Return the one-line message for an unsupported feature or an unusable configuration."""
     text = " ".join(str(refusal).split())
     return text if isinstance(refusal, CibError) else f"not simulated by hasim: {text}"
 
 
 def write_file(sim: Simulation, node: str, path: str, text: str) -> None:
-    """Write a file as an editor saves it, making its directory if it is missing.
+    """Write a file as an editor would, creating its directory if necessary.
 
-    ValueError with a message of one line if there is no such node, if it is off, or if the file cannot be written.
+    Raises ValueError with a one-line message if the node does not exist or is off, or if the file cannot be written.
     """
     if node not in sim.machines:
         raise ValueError(f"unknown node {node!r}; choose from: {', '.join(sim.machines)}")
@@ -292,7 +292,7 @@ def make_login_state(node: str) -> ShellState:
 
 
 def _restore_state(sim: Simulation, node: str, line: str) -> ShellState:
-    """Return the shell state that the machine kept from the last line, with `line` added to the history."""
+    """Return the shell state saved after the previous command, with `line` added to the history."""
     kept = sim.machines[node].shell
     state = make_login_state(node)
     if kept.variables:
@@ -306,7 +306,7 @@ def _restore_state(sim: Simulation, node: str, line: str) -> ShellState:
 
 
 def _save_state(sim: Simulation, node: str, state: ShellState, status: int) -> None:
-    """Keep the shell's state in the machine for the next line."""
+    """Save the shell state on the machine for the next command."""
     kept = LoginShell(
         cwd=state.cwd,
         previous=state.previous,
@@ -335,7 +335,7 @@ class MachineHost:
 
     @property
     def tree(self) -> FileSystem:
-        """The machine's files as they are now."""
+        """The machine's current file system."""
         return self.sim.machines[self.node].files
 
     @property
@@ -348,21 +348,21 @@ class MachineHost:
         return effect()
 
     def mark_nonlocal(self) -> None:
-        """Note that a command depends on more than this machine."""
+        """Record that a command depends on state outside this machine."""
 
     def pause(self, seconds: float) -> None:
-        """Let simulated time pass; raises PowerLostError if the machine is off afterwards."""
+        """Advance simulated time. Raises PowerLostError if the machine is off afterward."""
         self.sim.wait(round(seconds * 1000))
         if not self.sim.machines[self.node].on:
             raise PowerLostError(self.node)
 
     def spend_latency(self, seconds: float) -> None:
-        """Let the time pass that a program needs to start or to exit."""
+        """Advance simulated time by a program's startup or exit latency."""
         if not isinstance(self.sim, _PreviewCluster):
             self.pause(seconds)
 
     def write(self, path: str, text: str, *, append: bool) -> None:
-        """Write to a file; raises OSError if that is impossible."""
+        """Write to a file. Raises OSError if that is impossible."""
         disk = MachineFiles(self.sim, self.node)
         self.run_once(path, partial(disk.append if append else disk.write, path, text))
 
@@ -375,7 +375,7 @@ class MachineHost:
         return explain_missing_command(self.sim.machines[self.node], command)
 
     def run_text(self, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
-        """Run the text of a shell that a program starts, on this or another machine."""
+        """Run shell text in a subshell that a program starts, on this or another machine."""
         return run_text(self.sim, node, text, state, streams)
 
     def execute(
@@ -386,7 +386,7 @@ class MachineHost:
         environment: Mapping[str, str],
         state: ShellState,
     ) -> int:
-        """Run the program at `path`: a file with text as a shell script, an empty one as the registered program."""
+        """Run the file at `path` as a shell script or, if it is empty, as the registered program."""
         real = self.tree.resolve(path)
         text = self.tree.read(real)
         if text:
@@ -439,7 +439,7 @@ class MachineHost:
         environment: Mapping[str, str],
         state: ShellState,
     ) -> int:
-        """Run a script in a shell of its own."""
+        """Run a script in a new shell."""
         try:
             shebang = parse_shebang(text, self.tree)
         except BadInterpreterError as error:
@@ -527,6 +527,7 @@ def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> in
 
 @on(ScriptRequest)
 def _run_agent_script(sim: Simulation, event: ScheduledEvent[ScriptRequest]) -> ScriptRun:
-    from hasim.tools.runtime.script_host import run_agent_script  # It subclasses MachineHost.
+    # Imported here because that module subclasses MachineHost.
+    from hasim.tools.runtime.script_host import run_agent_script
 
     return run_agent_script(sim, event.node, *event.data)

@@ -15,9 +15,9 @@ from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
 MAX_NAMES: Final = 4
-"""Longer lists of names are replaced by their count."""
+"""The maximum number of names to list. Longer lists are replaced by a count."""
 MAX_NAME_LENGTH: Final = 32
-"""Longer names and values are abbreviated."""
+"""The maximum length of a name or value before it is abbreviated."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,7 +23,7 @@ from hasim.views.cluster import ClusterView
 Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
 SAME_CHANGE_MS = 100
-"""Membership events within this time belong to the same change."""
+"""The time window within which membership events belong to the same change."""
 
 
 class MembershipTracker:
@@ -39,7 +39,7 @@ class MembershipTracker:
         return frozenset(self.members.values())
 
     def remove(self, node: str) -> None:
-        """Forget a node that is off."""
+        """Stop tracking a node that is powered off."""
         self.members.pop(node, None)
 
     def classify_change(
@@ -113,10 +113,11 @@ class Caption:
         return translate(f"film.{self.key}", lang, **self.format_fields(context, lang))
 
     def merge(self, other: Caption) -> Caption | None:
-        """Merge with a later caption that says the same about other resources or nodes, or return None."""
+        """Merge with a later caption that differs only in its resources or nodes, or return None."""
         if not self.key or self.key == "promoted" or (self.key, self.values) != (other.key, other.values):
             return None
-        is_link = self.key.startswith(("fault.cut", "fault.heal"))  # Its nodes are a pair, not a list.
+        # The nodes of a link caption are a pair, not a list.
+        is_link = self.key.startswith(("fault.cut", "fault.heal"))
         if self.nodes != other.nodes and (is_link or self.resources != other.resources):
             return None
         resources, nodes = dict.fromkeys((*self.resources, *other.resources)), {*self.nodes, *other.nodes}
@@ -144,7 +145,7 @@ class EventCaptioner:
         self.last_kill: tuple[int, str, str] | None = None
         self.leaving: set[str] = set()
         self.fenced_nodes: set[str] = set()
-        self.rebooting: set[str] = set()  # reset or fenced, and not seen since
+        self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
         self.stopping: set[tuple[str, str]] = set()
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Caption]:
@@ -197,7 +198,7 @@ class EventCaptioner:
     def on_killed(self, record: records.KillRecord) -> Caption | None:
         """Caption a killed process, unless an agent killed it to stop its resource."""
         is_server = record.pid is not None
-        kill = (record.time, record.node, record.process)  # a server has several processes
+        kill = (record.time, record.node, record.process)  # A server has several processes.
         if kill == self.last_kill or (is_server and any(node == record.node for _, node in self.stopping)):
             return None
         self.last_kill = kill
@@ -273,7 +274,7 @@ class EventCaptioner:
         return Caption("fenced", RESULT, (), (target,))
 
     def on_fenced_alive(self, record: records.FencedAliveRecord) -> Caption:
-        """Caption a running node that learns that it was fenced."""
+        """Caption a running node that is notified of its own fencing."""
         return Caption("fenced.alive", RESULT, (), (record.node,))
 
     def on_client(self, record: records.ClientRecord) -> Caption | None:
@@ -321,7 +322,7 @@ class EventCaptioner:
         return "moved" if before.isdisjoint(self.lost_nodes | self.faulty_nodes) else "over"
 
     def _mark_off(self, node: str) -> None:
-        """Track that nothing runs on a node any more."""
+        """Record that a node no longer runs any resources."""
         self.membership.remove(node)
         self.lost_nodes.add(node)
         for nodes in self.running.values():

@@ -24,13 +24,13 @@ from hasim.views.cluster_builder import build_cluster_view
 
 MAX_KEYFRAMES: Final = 8
 MINOR_MERGE_MS: Final = 300
-"""A minor caption shares the keyframe of a neighbor within this much simulated time."""
+"""The simulated time within which a minor caption shares a neighboring keyframe."""
 LONG_GAP_MS: Final = 1000
-"""A stop that takes this long gets its own keyframe. A hint needs a consequence within this time."""
+"""The minimum duration of a stop with its own keyframe, and the maximum delay between a hint and its effect."""
 MERGE_WINDOW_MS: Final = 3000
-"""Similar captions within this much simulated time are merged."""
+"""The simulated time within which similar captions are merged."""
 MAX_SEPARATE_STARTS: Final = 3
-"""More consecutive starts than this share a keyframe."""
+"""The maximum number of consecutive starts that get separate keyframes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,7 +136,7 @@ def _group_by_time(captions: Sequence[Caption]) -> list[Keyframe]:
                 keyframes[-1] = Keyframe((*major, caption))
             else:
                 keyframes.append(Keyframe((caption,)))
-        elif caption.key:  # a stop: shown if it takes long, or once it affects clients
+        elif caption.key:  # Show a stop only if it is slow or affects clients.
             pending_stop = caption
             next_time = captions[index + 1].time if index + 1 < len(captions) else caption.time
             if gap >= MINOR_MERGE_MS and next_time - caption.time >= LONG_GAP_MS and captions[index + 1].key:
@@ -165,13 +165,13 @@ def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
 
 
 STEP_END_MS: Final = 300
-"""A step's last keyframe shows the end of the step if it is within this much simulated time of it."""
+"""The simulated time before the end of a step within which its last keyframe shows the final state."""
 MIN_REPORTED_GAP_MS: Final = 1500
-"""A caption mentions the simulated time since the previous frame if it is at least this long."""
+"""The minimum simulated time since the previous frame that a caption mentions."""
 MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
 """The limits for the duration of a frame. The last applies when clients are served again."""
 MAX_REPLAYED_EVENTS: Final = 600
-"""Limits the replay for one animation to less than a second with 16 nodes."""
+"""The maximum number of events to replay for one animation, which takes under a second with 16 nodes."""
 MAX_ANIMATION_MS: Final = 10_000
 
 
@@ -411,7 +411,7 @@ def _format_frame_text(captions: Sequence[Caption], gap: int, context: CaptionCo
 
 
 def _caption_view_changes(old: ClusterView, new: ClusterView, joined: Collection[str]) -> Iterator[Caption]:
-    """Caption what `new` shows and `old` did not. Quorum is ignored for `joined` nodes, whose votes count later."""
+    """Caption the differences between two views. Quorum is ignored for `joined` nodes, whose votes count later."""
     dead = [
         {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
     ]
@@ -427,7 +427,8 @@ def _caption_view_changes(old: ClusterView, new: ClusterView, joined: Collection
 
 def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
     """Caption each change in the response that the client gets."""
-    seen = narrative.first.client.result if narrative.first.client else ""  # The last request may be older.
+    # The last request may be older than the view.
+    seen = narrative.first.client.result if narrative.first.client else ""
     for record in (record for step in narrative.steps for record in step.records):
         if isinstance(record, ClientRecord) and record.seen != seen:
             seen = record.seen
@@ -435,7 +436,7 @@ def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
 
 
 def _format_events(captions: Sequence[Caption], narrative: Narrative, lang: str) -> Iterator[AnimationEvent]:
-    """Format captions in chronological order. Within a run of one kind, similar ones share the time of the last."""
+    """Format captions in chronological order. Consecutive similar captions share the time of the last one."""
     world = narrative.steps[-1].world
     ordered = sorted((caption for caption in captions if caption.key), key=lambda caption: caption.time)
     for _, run in groupby(ordered, key=lambda caption: caption.key in START_KEYS or caption.key):

@@ -1,4 +1,4 @@
-"""Compose the headline of some steps: one sentence for the cause and one for the result.
+"""Compose a headline for a sequence of steps, with one sentence for the cause and one for the result.
 
 The first sentence selects from the events and keeps their order. The second describes the final state. Clauses are
 added by priority for as long as the headline fits into two lines.
@@ -22,7 +22,7 @@ from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, measure_
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 MAX_SETTINGS: Final = 2
-"""More changes to options and constraints than this are reported only as a count."""
+"""The maximum number of option and constraint changes to describe. Beyond this, only the count is reported."""
 SETTING_KEYS: Final = ("set", "unset", "of.set", "of.unset", "rule.added", "rule.removed", "changed")
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
@@ -102,7 +102,7 @@ def _fit_headline(
         is_simple = len(selected) <= MAX_CLAUSES and longest <= MAX_CLAUSES_PER_SENTENCE
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
 
-    # Of two equal causes the later one counts, because it may have reverted the earlier one.
+    # Prefer the later of two equal causes, because it may have reverted the earlier one.
     ranked = sorted([*results, *reversed(causes)], key=lambda caption: -caption.priority)
     main = [next(item for item in ranked if item in items) for items in (causes, results) if items]
     essential = select_fitting(main, [item for item in ranked if item.priority >= RESULT], fits)
@@ -139,7 +139,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
         if caption.priority == CAUSE:
             priority = STEP if key in (*SETTING_KEYS, "cleaned.on") else CAUSE
         elif caption.resources and down.issuperset(caption.resources):
-            continue  # the connection to a remote node that is off
+            continue  # Skip the connection to a remote node that is off.
         elif key == "fenced.said" and down.issuperset(caption.nodes):
             priority = HINT
         elif key.startswith(REACTION_KEYS):
@@ -157,7 +157,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
 
 
 def _find_combined_key(earlier: Caption, later: Caption) -> str:
-    """Return the key with which the later caption also covers the earlier one, or ""."""
+    """Return the message key that combines two captions, or an empty string."""
     is_same_resource = earlier.resources == later.resources
     is_same_object = is_same_resource and earlier.nodes == later.nodes
     if is_same_object and (earlier.key, later.key) == ("software.stopped", "software.started"):

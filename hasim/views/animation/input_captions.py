@@ -24,7 +24,7 @@ from hasim.views.animation.captions import CAUSE, Caption
 from hasim.views.resource_hierarchy import CONTAINERS
 
 MAX_DESCRIBED_CHANGES: Final = 3
-"""More configuration changes than this are reported only as a count."""
+"""The maximum number of configuration changes to describe. Beyond this, only the count is reported."""
 AUTOMATIC_PROPERTIES: Final = frozenset(
     {"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"}
 )
@@ -48,7 +48,7 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
         if before.machines[name] is not after.machines[name]:
             yield from _caption_machine(name, before.machines[name], after.machines[name], make)
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
-        if name in died:  # already captioned; systemd may restart it
+        if name in died:  # The exit is already captioned, and systemd may restart the service.
             continue
         if (old is None) != (new is None) and after.machines[name].on:
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
@@ -180,7 +180,7 @@ def _caption_option(
         return make(f"maintenance.{'on' if is_true else 'off'}")
     if change.kind is changes.AttributeKind.META and change.name == "target-role":
         if change.new is None and change.old != "Stopped":
-            return None  # the parent's value applies and has its own caption
+            return None  # The parent's value applies and has its own caption.
         return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
     if change.kind is changes.AttributeKind.META and change.name == "is-managed":
         return make("managed" if change.new is None or is_true else "unmanaged.now", resources=(change.owner,))

@@ -28,7 +28,8 @@ class Narrative:
 
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     """Caption all inputs and events of one or more steps."""
-    from hasim.views.animation.input_captions import caption_input  # slow, and not needed for the first view
+    # This import is slow and is not needed for the first view.
+    from hasim.views.animation.input_captions import caption_input
 
     context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
     captioner, world = EventCaptioner(before, context, first), before
@@ -39,11 +40,12 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
         causes = [
             cause
             for cause in causes
-            if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting  # not by the user
+            # Skip restarts that the user did not request.
+            if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting
         ]
         captioner.leaving |= {node for caption in causes if caption.key in SHUTDOWN_KEYS for node in caption.nodes}
         if any(cause.key in ("prefer", "ban", "node.standby.on") for cause in causes):
-            captioner.faulty_nodes.clear()  # What follows is a planned move.
+            captioner.faulty_nodes.clear()  # Any subsequent move is a planned move.
         captions += causes
         captions += captioner.caption_events(step.records, number)
         for count, record in enumerate(step.records, 1):
@@ -51,7 +53,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
                 shutdowns.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, event_count=count))
         world = step.world
     rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
-    if rebooted:  # without the cluster software, or they would have rejoined
+    if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
         captions.append(Caption("up", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
     captions = sorted((_move_to_shutdown(caption, shutdowns) for caption in captions), key=lambda caption: caption.time)
     return Narrative(before, steps, captions, first, build_cluster_view(world), context)

@@ -1,4 +1,4 @@
-"""Describe the state after some steps where it differs from the state before them.
+"""Describe how the state after a sequence of steps differs from the state before it.
 
 Every statement is read from the final state. Events only choose between words, such as "moved" and "failed over".
 """
@@ -26,14 +26,14 @@ PROBLEM_KEYS: Final = ("result.brain", "result.double", "result.blocked", "resul
 """The results that need attention, which take precedence over moves."""
 DAMAGE_KEYS: Final = ("mounted", "torn")
 DAMAGE: Final = CAUSE + 1
-"""The priority of damaged data, which is the main result wherever it occurs."""
+"""The priority of data corruption, which is always the main result."""
 PROMOTED_ROLES: Final = ("Promoted", "Master")
 ResourceStatus = tuple[str, tuple[str, ...]]
 """A message key, "running" or "pending", and the nodes to which it applies."""
 
 
 def list_results(narrative: Narrative) -> list[Caption]:
-    """Return the results in the order in which they came about. Lasting states have the time of the end."""
+    """Return the results in chronological order. Ongoing states are dated at the end of the last step."""
     results = [*_list_promotions(narrative), *_list_resource_results(narrative), *_list_node_results(narrative)]
     damage = {(caption.key, caption.nodes): caption for caption in narrative.captions if caption.key in DAMAGE_KEYS}
     results += [replace(caption, priority=DAMAGE) for caption in damage.values()]
@@ -47,7 +47,7 @@ def list_results(narrative: Narrative) -> list[Caption]:
 
 
 def merge_results(results: Sequence[Caption], *, across_nodes: bool) -> list[Caption]:
-    """Merge the results that say the same about the same nodes, or about any nodes."""
+    """Merge equivalent results for the same nodes or, with `across_nodes`, for any nodes."""
     groups: dict[object, list[Caption]] = {}
     for result in results:
         any_nodes = across_nodes and result.key not in DAMAGE_KEYS
@@ -169,7 +169,8 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
     if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
         yield Caption("up", HINT, nodes=up, time=find_time("up"))
     unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
-    unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}  # These wait.
+    # The resources on these nodes are reported as waiting instead.
+    unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}
     # A running node of another partition is UNCLEAN only from one point of view.
     if absent := tuple(node.name for node in nodes if node.name in unclean and node.quorate is None):
         yield Caption("result.unclean", HINT, nodes=absent, time=narrative.last.time)
@@ -199,7 +200,7 @@ def _has_spare_link(narrative: Narrative) -> bool:
 
 
 def _has_placement_stayed(narrative: Narrative) -> bool:
-    """Return whether resources are running and none of them was started or stopped after a cause that might do so."""
+    """Return whether running resources stayed in place despite an event that could have moved them."""
     keys = {caption.key for caption in narrative.captions}
     could_move = any(
         key.startswith(("fault", "prefer", "ban", "allowed", "cleared", "cleaned", "rule", "node.standby"))
@@ -228,7 +229,7 @@ def describe_client_impact(narrative: Narrative, lang: str) -> str:
 
 
 def _measure_downtime(narrative: Narrative) -> float:
-    """Return the seconds without service, including an outage that the client has not seen end since the last step."""
+    """Return the downtime in seconds, including an outage whose end the client has not observed yet."""
     before, end = narrative.before, narrative.last.time / 1000
     records = [record for step in narrative.steps for record in step.records if isinstance(record, ClientRecord)]
     pending = (event.data for event in (*before.agenda, *before.dormant.values()))

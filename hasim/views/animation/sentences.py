@@ -25,7 +25,7 @@ def measure_width(text: str) -> int:
 def select_fitting(
     required: Iterable[Caption], ranked: Iterable[Caption], fits: Callable[[Sequence[Caption]], bool]
 ) -> list[Caption]:
-    """Return the `required` captions, and each of the `ranked` ones that fits together with those before it."""
+    """Return the `required` captions, plus as many of the `ranked` captions as fit, in rank order."""
     taken = list(required)
     for caption in ranked:
         if caption not in taken and fits([*taken, caption]):
@@ -34,12 +34,12 @@ def select_fitting(
 
 
 def format_sentences(captions: Iterable[Caption], context: CaptionContext, lang: str) -> str:
-    """Format each distinct caption as a sentence of its own."""
+    """Format each distinct caption as a separate sentence."""
     return join_sentences(dict.fromkeys(format_sentence([caption], context, lang) for caption in captions), lang)
 
 
 def format_sentence(captions: Sequence[Caption], context: CaptionContext, lang: str, remark: str = "") -> str:
-    """Join captions into one sentence that does not repeat its subject. `remark` precedes the full stop."""
+    """Join captions into one sentence that does not repeat its subject. `remark` precedes the final period."""
     groups: list[list[str]] = []
     previous = None
     for number, caption in enumerate(captions, 1):

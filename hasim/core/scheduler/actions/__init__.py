@@ -1,1 +1,1 @@
-"""Planning the actions that bring resources to their assigned nodes and roles."""
+"""Schedule the actions that move resources to their assigned nodes and roles."""

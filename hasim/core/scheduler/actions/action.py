@@ -1,4 +1,4 @@
-"""Actions, the edges between them, and relations that have yet to become edges.
+"""Actions, the ordering edges between them, and orderings that have not been applied yet.
 
 Corresponds to `pcmk_action_t` and `order_actions` in Pacemaker.
 """
@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 
 
 class OrderingEdge:
-    """An edge between two actions as one of them stores it: the other action, and the flags of the edge.
+    """An ordering edge as stored by one of its two actions: the other action and the edge flags.
 
-    Each of the two actions has a copy, because the one that comes second may drop or refine the flags.
+    Each action has its own copy, because the "then" action may clear or modify the flags.
     """
 
     __slots__ = ("action", "flags")
@@ -34,7 +34,7 @@ class OrderingEdge:
 
 @dataclass(slots=True, eq=False)
 class Action:
-    """An action that the cluster may have to run. Compared by identity; lists of edges have the oldest edge first."""
+    """An action that the cluster may have to run. Actions compare by identity, and list their edges oldest first."""
 
     id: int
     key: str
@@ -43,42 +43,42 @@ class Action:
     node: Node | None
     flags: int
     interval: int = 0
-    """Milliseconds; 0 for a one-off."""
+    """The interval in milliseconds, or 0 for a non-recurring action."""
     config: Element | None = None
-    """The configured operation, enabled or not."""
+    """The operation's configuration, even if it is disabled."""
     needs: Requires = Requires.NOTHING
     meta: dict[str, str] = field(default_factory=dict)
-    """Options set while planning; they take precedence over the configuration."""
+    """Meta-attributes set during scheduling, which take precedence over the configuration."""
     reason: Reason | None = None
     priority: int = 0
     cancel_task: str = ""
-    """The task of the recurring operation that is cancelled."""
+    """The task of the recurring operation to cancel."""
     required_runnable: int = 0
-    """How many of its predecessors must be runnable (edges with MIN_RUNNABLE); 0 = the action does not count them."""
+    """The minimum number of runnable predecessors among the MIN_RUNNABLE edges, or 0 for no minimum."""
     runnable_count: int = 0
     before: list[OrderingEdge] = field(default_factory=list)
     after: list[OrderingEdge] = field(default_factory=list)
     successors: dict[int, int] = field(default_factory=dict)
-    """The ids of the actions in `after`, each with the flags of all edges to it."""
+    """The combined edge flags for each action in `after`, keyed by action ID."""
 
     @property
     def optional(self) -> bool:
-        """Whether it need not be done."""
+        """Whether the action is optional."""
         return bool(self.flags & OPTIONAL)
 
     @property
     def required(self) -> bool:
-        """Whether it has to be done."""
+        """Whether the action is required."""
         return not self.flags & OPTIONAL
 
     @property
     def runnable(self) -> bool:
-        """Whether it can be done."""
+        """Whether the action is runnable."""
         return bool(self.flags & RUNNABLE)
 
     @property
     def pseudo(self) -> bool:
-        """Whether it is a pseudo-action: a milestone that executes nothing."""
+        """Whether this is a pseudo-action, which serves as an ordering point and executes nothing."""
         return bool(self.flags & PSEUDO)
 
     def __repr__(self) -> str:
@@ -86,7 +86,7 @@ class Action:
 
 
 def connect(first: Action | None, then: Action | None, flags: int) -> bool:
-    """Add an edge; False if an action is missing or there is already an edge with any of these flags."""
+    """Add an ordering edge. Return False if an action is None or an edge with any of these flags exists."""
     if not flags or first is None or then is None:
         return False
     present = first.successors.get(then.id, 0)
@@ -100,7 +100,7 @@ def connect(first: Action | None, then: Action | None, flags: int) -> bool:
 
 @dataclass(slots=True, eq=False)
 class PendingOrdering:
-    """An ordering of one action, or all actions of a resource with one key, before those of another resource."""
+    """An ordering that has not been applied yet. Each side is an action, or a resource and an operation key."""
 
     first_resource: Resource | None
     first_key: str
@@ -123,7 +123,7 @@ def notify_key(resource: str, kind: str, task: str) -> str:
 
 
 def split_key(key: str) -> tuple[str, str, int]:
-    """(resource, task, interval in ms) of an operation key; the task is empty if `key` is not such a key.
+    """Split an operation key into (resource, task, interval in ms). The task is empty for an invalid key.
 
     >>> split_key("db:0_confirmed-post_notify_start_0")
     ('db:0', 'confirmed-post_notify_start', 0)

@@ -1,4 +1,4 @@
-"""Planning the actions of groups, clones and bundles: those of their parts, and the pseudo-actions around them.
+"""Schedule the actions and pseudo-actions of collective resources (groups, clones, and bundles).
 
 Corresponds to `pcmk__create_instance_actions`, `pcmk__group_create_actions` and `pcmk__create_promotable_actions` in
 Pacemaker.
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def create_actions(plan: ActionPlan, resource: Resource) -> None:
-    """Plan all actions of a resource and of its parts."""
+    """Schedule all actions for a resource and its descendants."""
     if isinstance(resource, Primitive):
         create_primitive_actions(plan, resource)
     elif isinstance(resource, Group):
@@ -34,7 +34,7 @@ def create_actions(plan: ActionPlan, resource: Resource) -> None:
 
 
 def get_pseudo_action(plan: ActionPlan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
-    """Return the pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
+    """Return a collective resource's pseudo-action for a task, creating it if necessary."""
     action = plan.get(resource, task, None, optional=optional)
     action.flags |= PSEUDO | (RUNNABLE if runnable else 0)
     return action
@@ -52,7 +52,7 @@ def _create_group_actions(plan: ActionPlan, group: Group) -> None:
 
 @dataclass(slots=True)
 class _InstanceState:
-    """What the instances of a clone are about to do."""
+    """A summary of the actions scheduled for a clone's instances."""
 
     active: bool = False
     starting: bool = False
@@ -80,7 +80,7 @@ def _create_clone_actions(plan: ActionPlan, clone: Clone) -> None:
 
 
 def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action, Action, Action, Action]:
-    """Plan the actions of the instances, and the pseudo-actions start, running, stop and stopped of the whole."""
+    """Schedule the instances' actions and the clone's start, running, stop, and stopped pseudo-actions."""
     state = _InstanceState()
     for child in clone.instances:
         create_actions(plan, child)

@@ -1,4 +1,4 @@
-"""The flags of the actions of groups, clones and bundles, which follow from those of their parts.
+"""Derive the action flags of groups, clones, and bundles from the actions of their children.
 
 Corresponds to `pcmk__collective_action_flags` and `pcmk__group_action_flags` in Pacemaker.
 """
@@ -16,17 +16,17 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
 
 COMPLETES = {"running": "start", "stopped": "stop", "promoted": "promote", "demoted": "demote"}
-"""Pseudo-actions that mark the completion of a task, and that task."""
+"""Maps each completion pseudo-action to the task that it completes."""
 COMPLETION = {task: done for done, task in COMPLETES.items()}
 
 
 def task_of_member(member: Resource, task: str) -> str:
-    """The task of a member behind a task of its group, clone or bundle; for a primitive, ``start`` for ``running``."""
+    """Map a collective resource's task to a member's task, such as ``running`` to ``start`` for a primitive."""
     return COMPLETES.get(task, task) if isinstance(member, Primitive) else task
 
 
 def task_of_instance(action: Action) -> str:
-    """The task of the instances that a clone's action is about; for a notification, the task that it announces."""
+    """Return the instance task for a clone action. For a notification, return the task being notified."""
     task = action.task
     if task in ("notify", "notified"):
         task = action.key.rpartition("_notify_")[2].rpartition("_")[0]
@@ -36,14 +36,14 @@ def task_of_instance(action: Action) -> str:
 
 
 def action_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
-    """The flags of an action; for a group, clone or bundle, those that follow from its parts on `node` (None: all)."""
+    """Return an action's flags. For a collective resource, derive them from its children on `node` (None for all)."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
     return collective_flags(plan, action, node)
 
 
 def collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
-    """The flags that the parts of a group, clone or bundle give its action; some are also cleared in the action."""
+    """Derive a collective action's flags from its children. Some flags are also cleared on the action itself."""
     resource = action.resource
     if isinstance(resource, Group):
         return _group_flags(plan, action, resource, node)
@@ -70,7 +70,7 @@ def _bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node |
 def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
     flags = OPTIONAL | RUNNABLE | PSEUDO
     task = COMPLETES.get(action.task, action.task)
-    for member in group.children:  # all are primitives
+    for member in group.children:  # Group members are always primitives.
         part = plan.newest(member, task, node)
         if part is None:
             if task not in ("stop", "demote"):
@@ -103,7 +103,7 @@ def _flags_of(plan: ActionPlan, action: Action, instances: list[Resource], task:
 
 
 def flags_for_ordering(plan: ActionPlan, action: Action, node: Node | None) -> int:
-    """Return the flags of an action as an ordering with an action on `node` sees them."""
+    """Return the flags of an action for the purpose of ordering it with an action on `node`."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
     flags = collective_flags(plan, action, None)

@@ -1,4 +1,4 @@
-"""Responding to changes of the configuration since operations were run: cancel, clean up, reload or restart.
+"""Handle configuration changes by canceling, cleaning up, reloading, or restarting.
 
 Corresponds to `pcmk__handle_rsc_config_changes` and `pcmk__rsc_agent_changed` in Pacemaker.
 """
@@ -35,17 +35,17 @@ DEFINITION_CHANGE = Reason(ReasonKind.DEFINITION)
 
 
 class DigestComparison(Enum):
-    """How a recorded operation's parameters compare with those it would have now."""
+    """The result of comparing a recorded operation's parameters with the current configuration."""
 
     NONE = auto()
     RESTART = auto()
-    """A change that the agent cannot adopt without a restart."""
+    """A parameter changed that requires a restart."""
     ALL = auto()
-    """A change that may be reloadable, or no digest to compare with."""
+    """A parameter changed that may be reloadable, or no digest was recorded."""
 
 
 def handle_changes(plan: ActionPlan) -> None:
-    """Compare the histories of all nodes that are available or in maintenance with the configuration."""
+    """Check the history of every available or maintenance-mode node for configuration changes."""
     known = _by_recorded_name(plan.cluster)
     histories: dict[Node, list[ResourceHistory]] = {}
     for history in plan.cluster.histories:
@@ -60,7 +60,7 @@ def handle_changes(plan: ActionPlan) -> None:
 
 
 def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
-    """Return the primitives that a history under each name may belong to, in list order."""
+    """Map each history name to the primitives that it may refer to, in list order."""
     by_name: dict[str, list[Primitive]] = {}
     for leaf in cluster.leaves():
         for name in {leaf.id, leaf.history_name or leaf.id}:
@@ -99,7 +99,7 @@ def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operat
     if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
         _cancel(plan, resource, node, operation)
     elif operation.interval_ms > 0 or operation.operation in _CHECKED:
-        if is_addressed_by_host(resource):  # not known before its container is assigned
+        if is_addressed_by_host(resource):  # The address is unknown until the container is assigned.
             plan.deferred.append((resource, node, operation))
         else:
             _check(plan, resource, node, operation)
@@ -111,13 +111,13 @@ def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: History
 
 
 def handle_deferred(plan: ActionPlan) -> None:
-    """Compare the operations that could be compared only after the assignment of resources (`ActionPlan.deferred`)."""
+    """Check the operations whose comparison was deferred until after assignment (`ActionPlan.deferred`)."""
     for resource, node, operation in plan.deferred:
         _check(plan, resource, node, operation)
 
 
 def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: bool) -> None:
-    """Plan the deletion of a resource's history on a node, after its stop there."""
+    """Schedule the deletion of a resource's history on a node, after the resource stops there."""
     if resource.failed or node.unclean or not node.online:
         return
     plan.get(resource, "delete", node, optional=optional)
@@ -133,7 +133,7 @@ def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: Histor
 
 
 def _react_to_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
-    """Respond to a change in the definition of a recorded operation; return whether there was one."""
+    """Handle a change in the definition of a recorded operation, and return whether it changed."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
         values = plan.cluster.options.values
@@ -174,7 +174,7 @@ def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
 
 
 def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
-    """Return how the parameters recorded with an operation compare with those it would have now."""
+    """Compare the parameter digests recorded for an operation with those of the current configuration."""
     values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
@@ -203,7 +203,7 @@ def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEnt
         return False
     values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
     hidden = (operation.other.get("op-secure-params") or "").split()
-    if resource.is_fence_device:  # only the fencer uses these, not the agent
+    if resource.is_fence_device:  # These parameters are used by the fencer, not the agent.
         hidden += [name for name in values if name.startswith("pcmk_")]
     return parameter_digest(values, without=hidden) == secure
 
@@ -216,7 +216,7 @@ def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: i
 
 
 def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
-    """Plan a reload, by which the agent adopts changed parameters without a restart."""
+    """Schedule a reload, which applies changed parameters without a restart."""
     if not resource.managed or resource.failed:
         return
     if resource.start_pending or resource in plan.start_pending:

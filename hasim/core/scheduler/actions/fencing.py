@@ -1,4 +1,4 @@
-"""Planning the fencing and the shutdown of nodes, and ordering other actions around them.
+"""Schedule node fencing and shutdown, and order other actions relative to them.
 
 Corresponds to `pe_fence_op`, `pcmk__order_vs_fence`, `pcmk__new_shutdown_action` and `pcmk__fence_guest` in Pacemaker.
 """
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 def fence_and_shut_down(plan: ActionPlan) -> None:
-    """Plan the fencing of unclean nodes and the shutdown of nodes that requested it, that of the DC last."""
+    """Schedule fencing for unclean nodes and shutdown for nodes that requested it, with the DC last."""
     cluster = plan.cluster
     any_managed = any(leaf.managed for leaf in cluster.leaves())
     dc_down: Action | None = None
@@ -68,7 +68,7 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
 
 
 def _fence_guest(plan: ActionPlan, node: Node) -> None:
-    """Plan the fencing of a guest node: a pseudo-action after the stop of its launcher, which does the work."""
+    """Schedule the fencing of a guest node, as a pseudo-action that follows the stop of its launcher."""
     connection, launcher = node.connection, node.launcher
     stop = plan.newest(launcher, "stop") if launcher is not None else None
     restarts = launcher is not None and plan.newest(launcher, "start") is not None
@@ -81,7 +81,8 @@ def _fence_guest(plan: ActionPlan, node: Node) -> None:
         connect(host_fenced, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
     elif stop is not None:
         connect(stop, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
-    elif connection is not None:  # it may be active after all: its launcher is probed before the connection stops
+    # The guest may still be active, and its launcher is probed before the connection stops.
+    elif connection is not None:
         connect(plan.newest(connection, "stop"), fence, ORDERED)
     _order_around_fencing(plan, node, fence)
 
@@ -98,7 +99,7 @@ def _order_dc_last(
 
 
 def _shutdown(plan: ActionPlan, node: Node) -> Action:
-    """Return the shutdown of a node, after all stops there."""
+    """Return a node's shutdown action, ordered after all stops on that node."""
     action = plan.get(None, "do_shutdown", node, optional=False, key=f"do_shutdown-{node.name}")
     action.meta["op_no_wait"] = "true"
     for stop in reversed(list(plan.actions)):
@@ -129,13 +130,13 @@ def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
 
 
 def _order_ends(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
-    """Make pseudo-actions of the stops and demotes on a fenced node, because the fencing implies them."""
+    """Convert the stops and demotes on a fenced node to pseudo-actions, because fencing implies them."""
     implicit = leaf.needs_fencing or node.is_guest
     top = leaf.top
     for stop in list(plan.find_exact(leaf, operation_key(leaf.id, "stop"), node)):
         stop.flags |= PSEUDO | RUNNABLE
         if implicit:
-            if leaf.bundle is None:  # in a bundle, only the stop of the whole waits
+            if leaf.bundle is None:  # In a bundle, only the collective stop waits for fencing.
                 connect(fence, stop, GUEST_ALLOWED)
             collective = plan.newest(top, "stop")
             if collective is not None:
@@ -150,15 +151,15 @@ def _order_ends(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) ->
 
 
 def priority_fencing_delay(cluster: WorkingSet) -> int:
-    """Return the configured delay in seconds, 0 for none."""
+    """Return priority-fencing-delay in seconds, or 0 if it is not set."""
     return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
 
 
 def delay_for(cluster: WorkingSet, target: Node) -> int:
-    """Seconds by which the fencing of a node is to be delayed.
+    """Return the delay in seconds before fencing a node.
 
-    There is a delay only for a node with the highest priority, only if this partition has no majority of the nodes,
-    and only if the nodes have different priorities.
+    The delay applies only if the target has the highest priority, the node priorities are not all equal, and this
+    partition does not have a majority of the nodes.
     """
     if target.online or target.kind is not NodeKind.CLUSTER:
         return 0
@@ -173,6 +174,6 @@ def delay_for(cluster: WorkingSet, target: Node) -> int:
 
 
 def compute_node_priority(node: Node) -> int:
-    """Return the sum of the priorities of the resources active on a node; a promoted instance counts one more."""
+    """Return the total priority of the resources active on a node, adding 1 for each promoted instance."""
     active = [leaf for leaf in node.running if isinstance(leaf, Primitive) and not leaf.failed]
     return sum(leaf.priority + (leaf.priority != 0 and leaf.role is Role.PROMOTED) for leaf in active)

@@ -1,6 +1,6 @@
 """The flags of actions and of the edges between them.
 
-They are plain integers rather than an enumeration for speed: they are tested some hundred times for each action.
+The flags are plain integers rather than an enumeration for speed, because they are tested hundreds of times per action.
 
 Corresponds to `pcmk__action_relation_flags` in Pacemaker.
 """
@@ -9,56 +9,56 @@ from __future__ import annotations
 
 from typing import Final
 
-# Flags of an action.
+# Action flags.
 OPTIONAL: Final = 1 << 0
-"""Not needed in the current state; an ordering can make it required."""
+"""The action is not needed unless an ordering makes it required."""
 RUNNABLE: Final = 1 << 1
 PSEUDO: Final = 1 << 2
-"""A pseudo-action: a milestone that executes nothing."""
+"""The action serves as an ordering point and executes nothing."""
 FORCED: Final = 1 << 3
-"""Goes into the graph even if optional."""
+"""The action is added to the graph even if it is optional."""
 MIGRATABLE: Final = 1 << 4
-"""Part of a live migration as long as this is set."""
+"""The action is part of a live migration."""
 ON_DC: Final = 1 << 5
-"""Done by the DC: the state of its node does not matter."""
+"""The action runs on the DC, regardless of the state of its own node."""
 RESCHEDULE: Final = 1 << 6
 """A recurring operation whose parameters changed."""
 ABORTS_MIGRATION: Final = 1 << 7
 IN_GRAPH: Final = 1 << 8
 
-# Flags of an edge from the action "first" to the action "then", named as in Pacemaker's pcmk__action_relation_flags.
+# Flags of an ordering edge from action `first` to action `then`, named as in pcmk__action_relation_flags.
 NONE: Final = 0
 ORDERED: Final = 1 << 0
-"""Plain sequence, nothing is passed on."""
+"""The actions are ordered, but neither affects the flags of the other."""
 IF_FIRST_UNMIGRATABLE: Final = 1 << 1
-"""Void while first is part of a live migration."""
+"""The edge is ignored if `first` is part of a live migration."""
 THEN_IMPLIES_FIRST: Final = 1 << 2
 FIRST_IMPLIES_THEN: Final = 1 << 3
 PROMOTED_THEN_IMPLIES_FIRST: Final = 1 << 4
-"""A required then makes first required, if then's resource is promoted now."""
+"""If `then` is required and its resource is currently promoted, `first` is required."""
 UNMIGRATABLE_THEN_BLOCKS: Final = 1 << 5
-"""First is runnable only while then is runnable and migratable."""
+"""`first` is runnable only if `then` is runnable and migratable."""
 UNRUNNABLE_FIRST_BLOCKS: Final = 1 << 6
-"""Then is runnable only while first is."""
+"""`then` is runnable only if `first` is runnable."""
 FIRST_ELSE_THEN: Final = 1 << 7
-"""If first cannot run, then becomes a real action instead of a milestone."""
+"""If `first` is unrunnable, `then` becomes a real action instead of a pseudo-action."""
 FIRST_IMPLIES_SAME_NODE_THEN: Final = 1 << 8
-"""A required first makes those instances of then required that are on its node."""
+"""If `first` is required, the instances of `then` on the same node are required."""
 NESTED_REMOTE_PROBE: Final = 1 << 9
 INTERMEDIATE_STOP: Final = 1 << 10
-"""Stop and start of one resource: one needs the other."""
+"""The actions are the stop and start of one restart, and depend on each other."""
 SERIALIZE: Final = 1 << 11
 IF_ON_SAME_NODE: Final = 1 << 12
 THEN_IMPLIES_FIRST_GRAPHED: Final = 1 << 13
-"""A required then brings first into the graph."""
+"""If `then` is required, `first` is added to the graph."""
 FIRST_IMPLIES_THEN_GRAPHED: Final = 1 << 14
 ASYMMETRIC: Final = 1 << 15
 IF_ON_SAME_NODE_OR_TARGET: Final = 1 << 16
 MIN_RUNNABLE: Final = 1 << 17
-"""Then is runnable once enough such firsts are."""
+"""`then` is runnable if enough of its predecessors with this flag are runnable."""
 IF_REQUIRED_ON_SAME_NODE: Final = 1 << 18
-"""Only if first is required and on the same node."""
+"""The edge applies only if `first` is required and both actions are on the same node."""
 GUEST_ALLOWED: Final = 1 << 19
-"""Valid although first runs on the guest node that then's resource launches."""
+"""The edge applies even if `first` runs on the guest node launched by the resource of `then`."""
 THEN_CANCELS_FIRST: Final = 1 << 20
-"""A required then makes first optional."""
+"""If `then` is required, `first` becomes optional."""

@@ -1,4 +1,4 @@
-"""Live migration: moving an active resource without stopping it, and adapting orderings to that.
+"""Schedule live migrations, which move an active resource without stopping it, and adjust orderings for them.
 
 Corresponds to `pcmk__rsc_can_migrate`, `pcmk__create_migration_actions`, `pcmk__abort_dangling_migration` and
 `pcmk__order_migration_equivalents` in Pacemaker.
@@ -60,7 +60,7 @@ def create_migration(plan: ActionPlan, resource: Primitive, current: Node, targe
 
 
 def add_migration_orderings(plan: ActionPlan, relation: PendingOrdering, first: Resource, then: Resource) -> None:
-    """Add the relations that correspond to `relation` if its resources are migrated rather than stopped and started."""
+    """Add the orderings that are equivalent to `relation` when its resources are live-migrated."""
     if first.contains(then) or then.contains(first):
         return
     step = (_task(relation.first_key, first, relation), _task(relation.then_key, then, relation, then=True))

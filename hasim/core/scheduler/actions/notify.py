@@ -1,4 +1,4 @@
-"""Notifications: the instances of a clone are informed before and after one of them changes its state.
+"""Clone notifications, which inform all instances before and after one of them changes state.
 
 Corresponds to `pe__action_notif_pseudo_ops` and `pe__create_action_notifications` in Pacemaker.
 """
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, eq=False)
 class NotifyActions:
-    """The pseudo-actions around the notifications before a task of a clone and after its completion."""
+    """The pseudo-actions that delimit the pre- and post-notifications for a clone task."""
 
     task: str
     pre: Action
@@ -31,22 +31,22 @@ class NotifyActions:
     post_done: Action
 
     def milestones(self) -> tuple[Action, Action, Action, Action]:
-        """Return all four, in the order of their creation."""
+        """Return the four pseudo-actions in creation order."""
         return self.pre, self.pre_done, self.post, self.post_done
 
 
 @dataclass(slots=True, eq=False)
 class CloneNotifications:
-    """The announcements of one clone, by task."""
+    """The notification pseudo-actions of a clone, keyed by task."""
 
     by_task: dict[str, NotifyActions] = field(default_factory=dict)
 
     def add(self, plan: ActionPlan, clone: Resource, task: str, action: Action, complete: Action) -> None:
-        """Create the announcement for a task of the clone."""
+        """Create the notification pseudo-actions for a clone task."""
         self.by_task[task] = create_notify_actions(plan, clone, task, action, complete)
 
     def order_promotions(self, clone: Resource) -> None:
-        """Order the notifications of promotions after all others, and those of starts and stops after demotions."""
+        """Order promote notifications after all others, and start and stop notifications after demotions."""
         known = self.by_task
         for task in ("start", "stop", "demote"):
             if task in known:
@@ -58,7 +58,7 @@ class CloneNotifications:
 def create_notifications(
     plan: ActionPlan, clone: Clone, start: Action, running: Action, stop: Action, stopped: Action
 ) -> CloneNotifications | None:
-    """Create the announcements for starts and stops if the clone has notifications enabled; else None."""
+    """Create the start and stop notifications for a clone. Return None if notifications are disabled."""
     if not clone.notify:
         return None
     notifications = CloneNotifications()
@@ -106,7 +106,7 @@ def _create_pseudo_action(
     return action
 
 
-# the notifications of single instances, made when the graph is built
+# Per-instance notifications, created when the graph is built
 
 
 _LISTS = ("inactive", "active", "unpromoted", "promoted", "start", "stop", "promote", "demote")
@@ -120,7 +120,7 @@ class _NotifyEntry:
 
 @dataclass(slots=True)
 class _NotifyData:
-    """The primitives of a clone by present role and by planned task, as notifications report them."""
+    """A clone's primitives, grouped by current role and by scheduled task for use in notifications."""
 
     lists: dict[str, list[_NotifyEntry]] = field(default_factory=lambda: {name: [] for name in _LISTS})
 
@@ -141,7 +141,7 @@ _SPELLINGS = (
 
 
 def send_notifications(plan: ActionPlan, clone: Clone) -> None:
-    """Plan the notifications that the instances of a clone get in this transition."""
+    """Schedule the notifications for a clone's instances in this transition."""
     for action in list(clone.actions):
         collective_flags(plan, action, None)
     notifications = plan.notifications.get(clone)
@@ -154,7 +154,7 @@ def send_notifications(plan: ActionPlan, clone: Clone) -> None:
 
 
 def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
-    """Plan the notifications that an instance was stopped by fencing."""
+    """Schedule the notifications for an instance that is stopped by fencing."""
     instance = stop.resource
     assert instance is not None
     announcement = create_notify_actions(plan, instance, "stop", None, fencing)
@@ -195,7 +195,7 @@ def _collect_notify_data(collective: Resource) -> _NotifyData:
 
 
 def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
-    """Return the names of the resources and of their nodes, each once, in the order of their ids."""
+    """Return the resource names and node names, without duplicates and sorted by resource ID."""
     ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
     resources: list[str] = []
     nodes: list[str] = []
@@ -248,7 +248,7 @@ def _notify_instances(
 
 
 def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
-    """Return whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
+    """Return whether a node can receive notifications. A remote node cannot if its connection cannot start."""
     start = plan.newest(node.connection, "start") if node.connection is not None else None
     return start is None or start.runnable
 
@@ -268,7 +268,7 @@ def _notify_stop_or_demote(
 def _notify(
     plan: ActionPlan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
 ) -> None:
-    """Notify one instance. After a task, its recurring operations wait until all instances have been notified."""
+    """Notify one instance. Its recurring operations are ordered after all post-notifications."""
     parent, done = (
         (announcement.pre, announcement.pre_done) if kind == "pre" else (announcement.post, announcement.post_done)
     )

@@ -1,4 +1,4 @@
-"""The options of an action as the executor gets them: configured or default values, with times in milliseconds.
+"""Compute the meta-attributes that are passed to the executor with an action. Times are in milliseconds.
 
 Corresponds to `pcmk__unpack_action_meta` in Pacemaker.
 """
@@ -24,7 +24,7 @@ DEFAULT_TIMEOUT_MS = 20_000
 
 
 def action_meta(action: Action) -> dict[str, str]:
-    """All options of an action, with times in milliseconds; without a resource, only those set while planning."""
+    """Return an action's meta-attributes. An action without a resource has only those set during scheduling."""
     resource = action.resource
     if resource is None:
         return dict(action.meta)
@@ -38,13 +38,14 @@ def configured_name(action: Action) -> str:
     """Return the name under which an action's operation is configured."""
     if "_notify_" in action.key:
         return "notify"
-    if action.cancel_task and action.config is not None:  # first planned to run, then to be cancelled
+    # The action was scheduled to run and then converted to a cancellation.
+    if action.cancel_task and action.config is not None:
         return action.cancel_task
     return action.task
 
 
 def operation_meta(resource: Resource, name: str, interval: int, action: Action) -> dict[str, str]:
-    """Return the options of an operation of a resource."""
+    """Return the meta-attributes of a resource operation."""
     context = _context(resource, name, interval)
     values: dict[str, str] = {}
     config = action.config
@@ -129,7 +130,7 @@ def _normalize_delay(resource: Resource, interval: int, values: dict[str, str]) 
 
 
 def operation_parameters(action: Action) -> dict[str, str]:
-    """Return the instance attributes in the configuration of the operation itself."""
+    """Return the instance attributes configured on the operation itself."""
     if action.config is None or action.resource is None or action.config.first("instance_attributes") is None:
         return {}
     resource, node = action.resource, action.node

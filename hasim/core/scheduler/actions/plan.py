@@ -1,7 +1,7 @@
-"""The plan of one decision: its actions, and whether they can be run.
+"""The action plan, which holds the actions of one scheduler run and determines whether they are runnable.
 
-All actions are created by `ActionPlan.get`, which updates an existing action: it may become required, get the
-node that it lacked, and become runnable or not.
+All actions are created through `ActionPlan.get`. If the action already exists, that method updates its node and its
+optional and runnable flags instead.
 
 Corresponds to `custom_action` in Pacemaker.
 """
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, eq=False)
 class ActionPlan:
-    """All actions and relations, in the order of their creation."""
+    """All actions and orderings of a scheduler run, in creation order."""
 
     cluster: WorkingSet
     actions: list[Action] = field(default_factory=list)
@@ -38,23 +38,23 @@ class ActionPlan:
     reloading: set[Resource] = field(default_factory=set)
     """Resources that are to be reloaded rather than restarted."""
     restarting: set[Resource] = field(default_factory=set)
-    """Resources whose stop and start are being made as one restart."""
+    """Resources whose stop and start are being scheduled as a restart."""
     stop_unexpected: set[Resource] = field(default_factory=set)
-    """Resources active in several places, of which only the unexpected ones are stopped."""
+    """Multiply active resources that are stopped only on the unexpected nodes."""
     start_pending: set[Resource] = field(default_factory=set)
-    """Resources whose start is under way, by history or because their definition changed."""
+    """Resources with a pending start, either recorded in the history or caused by a definition change."""
     notifications: dict[Resource, CloneNotifications] = field(default_factory=dict)
-    """For each clone with notifications enabled."""
+    """The notification actions of each clone that has notifications enabled."""
     deferred: list[tuple[Primitive, Node, HistoryEntry]] = field(default_factory=list)
-    """Recorded operations whose definitions can be compared only after the assignment."""
+    """Recorded operations whose parameters can be compared only after assignment."""
     sanitized: bool = False
-    """Ignore changes of private parameters."""
+    """Whether to ignore changes to private parameters."""
     _index: dict[tuple[Resource | None, str], list[Action]] = field(default_factory=dict)
 
-    # finding
+    # Action lookup
 
     def find(self, resource: Resource | None, key: str, node: Node | None = None) -> list[Action]:
-        """The actions with a key, the oldest first; with `node`, those there and those without a node, which get it."""
+        """Return the actions with a key, oldest first. `node` filters them and is set on those that have no node."""
         actions = self._index.get((resource, key))
         if not actions:
             return []
@@ -69,18 +69,18 @@ class ActionPlan:
         return matches
 
     def find_exact(self, resource: Resource | None, key: str, node: Node | None) -> list[Action]:
-        """Return the actions with a key that are already on `node`, the oldest first; none for None."""
+        """Return the actions with a key that are already on `node`, oldest first. None matches no action."""
         return [action for action in self._index.get((resource, key), ()) if node is not None and action.node is node]
 
     def newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:
-        """Return the newest action of a resource with this task; with a node, only one that is there."""
+        """Return a resource's most recent action for a task, optionally restricted to a node."""
         for action in reversed(resource.actions):
             if action.task == task and (node is None or action.node is node):
                 found: Action = action
                 return found
         return None
 
-    # making
+    # Action creation
 
     def get(
         self,
@@ -92,7 +92,7 @@ class ActionPlan:
         interval: int = 0,
         key: str = "",
     ) -> Action:
-        """Return the action with this task (or `key`), made if it does not exist yet."""
+        """Return the action with the given task or `key`, creating it if necessary."""
         if not key:
             assert resource is not None
             key = operation_key(resource.id, task, interval)
@@ -103,7 +103,7 @@ class ActionPlan:
         return action
 
     def pseudo(self, task: str, *, key: str = "") -> Action:
-        """Return a runnable pseudo-action that belongs to no resource, created if it is missing."""
+        """Return a runnable pseudo-action that has no resource, creating it if necessary."""
         action = self.get(None, task, None, optional=True, key=key or task)
         action.flags |= PSEUDO | RUNNABLE
         return action
@@ -135,10 +135,10 @@ class ActionPlan:
         elif not optional:
             action.flags &= ~OPTIONAL
 
-    # whether it can run
+    # Runnability
 
     def update_runnable(self, action: Action) -> None:
-        """Update whether an action of a resource can be run, by the state of its node and the quorum."""
+        """Update a resource action's runnable flag based on quorum and the state of its node."""
         resource, node = action.resource, action.node
         if resource is None or action.flags & PSEUDO:
             return
@@ -172,7 +172,7 @@ class ActionPlan:
             action.flags |= RUNNABLE
 
     def effective_quorum_policy(self, resource: Resource) -> str:
-        """Return the no-quorum-policy that applies to a resource; ``ignore`` if there is quorum.
+        """Return the no-quorum-policy that applies to a resource, or ``ignore`` if the partition has quorum.
 
         With ``demote``, this also changes the next role of a promotable resource from promoted to unpromoted.
         """
@@ -188,12 +188,12 @@ class ActionPlan:
         return policy
 
     def mark_for_fencing(self, node: Node, reason: Reason) -> None:
-        """Mark a node as unclean and plan its fencing, unless that has been done already."""
+        """Mark a node as unclean and schedule its fencing, unless it is already marked."""
         if mark_unclean(self.cluster, node, reason):
             self.fence_action(node, optional=True, reason=reason)
 
     def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
-        """Return the action that fences a node (`operation`: by default the cluster's fencing-action)."""
+        """Return the action that fences a node. `operation` defaults to the cluster's fencing-action."""
         operation = operation or self.cluster.options.fencing_action
         key = f"stonith-{node.name}-{operation}"
         existing = self._index.get((None, key))
@@ -211,7 +211,7 @@ class ActionPlan:
         set_reason(action, reason)
         return action
 
-    # relations
+    # Orderings
 
     def order(
         self,
@@ -221,7 +221,7 @@ class ActionPlan:
         then_key: str | Action,
         flags: int,
     ) -> None:
-        """Add a relation between keys or actions of resources, and the corresponding ones for live migration."""
+        """Add an ordering between two actions or operation keys, and its equivalents for live migration."""
         first_action: Action | None = None
         then_action: Action | None = None
         if isinstance(first_key, Action):
@@ -235,7 +235,7 @@ class ActionPlan:
                 add_migration_orderings(self, relation, first, then)
 
     def order_tasks(self, first: Resource, first_task: str, then: Resource, then_task: str, flags: int) -> None:
-        """Add a relation between one-off tasks of resources."""
+        """Add an ordering between non-recurring tasks of two resources."""
         self.order(first, operation_key(first.id, first_task), then, operation_key(then.id, then_task), flags)
 
 
@@ -244,7 +244,7 @@ def _needs(resource: Primitive) -> Requires:
 
 
 def set_reason(action: Action, reason: Reason | None, *, overwrite: bool = False) -> None:
-    """Give an action a reason, if it has none yet or `overwrite`."""
+    """Set an action's reason. An existing reason is replaced only if `overwrite` is true."""
     if reason is not None and (overwrite or action.reason is None):
         action.reason = reason
 
@@ -253,7 +253,7 @@ _WHY = {OPTIONAL: ReasonKind.REQUIRED, RUNNABLE: ReasonKind.UNRUNNABLE, MIGRATAB
 
 
 def clear(action: Action, flag: int, because: Action) -> bool:
-    """Clear a flag of an action because of another action; return whether it was set.
+    """Clear an action's flag because of another action, and return whether the flag was set.
 
     The reason names the other action only if it belongs to another resource.
     """

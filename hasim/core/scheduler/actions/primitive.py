@@ -1,7 +1,7 @@
-"""Planning the actions that change a primitive from its current role to its next role.
+"""Schedule the actions that take a primitive from its current role to its next role.
 
-The change goes through the roles step by step, and each step creates its action on the nodes concerned. A resource that
-needs no change gets a stop and a start too, as optional actions that an ordering can make required.
+The resource passes through each intermediate role, and each step creates an action on the affected nodes. A resource
+that needs no change still gets an optional stop and start, which an ordering can make required.
 
 Corresponds to `pcmk__primitive_create_actions` and `pcmk__schedule_cleanup` in Pacemaker.
 """
@@ -41,11 +41,11 @@ _NEXT_STEP = {
     _U: {_S: _S, _R: _S, _P: _P},
     _P: {_S: _U, _R: _U, _U: _U},
 }
-"""The next role on the way from the current role (first key) to the wanted one (second key)."""
+"""The next intermediate role, keyed by the current role and then by the target role."""
 
 
 def representative_node(resource: Primitive) -> tuple[Node | None, int, int]:
-    """The node that represents where a resource is active, the number of nodes where it is, and how many are clean."""
+    """Return a resource's main active node, its number of active nodes, and how many of those are clean."""
     current: Node | None = None
     clean = 0
     source = resource.partial_source if resource.partial_source in resource.active_on else None
@@ -61,7 +61,7 @@ def representative_node(resource: Primitive) -> tuple[Node | None, int, int]:
 
 @dataclass(slots=True)
 class _RequiredActions:
-    """What a primitive needs in addition to the change to its next role."""
+    """The actions that a primitive requires in addition to its role change."""
 
     stop: bool = False
     promote: bool = False
@@ -69,7 +69,7 @@ class _RequiredActions:
 
 
 def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
-    """Plan all actions of a primitive."""
+    """Schedule all actions for a primitive."""
     if resource.next_role is Role.UNKNOWN:
         resource.next_role = Role.STOPPED if resource.assigned is None else Role.STARTED
     current, active, clean = representative_node(resource)
@@ -99,7 +99,7 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
 def _handle_multiple_active(
     plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None, active: int, clean: int
 ) -> None:
-    """Continue or drop a half-done migration, and respond to a resource that is active on several nodes."""
+    """Continue or abort a partial migration, and recover a resource that is active on multiple nodes."""
     partial = resource.partial_source is not None or resource.partial_target is not None
     if partial:
         whole = resource.partial_source is not None and resource.partial_target is not None
@@ -134,7 +134,7 @@ def _need_of_staying(plan: ActionPlan, resource: Primitive, need: _RequiredActio
 
 
 def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: _RequiredActions) -> None:
-    """Plan the stop of a resource and its return to the current role; both are optional unless `need` requires them."""
+    """Schedule a stop and a return to the current role. Both are optional unless `need` requires them."""
     plan.restarting.add(resource)
     role = resource.role
     while role is not Role.STOPPED:
@@ -167,7 +167,7 @@ def _step(role: Role, wanted: Role) -> Role:
 def _act(
     plan: ActionPlan, resource: Primitive, role: Role, following: Role, node: Node | None, *, optional: bool
 ) -> bool:
-    """Create the action for one step between roles; False if there is none."""
+    """Create the action for one role change. Return False if there is no such action."""
     if role is Role.PROMOTED:
         _demote(plan, resource, optional=optional)
     elif following is Role.STOPPED:
@@ -182,7 +182,7 @@ def _act(
 
 
 def _is_expected(plan: ActionPlan, resource: Primitive, node: Node | None) -> bool:
-    """Return whether a resource that is active on several nodes is to stay active on this one without a restart."""
+    """Return whether a multiply active resource should keep running on `node` without a restart."""
     return (
         resource in plan.stop_unexpected
         and resource in plan.restarting

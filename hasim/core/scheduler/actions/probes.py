@@ -1,4 +1,4 @@
-"""Planning probes: one-off monitors that find out whether a resource is active on a node.
+"""Schedule probes, the one-time monitors that determine whether a resource is active on a node.
 
 Corresponds to `pcmk__schedule_probes` and `pcmk__probe_rsc_on_node` in Pacemaker.
 """
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 
 def create_probes(plan: ActionPlan) -> None:
-    """Plan the necessary probes of all resources on all nodes that can be probed."""
+    """Schedule the required probes for all resources on all nodes that can be probed."""
     if not plan.cluster.options.enable_startup_probes:
         return
     for node in plan.cluster.nodes:
@@ -42,7 +42,7 @@ def create_probes(plan: ActionPlan) -> None:
 
 
 def _probe(plan: ActionPlan, resource: Resource, node: Node) -> bool:
-    """Plan the probes that a resource needs on a node; return whether there are any."""
+    """Schedule the probes that a resource needs on a node, and return whether any were scheduled."""
     if isinstance(resource, Clone):
         return _probe_clone(plan, resource, node)
     if isinstance(resource, Bundle):
@@ -63,7 +63,8 @@ def _probe_replica(plan: ActionPlan, replica: Replica, node: Node) -> bool:
     key = operation_key(container.id, "monitor")
     if _probe(plan, container, node):
         made = True
-        if replica.bundle.per_host == 1:  # no other container may start here before this one is known to be inactive
+        # No other container may start on this node until this one is known to be inactive.
+        if replica.bundle.per_host == 1:
             for other in replica.bundle.replicas:
                 if other is not replica:
                     start = operation_key(other.container.id, "start")
@@ -83,7 +84,7 @@ def _discovery(resource: Resource, node: Node) -> ResourceDiscovery:
 
 
 def _is_probed(resource: Primitive, node: Node) -> bool:
-    """Return whether a probe is unnecessary, because the state is known, or not allowed."""
+    """Return whether to skip a probe because the state is already known or probing is not allowed."""
     if resource.removed or node in resource.known_on:
         return True
     if node.is_remote and (resource.is_fence_device or resource.is_remote_connection):
@@ -100,7 +101,7 @@ def _is_probed(resource: Primitive, node: Node) -> bool:
 
 
 def _guest_is_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
-    """Whether nothing can be active on a guest node, because it is down or will be; starts are ordered after that."""
+    """Return whether a guest node is down or about to stop, and if so, order starts after it has stopped."""
     launcher = node.launcher
     assert launcher is not None
     start = operation_key(resource.top.id, "start")
@@ -120,7 +121,7 @@ def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     if _is_probed(resource, node) or (node.is_guest and _guest_is_down(plan, resource, node)):
         return False
     probe = plan.get(resource, "monitor", node, optional=False)
-    probe.flags &= ~OPTIONAL  # even if the resource is unmanaged
+    probe.flags &= ~OPTIONAL  # Probe even if the resource is unmanaged.
     order_unfencing(plan, resource, node, probe, ORDERED)
     if node not in resource.active_on:
         probe.meta["op_target_rc"] = "7"

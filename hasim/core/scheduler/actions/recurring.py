@@ -1,4 +1,4 @@
-"""Planning recurring operations: where a resource is active and (with the role Stopped) where it must not be.
+"""Schedule recurring operations, including the Stopped-role monitors on nodes where a resource is inactive.
 
 Corresponds to `pcmk__create_recurring_actions`, `pcmk__schedule_cancel` and `pcmk__reschedule_recurring` in Pacemaker.
 """
@@ -32,11 +32,11 @@ _NEVER_RECURRING = frozenset({"start", "stop", "promote", "demote", "reload-agen
 
 @dataclass(slots=True)
 class RecurringOperation:
-    """A usable recurring operation of a resource. `role` is UNKNOWN where none is given."""
+    """A valid recurring operation of a resource. `role` is UNKNOWN if it is not configured."""
 
     name: str
     interval: int
-    """Milliseconds."""
+    """The interval in milliseconds."""
     key: str
     role: Role
 
@@ -44,7 +44,7 @@ class RecurringOperation:
 def recurring_operations(resource: Primitive) -> list[RecurringOperation]:
     """Return the recurring operations of a resource in document order.
 
-    Operations that share name and interval are ambiguous and all left out, whatever their roles.
+    Operations with the same name and interval are ambiguous and are all omitted, regardless of their roles.
     """
     operations = []
     for (name, interval), op in resource.operation_by_key.items():
@@ -64,7 +64,7 @@ def _is_enabled(op: Element) -> bool:
 
 
 def create_recurring(plan: ActionPlan, resource: Primitive) -> None:
-    """Plan the recurring operations of a primitive."""
+    """Schedule the recurring operations of a primitive."""
     if resource.blocked or resource.maintenance:
         return
     node = resource.assigned
@@ -116,7 +116,7 @@ def _recurring_where_active(
 def cancel_action(
     plan: ActionPlan, resource: Primitive, task: str, interval: int, node: Node, *, optional: bool = False
 ) -> Action:
-    """The action that cancels a recurring operation on a node; an action planned to run it is changed into that."""
+    """Return the action that cancels a recurring operation, converting an already scheduled action if there is one."""
     key = operation_key(resource.id, task, interval)
     cancel = plan.get(resource, "cancel", node, optional=optional, interval=interval, key=key)
     cancel.task = "cancel"

@@ -1,4 +1,4 @@
-"""The state of the connection to a remote node, and which cluster node an action there goes through.
+"""Determine the state of a remote node's connection and the cluster node that routes its actions.
 
 Corresponds to `get_remote_node_state` and `pcmk__connection_host_for_action` in Pacemaker.
 """
@@ -16,21 +16,21 @@ if TYPE_CHECKING:
 
 
 class ConnectionState(Enum):
-    """What can be expected of the connection to a remote node in this transition."""
+    """The expected state of a remote node's connection during this transition."""
 
     ALIVE = "alive"
     RESTING = "resting"
-    """Its host is lost, or it is being migrated: it must be established (again) first."""
+    """The connection must be reestablished first, because its host is lost or it is migrating."""
     UNKNOWN = "unknown"
-    """Active nowhere at present; whether it can be established is unknown."""
+    """The connection is inactive, and it is unknown whether it can be established."""
     FAILED = "failed"
-    """Unrecoverable: what is active on the node can be stopped only by fencing."""
+    """The connection is unrecoverable, so the node's resources can be stopped only by fencing."""
     STOPPED = "stopped"
-    """Cleanly stopped, or about to be."""
+    """The connection is cleanly stopped or about to be stopped."""
 
 
 def connection_state(node: Node) -> ConnectionState:
-    """Return the state of the connection to a remote node; its connection must be known."""
+    """Return the state of a remote node's connection. The node must have a connection resource."""
     connection = node.connection
     assert connection is not None
     host = connection.current_node
@@ -63,9 +63,9 @@ _BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_t
 
 
 def find_router_node(action: Action) -> Node | None:
-    """Return the cluster node through which an action on a remote or guest node goes; None for other actions.
+    """Return the cluster node that routes an action to a remote or guest node, or None for other actions.
 
-    While the connection moves to another cluster node, actions such as stop and demote still go through the old one.
+    While the connection moves to another cluster node, actions such as stop and demote still use the old host.
     """
     node = action.node
     if node is None or node.connection is None or not node.is_remote or action.task == "stonith":

@@ -1,4 +1,4 @@
-"""Creating the actions that unpacking requested.
+"""Create the actions that were requested while unpacking the CIB.
 
 Corresponds to `pe__clear_failcount` in Pacemaker.
 """
@@ -31,7 +31,7 @@ def create_requested_actions(plan: ActionPlan, requests: Iterable[RequestedActio
 def _make(plan: ActionPlan, request: RequestedAction) -> None:
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
-    if resource is None:  # only of a fencing
+    if resource is None:  # Only fencing requests have no resource.
         fence = plan.fence_action(node, optional=True, reason=request.reason)
         if request.priority_delay and priority_fencing_delay(plan.cluster):
             fence.meta["priority-fencing-delay"] = str(delay_for(plan.cluster, node))
@@ -62,7 +62,7 @@ def _clear_after_fencing(plan: ActionPlan, resource: Resource, cleared: Action) 
 
 
 def clear_failcount(plan: ActionPlan, resource: Resource, node: Node) -> Action:
-    """Plan the clearing of a resource's fail count on a node."""
+    """Schedule an action that clears a resource's fail count on a node."""
     action = plan.get(resource, "clear_failcount", node, optional=False)
     action.meta["op_no_wait"] = "true"
     return action

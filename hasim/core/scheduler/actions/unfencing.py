@@ -1,4 +1,4 @@
-"""Unfencing: restoring a node's access to shared devices before resources use them.
+"""Schedule unfencing, which restores a node's access to shared devices before resources use them.
 
 Corresponds to `trigger_unfencing` and `pcmk__order_vs_unfence` in Pacemaker.
 """
@@ -37,6 +37,6 @@ def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, ac
 
 
 def trigger_unfencing(plan: ActionPlan, node: Node, reason: Reason) -> None:
-    """Plan the unfencing of a node, unless it is offline, unclean or shutting down."""
+    """Schedule the unfencing of a node, unless it is offline, unclean, or shutting down."""
     if node.online and not node.unclean and not node.shutting_down:
         unfence_action(plan, node, optional=False, reason=reason)

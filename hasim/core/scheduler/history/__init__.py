@@ -1,1 +1,1 @@
-"""Reading the status section: the state of resources on each node, from their recorded operations."""
+"""Determine the state of each resource on each node from the operation history in the status section."""

@@ -1,4 +1,4 @@
-"""Digests of an operation's parameters, which show whether these have changed.
+"""Compute digests of operation parameters, which are used to detect configuration changes.
 
 Corresponds to `pe__calculate_digests` in Pacemaker.
 """
@@ -23,8 +23,8 @@ def parameter_digest(
 ) -> str:
     """Return the MD5 digest of the parameters in `attributes` (of an action or a resource), as hexadecimal text.
 
-    Meta-attributes do not count, except the timeout of a recurring operation. `only` restricts the names (the digest
-    that decides about a restart), `without` leaves some out (the digest that may be shown to others).
+    Meta-attributes are excluded, except the timeout of a recurring operation. `only` selects the parameters for the
+    restart digest, and `without` excludes the private parameters for the secure digest.
 
     >>> parameter_digest({})
     'f2317cad3d54cec5d7d7aa7d0bf35cf8'
@@ -36,7 +36,7 @@ def parameter_digest(
 def _digest(
     attributes: tuple[tuple[str, str], ...], recurring: bool, only: tuple[str, ...] | None, without: tuple[str, ...]
 ) -> str:
-    """Remembered: with each decision, every recorded operation is compared with parameters that seldom change."""
+    """Compute a digest. Results are cached, because every scheduler run checks every recorded operation."""
     kept = sorted((name, value) for name, value in attributes if _counts(name, recurring) and name not in without)
     text = "".join(f' {name}="{escape(value, _QUOTES)}"' for name, value in kept if only is None or name in only)
     return md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()

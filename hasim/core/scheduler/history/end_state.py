@@ -1,4 +1,4 @@
-"""Settling the state of a resource on one node, after its whole history there has been read.
+"""Finalize the state of a resource on a node after its operation history has been unpacked.
 
 Corresponds to `process_rsc_state` in Pacemaker.
 """
@@ -17,7 +17,7 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def finalize_state(reading: HistoryState) -> None:
-    """Settle whether the resource is active on the node and whether it failed, and respond to its failures."""
+    """Determine whether the resource is active or failed on the node, and apply its failure policy."""
     resource, node, cluster = reading.resource, reading.node, reading.cluster
     if resource.role is not Role.UNKNOWN:
         _mark_known(reading)
@@ -31,7 +31,7 @@ def finalize_state(reading: HistoryState) -> None:
     if resource.failed and resource.is_remote_connection:
         remote = cluster.node(resource.id)
         if remote is not None and remote.unclean:
-            remote.unseen = False  # fenced even if the connection can be re-established
+            remote.unseen = False  # Fence the node even if the connection can be reestablished.
     if active:
         add_running(resource, node)
         if failed:
@@ -49,10 +49,10 @@ def finalize_state(reading: HistoryState) -> None:
 
 
 def _active_where_offline(reading: HistoryState) -> None:
-    """Mark an offline node for fencing, because the resource is thought to be active there."""
+    """Mark an offline node for fencing, because the history shows the resource as active there."""
     resource, node, cluster = reading.resource, reading.node, reading.cluster
     kind = ReasonKind.THOUGHT_ACTIVE
-    if node.is_guest:  # the recovery of the guest erases its history
+    if node.is_guest:  # Recovering the guest erases its history.
         resource.failed = resource.stop_if_failed = True
     elif not cluster.options.fencing_enabled:
         return
@@ -101,7 +101,7 @@ def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
 
 
 def _reset_remote(reading: HistoryState) -> None:
-    """Respond to a lost connection: fence its node, and keep it stopped until its reconnect_interval is over."""
+    """Handle a lost connection by fencing its node and keeping it stopped for its reconnect_interval."""
     resource, cluster = reading.resource, reading.cluster
     resource.failed = resource.stop_if_failed = True
     remote = cluster.node(resource.id)

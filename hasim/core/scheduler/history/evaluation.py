@@ -1,7 +1,7 @@
-"""Evaluating recorded operations for the state of their resource.
+"""Derive the state of a resource from its recorded operations.
 
-The entries of a history are read from the oldest to the newest; a `HistoryState` holds what is known so far. After the
-last one, `hasim.core.scheduler.history.end_state` settles the state.
+History entries are processed from oldest to newest, and a `HistoryState` accumulates the result. After the last
+entry, `hasim.core.scheduler.history.end_state` finalizes the state.
 
 Corresponds to `unpack_rsc_op`, `update_resource_state` and `check_operation_expiry` in Pacemaker.
 """
@@ -46,7 +46,7 @@ _EXPECTED_OF_PROBES = frozenset(
     {ExitStatus.OK, ExitStatus.NOT_RUNNING, ExitStatus.PROMOTED, ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED}
 )
 _FORGIVABLE = frozenset({OnFail.BLOCK, OnFail.IGNORE, OnFail.DEMOTE, OnFail.RESTART, OnFail.RESTART_CONTAINER})
-"""The responses to a failure that a later success cancels."""
+"""The failure policies that a later successful operation cancels."""
 
 
 @dataclass(slots=True)
@@ -56,12 +56,12 @@ class HistoryState:
     resource: Primitive
     history: ResourceHistory
     worst: OnFail = OnFail.IGNORE
-    """The severest response that the failures require."""
+    """The most severe failure policy among the failures seen so far."""
     last_failure: HistoryEntry | None = None
 
     @property
     def node(self) -> Node:
-        """The node whose history is read."""
+        """The node that the history belongs to."""
         return self.history.node
 
     @property
@@ -71,7 +71,7 @@ class HistoryState:
 
 
 def read_operation(reading: HistoryState, operation: HistoryEntry) -> None:
-    """Update the reading by one entry of the history."""
+    """Update the history state with one history entry."""
     if operation.operation not in RECORDED_TASKS or operation.status not in _KNOWN_STATUSES:
         return
     if not 0 <= operation.rc <= 255 and not reading.cluster.policy.takes_any_exit_status:
@@ -95,11 +95,11 @@ def read_operation(reading: HistoryState, operation: HistoryEntry) -> None:
         _handle_failure(reading, result)
 
 
-# expired failures
+# Expired failures
 
 
 def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
-    """Return whether an entry is older than failure-timeout. Also requests the clearing of outdated fail counts."""
+    """Return whether an entry is older than failure-timeout, and request that expired fail counts be cleared."""
     resource, node = reading.resource, reading.history.node
     expired = _outlived(resource, operation) and not _must_be_remembered(resource, operation)
     kind: ReasonKind | None = None
@@ -129,7 +129,7 @@ def _outlived(resource: Primitive, operation: HistoryEntry) -> bool:
 
 
 def _must_be_remembered(resource: Primitive, operation: HistoryEntry) -> bool:
-    """Whether the entry is a monitor of a connection whose node is not fenced yet: until then, it does not expire."""
+    """Return whether an entry must not expire because it is a connection monitor whose node is not fenced yet."""
     if not resource.reconnect_interval or not resource.cluster.options.fencing_enabled:
         return False
     node = resource.cluster.node(resource.id)
@@ -155,10 +155,10 @@ def _is_ignored(reading: HistoryState, result: RecordedResult) -> bool:
 
 
 def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None:
-    """Have a recurring operation scheduled again, by recording a digest that matches no parameters.
+    """Force a recurring operation to be rescheduled by recording a digest that matches no parameters.
 
-    Pacemaker calculates the digests to compare with only once per configured operation. So this has no effect if a
-    different entry of that operation, recorded since the resource became active, is compared first.
+    Pacemaker calculates the current digests only once per configured operation. This therefore has no effect if
+    another entry for that operation, recorded since the resource became active, is compared first.
     """
     start, _ = find_active_range(history.sorted_operations)
     for other in history.sorted_operations[max(start, 0) :]:
@@ -170,11 +170,11 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
     history.sorted_operations = [changed if other is operation else other for other in history.sorted_operations]
 
 
-# what a result means
+# Result interpretation
 
 
 def _remap_result(reading: HistoryState, result: RecordedResult, expired: bool) -> None:
-    """Find out whether the operation succeeded, which depends on the operation as well as on the exit status."""
+    """Determine whether an operation succeeded, based on its type and exit status."""
     if result.rc in (ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED):
         if result.operation.operation == "monitor" or not reading.cluster.policy.only_monitors_find_degraded:
             result.rc = ExitStatus.OK if result.rc == ExitStatus.DEGRADED else ExitStatus.PROMOTED
@@ -264,7 +264,7 @@ def _handle_pending(reading: HistoryState, operation: HistoryEntry) -> None:
 
 
 def _update(reading: HistoryState, result: RecordedResult, rc: int) -> None:
-    """Update the role of the resource by an operation that counts as successful, with the exit status `rc`."""
+    """Update the resource's role after a successful operation with exit status `rc`."""
     resource, task = reading.resource, result.operation.operation
     clears = True
     if rc == ExitStatus.NOT_INSTALLED or result.masked:
@@ -303,7 +303,7 @@ def _clear(reading: HistoryState) -> None:
         reading.resource.next_role = Role.UNKNOWN
 
 
-# failures
+# Failure handling
 
 
 def _handle_failure(reading: HistoryState, result: RecordedResult) -> None:
@@ -344,7 +344,8 @@ def _through(reading: HistoryState, victim: Resource) -> str:
 def _fail(reading: HistoryState, result: RecordedResult, response: OnFail) -> None:
     resource, operation = reading.resource, result.operation
     reading.last_failure = operation
-    if result.rc != ExitStatus.NOT_INSTALLED or reading.cluster.options.symmetric:  # expected in an opt-in cluster
+    # A missing agent is expected in an opt-in cluster.
+    if result.rc != ExitStatus.NOT_INSTALLED or reading.cluster.options.symmetric:
         _report(reading, operation, FailureEffect.RECORDED)
         record_failure(reading, operation, response)
     reading.worst = max(reading.worst, response)

@@ -1,4 +1,4 @@
-"""Recording that a resource is active on a node.
+"""Record that a resource is active on a node.
 
 Corresponds to `native_add_running` in Pacemaker.
 """
@@ -15,10 +15,10 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def add_running(resource: Resource, node: Node) -> None:
-    """Record that `resource`, and with it each of its ancestors, is active on `node`.
+    """Record that `resource` and its ancestors are active on `node`.
 
-    An unmanaged resource is kept there by a score of INFINITY, with all its parts. An unmanaged ancestor has the same
-    effect on a part that is managed itself.
+    An unmanaged resource and its descendants are pinned to the node with a score of INFINITY. An unmanaged ancestor
+    also pins a managed descendant.
     """
     if node in resource.active_on:
         return
@@ -45,7 +45,7 @@ def add_running(resource: Resource, node: Node) -> None:
 
 
 def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
-    """Return the options and attributes because of which the resource is unmanaged on the node."""
+    """Return the options and attributes that make the resource unmanaged on the node."""
     meta, options = resource.meta, resource.cluster.options
     settings = {
         "maintenance-mode=true": options.maintenance_mode,
@@ -58,7 +58,7 @@ def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
 
 
 def is_on_several(resource: Primitive) -> bool:
-    """Whether the resource is active on several nodes. Offline and unclean ones count only if it needs fencing."""
+    """Return whether a resource is multiply active. Offline and unclean nodes count only if it requires fencing."""
     places = resource.active_on
     if not resource.needs_fencing:
         places = [node for node in places if node.online and not node.unclean]

@@ -1,6 +1,6 @@
-"""What recorded live migrations say about where a resource is.
+"""Determine where a resource is active from its recorded live migrations.
 
-The two halves of a migration are recorded on two nodes, and either record may be overtaken by later operations.
+The two halves of a migration are recorded on two nodes, and either record may be superseded by later operations.
 
 Corresponds to `unpack_migrate_to_success` in Pacemaker.
 """
@@ -17,11 +17,11 @@ from hasim.core.scheduler.working_set import WorkingSet
 
 _MOVING = frozenset({"start", "stop", "migrate_to", "migrate_from"})
 _UNKNOWN_RC = 193
-"""The exit status of an operation whose end is not known."""
+"""The exit status of an operation whose result is unknown."""
 
 
 def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> None:
-    """Find out where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
+    """Determine where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
     cluster = resource.cluster
     source, target = _ends(done)
     if source != node.name or not target:
@@ -40,11 +40,11 @@ def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> Non
     resource.role = Role.STARTED
     goal = cluster.node(target)
     arrived = goal if goal is not None and goal.online and not changed_there else None
-    if arrival is not None and arrival.status != -1:  # the ``migrate_from`` failed
+    if arrival is not None and arrival.status != -1:  # The ``migrate_from`` operation failed.
         _on(resource, arrived)
         return
     if goal is not None and goal.online and not _known(cluster, resource, target):
-        return  # the history there was probably cleaned up; a probe will show the state
+        return  # The history was probably cleaned up, so a probe will determine the state.
     if arrived is not None:
         add_running(resource, arrived)
         if node.online:
@@ -54,7 +54,7 @@ def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> Non
 
 
 def _on(resource: Primitive, node: Node | None) -> None:
-    """Record that the resource is active on `node` too or, without a node, that the migration failed."""
+    """Record that the resource is also active on `node`, or that the migration failed if `node` is None."""
     if node is not None:
         add_running(resource, node)
     else:
@@ -63,7 +63,7 @@ def _on(resource: Primitive, node: Node | None) -> None:
 
 
 def after_failed_migration(resource: Primitive, node: Node, failed: HistoryEntry) -> None:
-    """Find out where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
+    """Determine where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
     cluster = resource.cluster
     source, target = _ends(failed)
     own = source if failed.operation == "migrate_to" else target
@@ -105,7 +105,7 @@ def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[His
 def _find(
     cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
 ) -> HistoryEntry | None:
-    """Return the record of `task` on `node` whose other end is the node `other_end`; None if there are several."""
+    """Return the history entry for `task` on `node` with the migration peer `other_end`, or None if ambiguous."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
     operations = _operations(cluster, resource, node)
     matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]
@@ -144,7 +144,7 @@ def _newer_state(
 ) -> bool:
     """Return whether the history of the resource on `node` has a state that is newer than the migration.
 
-    It is compared with the migration's record on that node if there is one, as call ids are more precise than times.
+    The migration's entry on that node is compared if it exists, because call IDs are more precise than times.
     """
     event = leaving or arrival
     assert event is not None

@@ -1,4 +1,4 @@
-"""Whether a resource's parameters were changed since an operation was recorded.
+"""Detect whether a resource's parameters have changed since an operation was recorded.
 
 Corresponds to `pcmk__check_action_config` and `rsc_action_digest_cmp` in Pacemaker.
 """
@@ -22,13 +22,13 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.working_set import WorkingSet
 
 DEFAULT_TIMEOUT = 20_000
-"""Milliseconds."""
+"""The default operation timeout, in milliseconds."""
 
 
 def operation_parameters(resource: Primitive, node: Node, name: str, interval: int) -> dict[str, str]:
-    """Return the parameters with which an operation would run on `node` now: the resource's, then the operation's own.
+    """Return the current parameters for an operation on `node`, merged from the resource and the operation.
 
-    A recurring operation (`interval` in milliseconds) also has its timeout among them.
+    The parameters of a recurring operation include its timeout. `interval` is in milliseconds.
     """
     values = dict(parameters(resource, node))
     element = find_operation(resource, name, interval)
@@ -46,12 +46,12 @@ def operation_parameters(resource: Primitive, node: Node, name: str, interval: i
 
 
 def is_addressed_by_host(resource: Primitive) -> bool:
-    """Whether a connection uses the address of its container's host, because the container has none of its own."""
+    """Return whether a connection uses the address of its container's host because the container has no address."""
     return resource.is_remote_connection and parameters(resource).get("addr") == "#uname"
 
 
 def container_host(connection: Primitive) -> Node | None:
-    """Return the host of the container that a connection leads into: the assigned node, or else the current one."""
+    """Return the assigned node of a connection's container, falling back to its current node."""
     container = connection.replica.container if connection.replica is not None else None
     if container is None:
         return None
@@ -59,7 +59,7 @@ def container_host(connection: Primitive) -> Node | None:
 
 
 def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
-    """Return whether a digest recorded with `operation` differs from that of the parameters now."""
+    """Return whether a digest recorded for `operation` differs from the digest of the current parameters."""
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if (restart_digest is None and digest is None) or is_addressed_by_host(resource):
         return False
@@ -81,19 +81,19 @@ _FENCER_COUNTS_SINCE = (3, 16, 0)
 
 @dataclass(frozen=True, slots=True)
 class DeviceDigests:
-    """The digests of all devices that unfence, as one text each (``device:agent:digest,`` ...)."""
+    """The digests of all unfencing devices, as comma-separated ``device:agent:digest`` strings."""
 
     everything: str
     public: str
-    """Without user and password, which are private; in older feature sets also without ``pcmk_`` parameters."""
+    """The digests without the private user and password and, in older feature sets, the ``pcmk_`` parameters."""
     changed: bool
-    """The node was unfenced with other parameters."""
+    """Whether the node was unfenced with different parameters."""
 
 
 def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
-    """Return the digests of the unfencing devices for a node, and whether they differ from those it was unfenced with.
+    """Return the unfencing device digests for a node, and whether they have changed since it was unfenced.
 
-    A device has not changed if either of its two digests is known (`pe__compare_fencing_digest` in
+    A device is unchanged if either of its two digests matches (`pe__compare_fencing_digest` in
     lib/pengine/pe_digest.c).
     """
     everything, public = [], []

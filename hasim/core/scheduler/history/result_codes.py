@@ -1,6 +1,6 @@
-"""The results of operations as they are recorded: exit statuses of agents, statuses of the execution.
+"""Recorded operation results, which consist of an agent exit status and an execution status.
 
-Both are plain integers rather than enumerations for speed: they are compared some dozens of times for each entry.
+Both are plain integers rather than enumerations for speed, because they are compared dozens of times per entry.
 
 Corresponds to `remap_because` in Pacemaker.
 """
@@ -13,13 +13,13 @@ from typing import Final
 from hasim.cib.status import HistoryEntry
 
 UNREADABLE = -2
-"""The status of an entry whose numbers cannot be read; it is ignored."""
+"""The status of a history entry with invalid numeric fields. Such an entry is ignored."""
 
 RECORDED_TASKS = frozenset({"monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 
 
 class ExecutionStatus:
-    """How the execution of an operation ended."""
+    """Execution statuses of operations."""
 
     PENDING: Final = -1
     DONE: Final = 0
@@ -27,9 +27,9 @@ class ExecutionStatus:
     NOT_SUPPORTED: Final = 3
     ERROR: Final = 4
     HARD: Final = 5
-    """Not to be tried again on this node."""
+    """The operation must not be retried on this node."""
     FATAL: Final = 6
-    """Not to be tried again anywhere."""
+    """The operation must not be retried on any node."""
     NOT_INSTALLED: Final = 7
     NOT_CONNECTED: Final = 8
     INVALID: Final = 9
@@ -56,7 +56,7 @@ class ExitStatus:
 
 @dataclass(slots=True)
 class RecordedResult:
-    """A recorded operation and its result, which is adapted while the entry is evaluated."""
+    """A recorded operation and its result, which may be remapped during evaluation."""
 
     operation: HistoryEntry
     rc: int
@@ -64,7 +64,7 @@ class RecordedResult:
     expected: int
     is_probe: bool
     masked: bool
-    """A probe that failed because of missing software or invalid parameters: the resource is not active there."""
+    """Whether this is a probe that failed due to missing software or invalid parameters, which counts as stopped."""
 
 
 def read_result(operation: HistoryEntry) -> RecordedResult:

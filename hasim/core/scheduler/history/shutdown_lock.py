@@ -1,4 +1,4 @@
-"""Holding resources to a node that was shut down cleanly (option ``shutdown-lock``).
+"""Lock resources to a node that was shut down cleanly (the ``shutdown-lock`` option).
 
 Corresponds to `unpack_shutdown_lock` and `pcmk__primitive_shutdown_lock` in Pacemaker.
 """
@@ -15,12 +15,12 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def lock_time(history: Element) -> int:
-    """Return the time (epoch seconds) at which the lock recorded in an ``lrm_resource`` began; 0 for no lock."""
+    """Return the Unix time of the shutdown lock in an ``lrm_resource`` element, or 0 if there is no lock."""
     return parse_integer(history.get("shutdown-lock")) or 0
 
 
 def read_lock(cluster: WorkingSet, resource: Primitive, node: Node, history: Element) -> None:
-    """Lock the resource to the node if its history says so; delete a lock older than shutdown-lock-limit instead."""
+    """Apply the shutdown lock recorded in a history, or delete the lock if it is older than shutdown-lock-limit."""
     since = lock_time(history)
     if not since:
         return
@@ -50,7 +50,7 @@ def _apply(cluster: WorkingSet, resource: Resource) -> None:
 
 def _apply_primitive(cluster: WorkingSet, resource: Primitive) -> None:
     if resource.lock_node is not None:
-        if resource.active_on:  # the lock ended when the resource was started somewhere
+        if resource.active_on:  # Starting the resource on any node releases the lock.
             cluster.constraint_log.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, resource.lock_node))
             resource.lock_node, resource.lock_time = None, 0
     elif len(resource.active_on) == 1:

@@ -1,4 +1,4 @@
-"""Sorting the recorded operations of a resource by age, and finding those that still matter.
+"""Sort a resource's recorded operations chronologically, and find those that are still in effect.
 
 Corresponds to `pe__is_newer_op` and `calculate_active_ops` in Pacemaker.
 """
@@ -11,14 +11,14 @@ from typing import TypeVar
 from hasim.cib.status import HistoryEntry
 
 PENDING = -1
-"""The call id and the status of an operation that is under way."""
+"""The call ID and status of a pending operation."""
 
 
 def sort_by_age(operations: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Return the operations of one history in the order in which they happened."""
+    """Return the operations of a resource history in chronological order."""
     if len(operations) < 2:
         return list(operations)
-    newest_entry_first = list(reversed(operations))  # of equal age, the later entry counts as older
+    newest_entry_first = list(reversed(operations))  # In a tie, the later entry counts as older.
     return merge_sort(newest_entry_first, lambda left, right: compare_age(left, right, same_node=True))
 
 
@@ -26,10 +26,10 @@ Item = TypeVar("Item")
 
 
 def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
-    """Return the items in ascending order, by merge sort.
+    """Sort items in ascending order with merge sort.
 
-    `compare_age` is not transitive: a pending operation may seem older than one entry and newer than an older one. So
-    the result depends on which pairs are compared, and this is the algorithm of the list library that Pacemaker uses.
+    `compare_age` is not transitive, because a pending operation may appear older than one entry but newer than an
+    older entry. The result therefore depends on the algorithm, which matches that of Pacemaker's list library.
     """
     if len(items) < 2:
         return items
@@ -42,10 +42,10 @@ def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[
 
 
 def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> int:
-    """Return a negative number if `left` is older than `right`, greater than 0 if it is newer, 0 if that is unknown.
+    """Return a negative number if `left` is older than `right`, a positive number if newer, or 0 if unknown.
 
-    Call ids can be compared only for operations on one node. `same_node` says whether they are, unless both entries
-    name their nodes.
+    Call IDs are comparable only for operations on the same node. `same_node` is used unless both entries record their
+    node.
     """
     if left.node and right.node:
         same_node = left.node.lower() == right.node.lower()
@@ -67,7 +67,7 @@ def _by_time(left: HistoryEntry, right: HistoryEntry) -> int:
 
 
 def _by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
-    """Compare a pending operation: it is the newer one, unless both are of different transitions of one controller."""
+    """Compare by transition number for the same controller. Otherwise, treat the pending operation as newer."""
     first, second = _transition(left), _transition(right)
     if first is None or second is None:
         return 0
@@ -90,9 +90,9 @@ def _transition(operation: HistoryEntry) -> tuple[int, str] | None:
 
 
 def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
-    """Indexes of the operation that made the resource active and of the last successful stop; -1 for none.
+    """Return the indexes of the operation that started the resource and of the last successful stop (-1 if missing).
 
-    `operations` has the oldest first. Without a start, the last promotion or demotion counts as one, or else the first
+    `operations` is sorted oldest first. If there is no start, the last promote or demote is used, or else the first
     monitor after the stop that found the resource active.
     """
     start = stop = monitor = promotion = -1

@@ -1,4 +1,4 @@
-"""Reading the histories in the status section: the resource to which each belongs, and its state.
+"""Unpack the operation histories in the status section, matching each one to its resource.
 
 Corresponds to `unpack_status`, `unpack_node_history` and `unpack_lrm_resource` in Pacemaker.
 """
@@ -30,9 +30,10 @@ from hasim.core.scores import CauseKind
 
 
 def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
-    """Return the primitive with the configured id `base_id` in the instance to which the history on `node` belongs.
+    """Return the primitive `base_id` of the clone instance that the history on `node` belongs to.
 
-    This is an instance already known to be on the node, else the first one on no node, else a new one beyond clone-max.
+    Prefer an instance that is already on the node, then the first inactive instance. Otherwise, create a new instance
+    beyond clone-max.
     """
     chosen = _known_or_spare(clone, node, base_id)
     if chosen is not None and not chosen.needs_fencing and (not node.online or node.unclean):
@@ -83,10 +84,10 @@ _INSTANCE = re.compile(r":[0-9]+$")
 
 
 def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
-    """Read the histories of all nodes.
+    """Unpack the operation history of every node.
 
-    That of an offline node is read only if fencing or shutdown locks are enabled. Those of remote and guest nodes are
-    read once their connections are found to be active; the rest of them at the end, and only if fencing is enabled.
+    An offline node's history is unpacked only if fencing or shutdown locks are enabled. Remote and guest nodes are
+    unpacked once their connections are known to be active. Any that remain are unpacked last, if fencing is enabled.
     """
     read: set[Node] = set()
     progress = True
@@ -101,7 +102,7 @@ def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
 
 
 def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
-    """Read the histories that are readable so far, which may make others readable; return whether there were any."""
+    """Unpack the histories that are ready, which may make others ready. Return whether any were unpacked."""
     progress = False
     for state in cluster.node_states:
         node = state_node(cluster, state)
@@ -113,7 +114,7 @@ def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node],
 
 
 def _is_readable(cluster: WorkingSet, node: Node) -> bool:
-    """Return whether the history of a node can be relied on, as far as is known yet."""
+    """Return whether a node's history can be trusted, given what has been unpacked so far."""
     if node.is_remote:
         return is_readable(cluster, node)
     return cluster.options.fencing_enabled or cluster.options.shutdown_lock or node.online
@@ -141,7 +142,7 @@ def _find_launcher(cluster: WorkingSet, element: Element) -> None:
 
 
 def state_node(cluster: WorkingSet, state: Element) -> Node | None:
-    """Return the node that a ``node_state`` is about, by id, else by name."""
+    """Return the node for a ``node_state`` element, matched by ID or else by name."""
     return cluster.node(state.id) or cluster.node(state.get("uname") or "")
 
 
@@ -169,13 +170,13 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
 
 @cache_by_identity(2000)
 def _entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
-    """Return the operations of a history as they stand there, and the oldest first; most histories are as they were."""
+    """Return a history's operations in document order and in chronological order. Results are cached."""
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
     return tuple(operations), tuple(sort_by_age(operations))
 
 
 def read_entry(element: Element) -> HistoryEntry:
-    """Return the operation that an entry records. If its numbers cannot be read, its status is `UNREADABLE`."""
+    """Parse a history entry. If its numeric fields are invalid, its status is `UNREADABLE`."""
     operation = HistoryEntry.from_element(element)
     numbers = (operation.status, "op-status"), (operation.rc, "rc-code")
     if any(number == -1 and parse_integer(element.get(name)) is None for number, name in numbers):
@@ -230,7 +231,7 @@ def _note_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
 
 
 def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
-    """Find the state of `resource` on the node from the operations recorded there, the oldest first."""
+    """Determine the state of `resource` on a node by evaluating its recorded operations from oldest to newest."""
     before = resource.role
     resource.role = Role.UNKNOWN
     reading = HistoryState(resource, history)

@@ -1,1 +1,1 @@
-"""Ordering the planned actions, and adapting each to the actions that it is ordered after."""
+"""Order the scheduled actions, and update their flags according to the orderings."""

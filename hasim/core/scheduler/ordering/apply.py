@@ -1,4 +1,4 @@
-"""Turning relations into edges between actions, ordering probes, and updating all actions along their edges.
+"""Convert orderings to edges between actions, order probes, and propagate action flags along the edges.
 
 Corresponds to `pcmk__apply_orderings` and `pcmk__order_probes` in Pacemaker.
 """
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 
 def apply_orderings(plan: ActionPlan) -> None:
-    """Create the edges for all relations, and update the actions along them until nothing changes."""
+    """Create the edges for all orderings, and propagate action flags until nothing changes."""
     for relation in list(plan.relations):
         _apply(plan, relation)
     updater = ActionUpdater(plan)
@@ -74,7 +74,7 @@ def _actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
 
 
 def _firsts(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
-    """The actions that come first in a relation. A missing one may be created, as an optional action without a node."""
+    """Return the "first" actions of an ordering. A missing action may be created as optional, without a node."""
     resource = relation.first_resource
     assert resource is not None
     if relation.first_action is not None:
@@ -104,7 +104,7 @@ def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrderi
             then.flags &= ~RUNNABLE
 
 
-# probes
+# Probe ordering
 
 
 def _order_probes(plan: ActionPlan) -> None:
@@ -121,7 +121,7 @@ def _probes(plan: ActionPlan, resource: Resource) -> list[Action]:
 
 
 def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
-    """Order the probes of a resource before the stops of those that would be restarted if it had to be started."""
+    """Order a resource's probes before the stops of the resources that its start would restart."""
     for probe in _probes(plan, resource):
         visited: set[int] = set()
         for edge in reversed(probe.after):
@@ -130,7 +130,7 @@ def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
 
 
 def _gate_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None:
-    """If a probe cannot be run, keep the inactive instances of its clone from starting."""
+    """Prevent a clone's inactive instances from starting if a probe is unrunnable."""
     then = edge.action
     assert probe.resource is not None
     own_clone = isinstance(then.resource, Clone) and then.resource is probe.resource.top
@@ -163,10 +163,10 @@ def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visit
 
 
 def _leads_into(probe: Action, after: Action, then: Action) -> bool:
-    """Return whether an edge leads from an action of a group, clone or bundle to that of one of its parts.
+    """Return whether an edge leads from a collective resource's action to an action of one of its children.
 
-    The parent of the probed resource does not count. Of an interleaved clone, only the instance on the same node as the
-    probed resource counts.
+    The parent of the probed resource is excluded. For an interleaved clone, only the instance on the same node as the
+    probed resource is considered.
     """
     collective, part = after.resource, then.resource
     assert probe.resource is not None
@@ -199,7 +199,7 @@ def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None
 
 
 def _may_wait_for(probe: Action, then: Action) -> bool:
-    """Whether `then` may be ordered after a probe: not the unfencing of its node, nor the shutdown of another node."""
+    """Return whether `then` may follow a probe. Unfencing the probe's node and shutting down another node may not."""
     if then.task == "stonith":
         same = then.node is probe.node
         return not (same and then.meta.get("stonith_action") == "on")
@@ -219,7 +219,7 @@ def _then_task(relation: PendingOrdering) -> str:
     return split_key(relation.then_key)[1]
 
 
-# illegal edges
+# Invalid edges
 
 
 def _drop_illegal(plan: ActionPlan) -> None:
@@ -242,7 +242,7 @@ def _is_illegal(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
 
 
 def _closes_loop(goal: Action, action: Action, edge: OrderingEdge, seen: set[int]) -> bool:
-    """Return whether following what an action waits for leads back to `goal`."""
+    """Return whether following an action's inputs leads back to `goal`."""
     if edge.action.id in seen or not is_input(action, edge):
         return False
     if edge.action is goal:

@@ -1,4 +1,4 @@
-"""Relations for the configured orderings, and for those that mandatory anti-colocations imply.
+"""Create orderings from ``rsc_order`` constraints and mandatory anti-colocations.
 
 Corresponds to `pcmk__unpack_ordering` in Pacemaker.
 """
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 class OrderKind(StrEnum):
-    """How strict an ordering is."""
+    """The ``kind`` of an ordering constraint."""
 
     OPTIONAL = "Optional"
     MANDATORY = "Mandatory"
@@ -64,7 +64,7 @@ INVERSE = {
 
 
 def order_anti_colocated(plan: ActionPlan, colocation: Colocation) -> None:
-    """Have each of two resources that must not be together leave a node before the other one starts there."""
+    """Order two anti-colocated resources so that each leaves a node before the other starts there."""
     dependent = (colocation.dependent, colocation.dependent_role)
     primary = (colocation.primary, colocation.primary_role)
     for (first, first_role), (then, then_role) in ((dependent, primary), (primary, dependent)):
@@ -86,7 +86,7 @@ def _gaining(role: Role) -> Sequence[str]:
 
 
 def order_configured(plan: ActionPlan, element: Element) -> None:
-    """Add the relations of one ``rsc_order`` element."""
+    """Add the orderings for one ``rsc_order`` element."""
     kind = read_order_kind(element)
     symmetric = _is_symmetric(element, kind)
     if element.all("resource_set"):
@@ -137,7 +137,7 @@ def _flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
 
 @dataclass(frozen=True, slots=True)
 class _OrderedPair:
-    """One task of a resource, and the task of another that goes after it."""
+    """The "first" and "then" resources of an ordering, with their tasks."""
 
     first: Resource
     first_task: str
@@ -158,7 +158,7 @@ def _order_simple(plan: ActionPlan, element: Element, step: _OrderedPair, kind: 
 
 
 def _minimum_instances(element: Element, first: Resource) -> int:
-    """How many instances of the clone `first` must be active before the other resource may start; 0 = all of them."""
+    """Return how many instances of `first` must be active before the other resource can start, or 0 for all."""
     if not isinstance(first, Clone):
         return 0
     minimum = first.meta.get("clone-min")
@@ -177,7 +177,7 @@ def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, mi
     plan.order(None, counter, step.then, then, flags | UNRUNNABLE_FIRST_BLOCKS)
 
 
-# resource sets
+# Resource sets
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,16 +187,16 @@ class _ResourceSet:
     id: str
     members: Sequence[Resource]
     task: str
-    """Empty where the set names none."""
+    """The set's action, or an empty string if it is not specified."""
     sequential: bool | None = None
     require_all: bool = True
     expanded: bool = False
-    """Made from a tag or template rather than written as a set."""
+    """Whether the set was expanded from a tag or template."""
     kind: OrderKind | None = None
 
 
 def _side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
-    """One side of an ordering without resource sets, given by `name`; it has no members if the name is unknown."""
+    """Return one side of a simple ordering as a resource set, which is empty if `name` is unknown."""
     resource = find_resource(plan.cluster, name)
     if resource is not None:
         return _ResourceSet(name, [_outermost(resource)], task)
@@ -204,7 +204,7 @@ def _side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
 
 
 def _outermost(resource: Resource) -> Resource:
-    """Return the clone of `resource`, if that is (part of) an instance; else `resource` itself."""
+    """Return the clone that contains `resource`, or `resource` itself if it is not cloned."""
     return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
 
 

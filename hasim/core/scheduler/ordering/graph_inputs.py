@@ -1,4 +1,4 @@
-"""Deciding which actions go into the transition, and for which of its predecessors each of them waits.
+"""Determine which actions are added to the transition graph, and the inputs of each action.
 
 Corresponds to `should_add_input_to_graph` and `pcmk__graph_has_loop` in Pacemaker.
 """
@@ -31,7 +31,7 @@ _WEAK = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN_GRAPHED | ORDERED
 
 
 def is_eligible(action: Action) -> bool:
-    """Return whether an action goes into the transition."""
+    """Return whether an action belongs in the transition graph."""
     if not action.flags & RUNNABLE:
         return False
     if action.flags & OPTIONAL and not action.flags & FORCED:
@@ -49,7 +49,7 @@ def is_eligible(action: Action) -> bool:
 
 
 def is_input(action: Action, edge: OrderingEdge) -> bool:
-    """Whether an action waits for the one at the other end of an edge. An edge without effect loses its flags."""
+    """Return whether an edge is an input of an action. The flags of an ineffective edge are cleared."""
     predecessor, meaning = edge.action, edge.flags
     if meaning == NONE:
         return False
@@ -79,7 +79,7 @@ def _is_shown(action: Action) -> bool:
 
 
 def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
-    """Return whether `action` needs none of the capacity that `given` frees: it concerns another node.
+    """Return whether a utilization ordering is irrelevant because `predecessor` frees capacity on another node.
 
     A live migration needs capacity on its target.
     """
@@ -89,7 +89,7 @@ def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
 
 
 def _is_lost_stop(action: Action, predecessor: Action) -> bool:
-    """Whether `given` is the stop of a failed, unmanaged resource, for which an action of a clone does not wait."""
+    """Return whether `predecessor` is the stop of a failed, unmanaged resource, which clone actions do not wait for."""
     resource = predecessor.resource
     if resource is None or resource is action.resource or predecessor.task != "stop":
         return False

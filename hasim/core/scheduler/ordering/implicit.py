@@ -1,4 +1,4 @@
-"""Implicit orderings: of a resource's own actions, and of the parts of groups, clones and bundles.
+"""Create the implicit orderings among a resource's own actions and among the children of collective resources.
 
 Corresponds to `pcmk__primitive_internal_constraints`, `pcmk__group_internal_constraints` and
 `pcmk__clone_internal_constraints` in Pacemaker.
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 
 def order_internally(plan: ActionPlan, resource: Resource) -> None:
-    """Add the implicit relations of a resource and of all its parts."""
+    """Add the implicit orderings of a resource and its descendants."""
     if isinstance(resource, Primitive):
         _order_primitive(plan, resource)
     elif isinstance(resource, Group):

@@ -1,4 +1,4 @@
-"""Finding the instance of a clone on the same node as another resource, and unassigning one without a partner.
+"""Match interleaved clone instances by node, and unassign instances that have no match.
 
 Corresponds to `pcmk__find_compatible_instance` and `unassign_if_mandatory` in Pacemaker.
 """
@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 
 
 def single_node(resource: Resource, *, current: bool) -> Node | None:
-    """The only node on which a resource is active (`current`) or to which it is assigned; None if not exactly one."""
+    """Return a resource's active node (if `current`) or assigned node, or None unless there is exactly one."""
     nodes = resource.current_nodes if current else resource.assigned_nodes
     return nodes[0] if len(nodes) == 1 else None
 
 
 def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
-    """The first instance of `clone` on the node of `resource`; if that has none, on the best of its allowed nodes."""
+    """Return the first instance of `clone` on the node of `resource`, falling back to its best allowed node."""
     node = single_node(resource, current=current)
     if node is not None:
         return next((instance for place, instance in _placed(clone, current=current) if place is node), None)
@@ -59,7 +59,7 @@ def withdraw_instance(instance: Resource) -> bool:
 
 
 def adapt_to_no_node(leaf: Primitive) -> None:
-    """Adapt the current actions of a primitive that is assigned to no node: it must stop, and cannot start."""
+    """Update the actions of an unassigned primitive so that it must stop and cannot start."""
     for action in leaf.actions:
         if action.task == "stop":
             action.flags &= ~OPTIONAL

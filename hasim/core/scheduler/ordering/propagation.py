@@ -1,8 +1,8 @@
-"""Updating two actions according to the edge between them.
+"""Propagate flags between two actions according to their ordering edge.
 
-Each flag of an edge is applied separately, and how depends on the kind of resource. For a primitive, its action is
-updated; for a group, clone or bundle, its own action and then those of its parts. Between interleaved clones, the flag
-is applied to each pair of instances on the same node instead.
+Each edge flag is applied separately, in a way that depends on the resource type. For a primitive, only its action is
+updated. For a group, clone, or bundle, its own action is updated first, followed by those of its children. Between
+interleaved clones, the flag is instead applied to each pair of instances on the same node.
 
 Corresponds to `pcmk__update_ordered_actions`, `pcmk__group_update_ordered_actions` and
 `pcmk__instance_update_ordered_actions` in Pacemaker.
@@ -46,15 +46,15 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.ordering.update import ActionUpdater
 
 FIRST: int = 1
-"""The first action was changed."""
+"""The "first" action was updated."""
 THEN: int = 2
-"""The second action was changed."""
+"""The "then" action was updated."""
 
 
 def propagate(
     updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: OrderingEdge
 ) -> int:
-    """Apply all flags of an edge; return which of its actions were changed, as `FIRST` and `THEN` combined."""
+    """Apply all flags of an edge, and return a bitmask of `FIRST` and `THEN` for the updated actions."""
     node = then.node
     if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
         edge.flags = (edge.flags & ~FIRST_IMPLIES_SAME_NODE_THEN) | FIRST_IMPLIES_THEN
@@ -144,7 +144,7 @@ def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, me
     stuck = not blocked.managed and not first.flags & RUNNABLE and first.task == "stop"
     if not stuck or not then.flags & RUNNABLE:
         return 0
-    then.flags &= ~RUNNABLE  # `clear` would also set a reason
+    then.flags &= ~RUNNABLE  # Calling `clear` would also set a reason.
     return THEN
 
 
@@ -158,10 +158,10 @@ def apply(
     step: int,
     by: Resource,
 ) -> int:
-    """Apply one flag of an edge (`step`) in the way that the kind of the resource `by` demands.
+    """Apply one edge flag (`step`) according to the type of the resource `by`.
 
-    `flags` are those of `first` as the edge sees them, `wanted` the flags of actions that the step may look at. Returns
-    which actions were changed, as `propagate` does.
+    `flags` holds the effective flags of `first` for this edge, and `wanted` masks the action flags to consider. The
+    return value is the same as for `propagate`.
     """
     if isinstance(by, Primitive):
         return _apply_primitive(updater, first, then, flags, wanted, step)
@@ -208,7 +208,7 @@ def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags:
 
 
 def _require_order(first: Action, then: Action) -> None:
-    """Apply an asymmetric ordering: `then` cannot run if `first` cannot, unless it has nothing left to do."""
+    """Apply an asymmetric ordering. If `first` is unrunnable, so is `then`, unless its result is already in effect."""
     resource = then.resource
     if resource is None or first.flags & RUNNABLE:
         return
@@ -340,7 +340,7 @@ def _apply_interleaved(
 def _instance_action(
     updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
 ) -> Action | None:
-    """The newest action of an instance for `task`; with `inside`, of the bundled resource if it is a container."""
+    """Return an instance's latest action for `task`. With `inside`, use a container's bundled resource instead."""
     if inside and isinstance(instance, Primitive) and instance.in_container is not instance:
         return updater.plan.newest(instance.in_container, task)
     return updater.plan.newest(instance, task, node)

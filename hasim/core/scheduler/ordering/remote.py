@@ -1,4 +1,4 @@
-"""Ordering actions on remote and guest nodes: after the start of the node's connection, or before its stop.
+"""Order actions on remote and guest nodes after the start of their connection or before its stop.
 
 Corresponds to `pcmk__order_remote_connection_actions` in Pacemaker.
 """
@@ -28,7 +28,7 @@ _DOWN = frozenset({"stop", "migrate_to", "migrate_from"})
 
 
 def order_remote_actions(plan: ActionPlan) -> None:
-    """Add the relations between the actions on remote and guest nodes and those of the nodes' connections."""
+    """Order the actions on remote and guest nodes relative to the actions of their connections."""
     if not any(node.is_remote for node in plan.cluster.nodes):
         return
     for action in reversed(list(plan.actions)):
@@ -74,7 +74,7 @@ def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> 
         _after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
         _after_start(plan, connection, action)
     elif action.task in _DOWN or action.task == "demote":
-        if not launcher.failed:  # else they are implied by the stop of the launcher
+        if not launcher.failed:  # Otherwise, the launcher's stop implies these actions.
             _before_stop(plan, action, connection)
     elif not _is_recurring(action):
         _after_start(plan, connection, action)
@@ -111,7 +111,7 @@ def _order_end(plan: ActionPlan, action: Action, connection: Primitive, state: C
 
 
 def _order_one_off(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
-    """Order a probe, notification or clean-up on a remote node."""
+    """Order a probe, notification, or cleanup on a remote node."""
     assert action.node is not None
     if action.task == "monitor" and state is ConnectionState.FAILED:
         plan.mark_for_fencing(action.node, Reason(ReasonKind.CONNECTION_OF_UNKNOWN))

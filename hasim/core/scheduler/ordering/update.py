@@ -1,4 +1,4 @@
-"""Updating the flags of actions according to the actions that they are ordered after.
+"""Update the flags of actions according to their predecessors.
 
 Corresponds to `pcmk__update_action_for_orderings` and `pcmk__block_colocated_starts` in Pacemaker.
 """
@@ -28,12 +28,12 @@ _COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
 
 @dataclass(slots=True, eq=False)
 class ActionUpdater:
-    """Updates actions along their edges until nothing changes."""
+    """Propagates action flags along ordering edges until nothing changes."""
 
     plan: ActionPlan
 
     def update(self, then: Action) -> None:
-        """Apply all edges that lead to an action, and update all actions that this affects."""
+        """Apply an action's incoming edges, and update all affected actions."""
         last = then.flags
         changed = 0
         if then.required_runnable:
@@ -85,19 +85,19 @@ class ActionUpdater:
         return changed
 
     def _remap(self, action: Action) -> Action:
-        """The action that marks the completion of a group's, clone's or bundle's task; for others, `action` itself."""
+        """Return the pseudo-action that completes a collective resource's task, or `action` itself otherwise."""
         resource = action.resource
         if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
             return action
         done = COMPLETION.get(action.task, action.task)
         key = operation_key(resource.id, done)
-        if isinstance(resource, (Clone, Bundle)) and resource.notify:  # there is none for a bundle
+        if isinstance(resource, (Clone, Bundle)) and resource.notify:  # A bundle has no such action.
             key = notify_key(resource.id, "confirmed-post", done)
         actions = self.plan.find(resource, key)
         return actions[0] if actions else action
 
     def block_colocated(self, action: Action) -> None:
-        """If a resource cannot start (or be promoted), prevent this for those that must be colocated with it."""
+        """Block the mandatory colocation dependents of a resource that cannot start or be promoted."""
         resource = action.resource
         if resource is None or action.flags & RUNNABLE or action.task not in ("start", "promote"):
             return
@@ -136,7 +136,7 @@ class ActionUpdater:
 
 
 def _place(action: Action) -> Node | None:
-    """Return the node of an action; for the start of a group, the node to which the group is assigned."""
+    """Return an action's node. For a group start, return the group's assigned node."""
     if isinstance(action.resource, Group) and action.task == "start":
         nodes = action.resource.assigned_nodes
         return nodes[0] if len(nodes) == 1 else None

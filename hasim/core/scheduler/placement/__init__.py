@@ -1,1 +1,1 @@
-"""Assigning each resource to a node."""
+"""Assign each resource to a node."""

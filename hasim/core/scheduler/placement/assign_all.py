@@ -1,14 +1,14 @@
-"""Assigning all resources: reads the constraints of the unpacked cluster and gives each primitive a node.
+"""Unpack the constraints and assign each primitive to a node.
 
-============== ==========================================================================
-criteria       scores by stickiness, migration thresholds and exclusive discovery
-spread         adds the scores of dependents to those of their primaries
-colocate       applies colocations to the dependents of an assigned primary (`compatible`)
-primitive      assigns a primitive (`placing`, `node_order`, `utilization`)
-group, clone   assign groups and clones (`instance_order`)
-bundle         assigns containers and what runs in them (`launching`)
-promotable     chooses the instances to promote
-============== ==========================================================================
+================ ======================================================================
+node_criteria    applies stickiness, migration thresholds, and exclusive discovery
+colocated_scores adds the scores of dependents to the scores of their primaries
+colocate         applies colocations to the dependents of an assigned primary
+primitive        assigns a primitive (`node_assignment`, `node_order`, `utilization`)
+group, clone     assign groups and clones (`instance_order`)
+bundle           assigns containers and bundled resources (`launchers`)
+promotable       chooses the instances to promote
+================ ======================================================================
 
 Corresponds to `assign_resources` and `apply_node_criteria` in Pacemaker.
 """
@@ -42,7 +42,7 @@ ASSIGNERS.update({Primitive: assign_primitive, Group: assign_group, Clone: assig
 
 
 def prepare(cluster: WorkingSet) -> None:
-    """Read the constraints, and apply all scores that do not depend on the placement of other resources."""
+    """Unpack the constraints, and apply all scores that do not depend on the placement of other resources."""
     measure_health(cluster)
     constrain_by_health(cluster)
     for element in cluster.cib.constraints.children:
@@ -64,7 +64,7 @@ def prepare(cluster: WorkingSet) -> None:
 
 
 def assign_all(cluster: WorkingSet) -> None:
-    """Assign all resources, remote connections first; the score lines are added to `WorkingSet.records`."""
+    """Assign all resources, starting with remote connections, and append their scores to `WorkingSet.records`."""
     for resource in cluster.resources:
         _add_internal_colocations(cluster, resource)
     if cluster.options.placement_strategy != "default":
@@ -72,7 +72,7 @@ def assign_all(cluster: WorkingSet) -> None:
     connections = [
         resource for resource in cluster.resources if isinstance(resource, Primitive) and resource.is_remote_connection
     ]
-    for connection in connections:  # they decide which remote nodes are available
+    for connection in connections:  # Connections determine which remote nodes are available.
         assign(connection, connection.partial_target)
     for resource in cluster.resources:
         if resource not in connections:
@@ -93,7 +93,7 @@ def _add_internal_colocations(cluster: WorkingSet, resource: Resource) -> None:
 
 
 def _sort_by_scores(cluster: WorkingSet) -> None:
-    """Sort the resources so that of equal priority, those with the highest scores are assigned first."""
+    """Sort resources of equal priority so that those with the highest scores are assigned first."""
     nodes = [entry.node for entry in sort_by_preference(cluster, (node.master for node in cluster.nodes))]
     tables = {resource: _get_preferences(resource) for resource in cluster.resources}
 

@@ -1,4 +1,4 @@
-"""Assigning a bundle: its containers, then their addresses and connections, then the bundled resource.
+"""Assign a bundle's containers, then their addresses and connections, and finally the bundled resource.
 
 Corresponds to `pcmk__bundle_assign` in Pacemaker.
 """
@@ -22,10 +22,11 @@ FUNCTION = "pcmk__bundle_assign"
 
 
 def assign_bundle(resource: Bundle, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
-    """Assign the containers like the instances of a clone, then everything else according to them."""
+    """Assign the containers like clone instances, then assign the rest of each replica accordingly."""
     if resource.deciding:
         return None
-    record_tables(resource, FUNCTION)  # even if it was assigned earlier, for a resource that depends on it
+    # Record the scores even if the bundle was already assigned on behalf of a dependent.
+    record_tables(resource, FUNCTION)
     if resource.decided:
         return None
     resource.deciding = True
@@ -47,7 +48,7 @@ def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -
         assign(replica.ip, prefer, stop_if_fail)
     host = replica.container.assigned
     if replica.connection is not None:
-        if host is not None and host.connection is not None:  # nested connections must be on the same node
+        if host is not None and host.connection is not None:  # Nested connections must run on the same node.
             with_host = Colocation(
                 "#replica-remote-with-host-remote", replica.connection, host.connection, INFINITY, explicit=False
             )

@@ -1,4 +1,4 @@
-"""Assigning the instances of a clone to nodes.
+"""Assign the instances of a clone to nodes.
 
 Corresponds to `pcmk__clone_assign` and `pcmk__assign_instances` in Pacemaker.
 """
@@ -43,10 +43,10 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
 
 
 class InstanceAssigner:
-    """Assigns instances to nodes: first those that can stay where they are, then the others.
+    """Assigns clone instances to nodes, starting with those that can stay on their current node.
 
-    At most `maximum` instances are assigned, and at most `per_node` to the same node. The score table of `collective`
-    (the clone or bundle) says which nodes are allowed.
+    At most `maximum` instances are assigned in total, and at most `per_node` to each node. The score table of
+    `collective` (the clone or bundle) determines the allowed nodes.
     """
 
     def __init__(self, collective: Resource, instances: list[Resource], maximum: int, per_node: int) -> None:
@@ -76,7 +76,7 @@ class InstanceAssigner:
                 self.assigned += 1
 
     def _keep_in_place(self, instance: Resource, fair: int) -> None:
-        """Keep an active instance where it is, unless its node would get more than a fair share."""
+        """Keep an active instance on its current node, unless that node would exceed its share of instances."""
         if instance.decided or not instance.active_on or instance.failed:
             return
         current = instance.current_node
@@ -88,9 +88,9 @@ class InstanceAssigner:
             self.assigned += 1
 
     def _early(self, instance: Resource, current: Node) -> bool:
-        """Try to assign `instance` to its current node; return whether that succeeded.
+        """Try to assign `instance` to its current node, and return whether that succeeded.
 
-        Whenever another node is chosen, a place there is reserved for another instance, and the next attempt is made.
+        If another node is chosen, a slot on that node is reserved for another instance and the assignment is retried.
         """
         entry = instance.scores.get(current)
         if entry is None or entry.score < 0:

@@ -1,4 +1,4 @@
-"""Applying a colocation to its dependent after its primary has been assigned.
+"""Apply a colocation to its dependent after its primary has been assigned.
 
 Corresponds to `pcmk__colocation_affects`, `pcmk__apply_coloc_to_scores` and `pcmk__apply_coloc_to_priority` in
 Pacemaker.
@@ -22,10 +22,10 @@ from hasim.core.scores import CauseDetail, CauseKind, ScoreCause
 def compatible_instance(
     resource: Resource, clone: Resource, role: Role = Role.UNKNOWN, attribute: str = "#uname"
 ) -> Resource | None:
-    """The instance of `clone` that is assigned to the node of `resource`, or one with the same value of `attribute`.
+    """Return the instance of `clone` on the node of `resource`, or on a node with the same `attribute` value.
 
-    If `resource` has no node yet, its nodes are tried in the order of preference. With a role, the instance must be
-    going to have that role.
+    If `resource` is not assigned yet, its allowed nodes are tried in order of preference. If a role is given, it must
+    match the instance's next role.
     """
     assigned = resource.assigned_nodes
     if len(assigned) == 1:
@@ -49,7 +49,7 @@ def _fits(resource: Resource, instance: Resource, node: Node, role: Role, attrib
 
 
 class ColocationEffect(Enum):
-    """What a colocation affects at the moment: nothing, the dependent's node, or its role."""
+    """What a colocation currently affects: nothing, the dependent's location, or the dependent's role."""
 
     NOTHING = "nothing"
     LOCATION = "location"
@@ -59,7 +59,7 @@ class ColocationEffect(Enum):
 def get_colocation_effect(
     dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False
 ) -> ColocationEffect:
-    """What `colocation` affects; with `preview`, whether or not the resources have been assigned."""
+    """Return what `colocation` affects. With `preview`, ignore whether the resources have been assigned."""
     if not preview and not primary.decided:
         return ColocationEffect.NOTHING
     dependent_with_role, primary_with_role = _with_role(dependent), _with_role(primary)
@@ -76,12 +76,12 @@ def get_colocation_effect(
 
 
 def _with_role(resource: Resource) -> Resource:
-    """Return the resource whose role counts for a colocation: for a container, the bundled resource inside."""
+    """Return the resource whose role a colocation refers to. For a container, this is the bundled resource."""
     return resource.in_container if isinstance(resource, Primitive) else resource
 
 
 def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
-    """Apply `colocation` to the scores of `dependent`; return what it adds to the dependent's promotion score."""
+    """Apply `colocation` to the scores of `dependent`, and return the amount added to its promotion score."""
     if isinstance(dependent, Group):
         return _of_group(dependent, primary, colocation)
     match primary:
@@ -125,7 +125,7 @@ def _with_group(dependent: Resource, group: Group, colocation: Colocation) -> in
     return 0
 
 
-# a primitive as the primary
+# Colocation with a primitive
 
 
 def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
@@ -154,7 +154,7 @@ def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) ->
 
 
 def record_ignored(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
-    """Record that a colocation is ignored, because with it the dependent could not run anywhere."""
+    """Record that a colocation is ignored because it would leave the dependent with no allowed node."""
     if dependent.cluster.explain:
         detail = CauseDetail.of("set-aside", score=format_score(colocation.score))
         cause = dependent.cluster.cause(CauseKind.COLOCATION, 0, colocation.id, primary.id, detail=detail)
@@ -163,7 +163,7 @@ def record_ignored(dependent: Resource, primary: Resource, colocation: Colocatio
 
 
 def _priority(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
-    """What a colocation for the dependent's promoted or unpromoted role adds to its promotion score."""
+    """Return the amount that a role-specific colocation adds to the dependent's promotion score."""
     own, other = dependent.assigned, primary.assigned
     if own is None:
         return 0
@@ -176,7 +176,7 @@ def _priority(dependent: Resource, primary: Resource, colocation: Colocation) ->
     return -score if colocation.dependent_role is Role.UNPROMOTED else score
 
 
-# a bundle as the primary
+# Colocation with a bundle
 
 
 def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) -> int:
@@ -199,13 +199,13 @@ def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) ->
 
 
 def _serves(replica: Replica, role: Role) -> bool:
-    """Return whether a resource that must be colocated with a bundle in this role can be with this replica."""
+    """Return whether a replica satisfies a colocation with its bundle in the given role."""
     if replica.container.is_blocked:
         return False
     return role < Role.PROMOTED or (replica.child is not None and replica.child.next_role >= Role.PROMOTED)
 
 
-# a clone as the primary
+# Colocation with a clone
 
 
 def _with_clone(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
@@ -242,13 +242,13 @@ def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocat
 
 
 def single_node(instance: Resource) -> Node | None:
-    """Return the one node that `instance` was assigned to; None if there are none or several."""
+    """Return the node that `instance` is assigned to, or None unless there is exactly one."""
     places = instance.assigned_nodes
     return places[0] if len(places) == 1 else None
 
 
 def _place_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
-    """Add the colocation's score on the nodes of the instances that will have the role asked of the primary."""
+    """Add the colocation score on the nodes of the instances whose next role matches the primary role."""
     score, attribute = colocation.score, colocation.node_attribute
     scores_there: dict[Node, int] = {}
     for instance in clone.children:

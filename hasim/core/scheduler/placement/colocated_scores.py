@@ -1,7 +1,7 @@
-"""Adding the scores of resources to those of the resources with which they are colocated.
+"""Merge the node scores of colocated resources.
 
-A primary should be placed where its dependents can run as well. So before it is assigned, the scores of its
-dependents, and of their dependents, are added to its own, weighted by the scores of the colocations between them.
+A primary should be placed where its dependents can run as well. Before it is assigned, the scores of its
+direct and indirect dependents are therefore added to its own scores, weighted by the colocation scores.
 
 Corresponds to `pcmk__add_colocated_node_scores` and `pcmk__group_add_colocated_node_scores` in Pacemaker.
 """
@@ -24,25 +24,25 @@ from hasim.core.scheduler.unpack.location import apply_to_table
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
 
 _HELD = -100 * INFINITY
-"""Marks an entry of a clone that a dependent would push below 0; it becomes 1."""
+"""A sentinel for a clone's score that a dependent would make negative. It is later replaced with 1."""
 
 _WAYS = 20_000
-"""The most chains of colocations that may lead to one resource: their number can grow like a factorial."""
+"""The maximum number of colocation chains leading to one resource. The number can grow factorially."""
 
 
 @dataclass(frozen=True, slots=True)
 class ScoreMergeOptions:
-    """How `add_colocated_scores` adds the scores of other resources to those of `target`."""
+    """Options that control how `add_colocated_scores` merges scores into those of `target`."""
 
     target: Resource
     active: bool = False
-    """Ignore a resource whose scores would leave no usable node."""
+    """Whether to ignore a resource whose scores would leave no usable node."""
     nonnegative: bool = False
-    """Do not let positive scores become negative."""
+    """Whether to prevent positive scores from becoming negative."""
     follow_primaries: bool = False
-    """Add the scores of primaries to those of their dependents, rather than the other way round."""
+    """Whether to add the scores of primaries to their dependents, rather than the reverse."""
     ways: Iterator[int] = field(default_factory=count, compare=False)
-    """Counts the chains of colocations that were followed."""
+    """A counter of the colocation chains followed so far."""
 
 
 def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
@@ -56,10 +56,10 @@ def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
 def add_colocated_scores(
     source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
 ) -> ScoreTable:
-    """`table` plus the scores of `source` and of its dependents, weighted by `factor`.
+    """Return `table` plus the scores of `source` and its dependents, weighted by `factor`.
 
-    Without a table, that of `source` is the first summand. The given table is never changed; it is returned as it is if
-    no usable node would be left. Raises CibError if too many chains of colocations lead to the target.
+    If no table is given, the table of `source` is used. `table` is never modified, and is returned as is if merging
+    would leave no usable node. Raises CibError if too many colocation chains lead to the target.
     """
     if source.spreading:
         return source.scores if table is None else table
@@ -148,7 +148,7 @@ def _build_cause(
 
 
 def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
-    """The score table of `source`; for a later member of a group, with the group's location constraints applied."""
+    """Return the score table of `source`. For a non-first group member, apply the group's location constraints."""
     group = source.parent
     if not colocation.explicit or source is not colocation.dependent or not isinstance(group, Group):
         return source.scores
@@ -161,7 +161,7 @@ def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
 
 
 def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
-    """Return the best entry of `source` on an available node whose `attribute` has this value; None if none has."""
+    """Return the best entry of `source` among the available nodes whose `attribute` equals `value`, or None."""
     usable = (
         entry for node, entry in scores.items() if node.available and place_value(node, attribute, source) == value
     )
@@ -169,7 +169,7 @@ def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribut
 
 
 def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
-    """The value in lower case by which colocations of `resource` compare `node` with others; None if it has none."""
+    """Return the lowercase node attribute value that colocations of `resource` compare, or None if it is not set."""
     if node.kind is NodeKind.GUEST and _counts_by_host(node, resource):
         value = host_attribute(node, attribute, assigned=True)
     else:
@@ -178,9 +178,9 @@ def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
 
 
 def _counts_by_host(node: Node, resource: Resource) -> bool:
-    """Return whether the attributes of a guest node's host count for a resource, rather than those of the guest node.
+    """Return whether a resource uses the attributes of a guest node's host instead of those of the guest node.
 
-    For a bundled resource they always do, because no other resource can be inside the container.
+    This is always true for a bundled resource, because no other resource can run in its container.
     """
     connection = node.connection
     bundle = resource.bundle
@@ -190,7 +190,7 @@ def _counts_by_host(node: Node, resource: Resource) -> bool:
 
 
 def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
-    """Return an attribute of the host of a guest node's launcher: its assigned node (`assigned`) or its current one."""
+    """Return an attribute of a guest node's host, using the assigned host if `assigned` and else the current host."""
     launcher = guest.launcher
     if launcher is None:
         return None
@@ -200,9 +200,10 @@ def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None
 
 
 def _cannot_help(colocation: Colocation, best: int) -> bool:
-    """Return whether a primary ignores that an anti-colocated dependent avoids a node, with the score `best`.
+    """Return whether a primary should ignore an anti-colocated dependent's negative score `best` on a node.
 
-    It matters only if the dependent can run on just one node, has influence, and outweighs the primary's stickiness.
+    The score matters only if the dependent can run on just one node, has influence, and outweighs the primary's
+    stickiness.
     """
     dependent = colocation.dependent
     return (
@@ -213,7 +214,7 @@ def _cannot_help(colocation: Colocation, best: int) -> bool:
 
 
 def _weighted(factor: float, score: int) -> int:
-    """`factor` times `score`, rounded half away from 0, but not to 0 unless one of them is."""
+    """Return `factor` times `score`, rounded half away from zero. A nonzero product never rounds to 0."""
     exact = factor * score
     rounded = math.floor(abs(exact) + 0.5) * (1 if exact > 0 else -1)
     if rounded == 0 and score != 0 and factor != 0:

@@ -1,4 +1,4 @@
-"""Assigning the members of a group, one after the other.
+"""Assign the members of a group in order.
 
 Corresponds to `pcmk__group_assign` in Pacemaker.
 """
@@ -13,7 +13,7 @@ FUNCTION = "pcmk__group_assign"
 
 
 def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
-    """Assign the members in order; their colocations keep them together. Returns the node of the first one assigned."""
+    """Assign a group's members in order, and return the node of the first assigned member."""
     if resource.decided or resource.deciding or not resource.children:
         resource.decided = resource.decided or not resource.children
         return _node(resource) if resource.decided else None

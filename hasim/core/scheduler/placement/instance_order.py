@@ -14,7 +14,7 @@ from hasim.core.scores import ScoreEntry, ScoreTable
 
 
 class InstanceOrder:
-    """Compares the instances of a clone. It caches scores, so their tables must not change meanwhile."""
+    """Compares clone instances. Scores are cached, so the score tables must not change during sorting."""
 
     def __init__(self) -> None:
         self._wishes: dict[Resource, int] = {}
@@ -48,7 +48,7 @@ class InstanceOrder:
         return wishes or _number(left) - _number(right)
 
     def _colocation_score(self, instance: Resource, node: Node) -> int:
-        """Return the score that the colocations of `instance` give to `node`, its current one."""
+        """Return the colocation score of `instance` on `node`, its current node."""
         known = self._wishes.get(instance)
         if known is None:
             known = self._wishes[instance] = _colocated_score(instance, node)
@@ -62,7 +62,7 @@ def _number(instance: Resource) -> int:
 
 
 def _allowed_node(instance: Resource) -> tuple[Node | None, bool]:
-    """Return the current node if the instance may stay there, else None; and False if it must leave its node."""
+    """Return the instance's current node if it is allowed (else None), and False if the instance must leave it."""
     node = instance.current_node
     if node is None:
         return None, True

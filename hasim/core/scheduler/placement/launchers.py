@@ -1,4 +1,4 @@
-"""Keeping resources with what launches them, and connections and fence devices off remote nodes.
+"""Colocate resources with their launchers, and ban connections and fence devices from remote nodes.
 
 Corresponds to `pcmk__primitive_internal_constraints` in Pacemaker.
 """
@@ -13,16 +13,16 @@ from hasim.core.scheduler.unpack.colocation import add_colocation
 from hasim.core.scores import CauseDetail, CauseKind
 
 WITH_LAUNCHER = "#resource-with-container"
-"""The id of the implied colocations of resources with their launchers."""
+"""The ID of the implicit colocations between resources and their launchers."""
 _BESIDE_CONTAINER = 10_000
-"""The score of a bundle's connection being with its container; not INFINITY, as that may be on a remote node."""
+"""The score that colocates a connection with its container. It is finite, as the container may be on a remote node."""
 
 
 def machine_of(resource: Primitive) -> Primitive | None:
-    """The connection to the only node where a resource may run because of its meta-attribute ``container``, or None.
+    """Return the connection to the node that a resource's ``container`` meta-attribute restricts it to, or None.
 
-    ``container`` names a remote node, or the launcher of a guest node. For a connection the result is None: it runs on
-    the same node as its launcher.
+    ``container`` names a remote node or the launcher of a guest node. The result is None for a connection, which runs
+    on the same node as its launcher.
     """
     launcher = resource.launcher
     if launcher is None or resource.is_remote_connection:
@@ -31,7 +31,7 @@ def machine_of(resource: Primitive) -> Primitive | None:
 
 
 def bind_to_machine(resource: Primitive) -> None:
-    """Keep a resource with its launcher or on the launched node, and connections and fence devices off remote nodes."""
+    """Tie a resource to its launcher or guest node, and ban connections and fence devices from remote nodes."""
     launcher = resource.launcher
     if launcher is not None:
         if resource.is_remote_connection and not resource.may_nest:
@@ -49,7 +49,7 @@ def bind_to_machine(resource: Primitive) -> None:
 
 
 def bind_replica(replica: Replica) -> None:
-    """Keep the address of a replica with its container."""
+    """Colocate a replica's IP address with its container."""
     if replica.ip is not None:
         colocation = Colocation("#ip-with-container", replica.ip, replica.container, INFINITY, explicit=False)
         add_colocation(replica.bundle.cluster, colocation)

@@ -1,4 +1,4 @@
-"""Assigning a resource to a node, and taking the assignment back.
+"""Assign resources to nodes, and unassign them.
 
 Corresponds to `pcmk__assign_resource` and `pcmk__unassign_resource` in Pacemaker.
 """
@@ -13,23 +13,23 @@ from hasim.core.roles import Role
 from hasim.core.scores import ScoreEntry, ScoreRecord
 
 ASSIGNERS: dict[type[Resource], Callable[..., Node | None]] = {}
-"""The function that assigns each kind of resource; `assignment` fills it in, as these functions call `assign`."""
+"""The assignment function for each resource type. `assign_all` fills it in to avoid a circular import."""
 
 
 def assign(resource: Resource, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
-    """Assign `resource` to a node, after the resources on which that depends; return the (first) node.
+    """Assign `resource` to a node, after the resources that it depends on, and return the (first) assigned node.
 
-    `prefer` is chosen if no other node is better. With `stop_if_fail`, a resource that can run nowhere is to be
-    stopped; otherwise it is left without a node for now.
+    `prefer` is chosen if no other node is better. With `stop_if_fail`, a resource that cannot run anywhere is
+    scheduled to stop. Otherwise, it is left unassigned for now.
     """
     return ASSIGNERS[type(resource)](resource, prefer, stop_if_fail)
 
 
 def place(resource: Resource, entry: ScoreEntry | None, *, force: bool = False, stop: bool = True) -> None:
-    """Assign `resource` (and all its parts) to the node of `entry`, or to none.
+    """Assign `resource` and its descendants to the node of `entry`, or to no node.
 
-    Unless `force`, a node that has a negative score or is not available counts as none; a guest node need not be
-    available yet. With `stop`, a resource without a node is to be stopped.
+    Unless `force` is true, a node that is unavailable or has a negative score is rejected. A guest node does not have
+    to be available yet. With `stop`, a resource that gets no node is scheduled to stop.
     """
     if resource.children:
         for child in resource.children:
@@ -51,7 +51,7 @@ def place(resource: Resource, entry: ScoreEntry | None, *, force: bool = False, 
 
 
 def unassign(resource: Resource) -> None:
-    """Take back the assignment of `resource` and its parts, so that they can be assigned again."""
+    """Unassign `resource` and its descendants so that they can be assigned again."""
     for child in resource.children:
         unassign(child)
     resource.decided = False
@@ -61,7 +61,7 @@ def unassign(resource: Resource) -> None:
 
 def _release(resource: Resource) -> None:
     node = resource.assigned
-    assert node is not None  # checked by the caller
+    assert node is not None  # Checked by the caller.
     node.assigned_count -= 1
     _use_capacity(resource, node, -1)
     resource.assigned = None
@@ -75,7 +75,7 @@ def _use_capacity(resource: Resource, node: Node, sign: int) -> None:
 
 
 def record_table(resource: Resource, function: str) -> None:
-    """Add the score table of a resource to the lines of ``crm_simulate -s``, unless the resource is removed."""
+    """Record a resource's scores for ``crm_simulate -s``, unless the resource was removed."""
     if resource.removed:
         return
     records = resource.cluster.records
@@ -84,7 +84,7 @@ def record_table(resource: Resource, function: str) -> None:
 
 
 def record_tables(resource: Resource, function: str) -> None:
-    """Add the score tables of a resource and its parts to the lines of ``crm_simulate -s``."""
+    """Record the scores of a resource and its descendants for ``crm_simulate -s``."""
     if not resource.removed:
         record_table(resource, function)
         for child in resource.children:

@@ -1,4 +1,4 @@
-"""Scores that follow from the resource and node alone: stickiness, migration thresholds, exclusive discovery.
+"""Apply stickiness, migration thresholds, and exclusive discovery, which do not depend on other resources.
 
 Corresponds to `apply_stickiness`, `check_failure_threshold`, `pcmk__threshold_reached` and `apply_exclusive_discovery`
 in Pacemaker.
@@ -16,7 +16,7 @@ from hasim.core.scores import CauseDetail, CauseKind, ResourceDiscovery
 
 
 def add_stickiness(cluster: WorkingSet) -> None:
-    """Add the stickiness of each resource active on one node to its score there; a negative one has no effect."""
+    """Add each resource's stickiness to its score on its only active node. Negative stickiness has no effect."""
     for leaf in cluster.leaves():
         if leaf.managed and leaf.stickiness >= 1 and len(leaf.active_on) == 1:
             node = leaf.active_on[0]
@@ -56,7 +56,7 @@ def _too_many(leaf: Primitive, node: Node) -> CauseDetail:
 
 
 def threshold_reached(leaf: Primitive, node: Node) -> bool:
-    """Return whether `leaf` failed on `node` as often as migration-threshold allows."""
+    """Return whether the fail count of `leaf` on `node` has reached its migration-threshold."""
     count = failures(leaf, node)
     return count > 0 and 0 < leaf.migration_threshold <= count
 

@@ -1,4 +1,4 @@
-"""Sorting nodes by preference for a resource.
+"""Sort nodes by a resource's preference.
 
 Corresponds to `pcmk__sort_nodes` in Pacemaker.
 """
@@ -17,10 +17,10 @@ from hasim.core.scores import ScoreEntry
 def sort_by_preference(
     cluster: WorkingSet, entries: Iterable[ScoreEntry], current: Node | None = None
 ) -> list[ScoreEntry]:
-    """Return the entries in the order of preference.
+    """Return the score entries in order of preference.
 
-    By score (nodes that are not available last), then free capacity (placement-strategy balanced), then the number
-    of resources placed there so far, then the resource's `current` node, then the name, byte by byte.
+    The sort keys are the score (with unavailable nodes last), the free capacity (if placement-strategy is balanced),
+    the number of assigned resources, whether the node is `current`, and finally the node name in byte order.
     """
     strategy = cluster.options.placement_strategy
     if strategy == "minimal":
@@ -37,7 +37,7 @@ def sort_by_preference(
 def find_tied_nodes(
     cluster: WorkingSet, best: ScoreEntry, entries: Iterable[ScoreEntry], current: Node | None
 ) -> list[Node]:
-    """Return the nodes that nothing but their names puts behind the best one."""
+    """Return the nodes that tie with the best node on every criterion except the name."""
     strategy, tied = cluster.options.placement_strategy, []
     for entry in entries:
         same = entry is not best and usable_score(entry) == usable_score(best)
@@ -70,7 +70,7 @@ def _compare_balanced(left: ScoreEntry, right: ScoreEntry, current: Node | None)
 
 
 def compare_capacity(left: Mapping[str, int], right: Mapping[str, int]) -> int:
-    """Less than 0 if `left` has more free capacity than `right` for more utilization attributes than vice versa."""
+    """Return a negative number if `left` has more free capacity than `right` in most attributes that differ."""
     names = left.keys() | right.keys()
     differences = (right.get(name, 0) - left.get(name, 0) for name in names)
     return sum((difference > 0) - (difference < 0) for difference in differences)

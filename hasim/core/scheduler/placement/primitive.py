@@ -1,4 +1,4 @@
-"""Assigning a primitive to a node.
+"""Assign a primitive to a node.
 
 Corresponds to `pcmk__primitive_assign` in Pacemaker.
 """
@@ -24,7 +24,7 @@ FUNCTION = "pcmk__primitive_assign"
 
 
 def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
-    """Assign a primitive: apply its colocations, for which primaries are assigned first, and choose the best node."""
+    """Assign a primitive to its best node, after assigning its primaries and applying its colocations."""
     if resource.parent is not None and not resource.parent.deciding:
         assign(resource.parent, prefer, stop_if_fail)
     if resource.decided:
@@ -54,7 +54,7 @@ def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fa
 
 
 def _ban_what_is_to_stop(resource: Primitive) -> None:
-    """Ban a resource that is to be stopped from all nodes; the cause is its target-role or a failure."""
+    """Ban a resource from all nodes if its target-role or a failure requires it to stop."""
     if resource.target_role is Role.STOPPED or not resource.stopped_by:
         ban_everywhere(resource, CauseKind.TARGET_ROLE)
     else:
@@ -63,7 +63,7 @@ def _ban_what_is_to_stop(resource: Primitive) -> None:
 
 
 def _switch_node(connection: Primitive) -> None:
-    """Update a remote node by the assignment of its connection: online or shutting down for all later assignments."""
+    """Mark a remote node as online or shutting down, depending on whether its connection was assigned."""
     node = connection.cluster.node(connection.id)
     if node is None:
         return
@@ -90,7 +90,7 @@ def _apply_colocations(resource: Primitive) -> None:
 
 
 def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
-    """Assign the primary and apply the colocation; a dispensable one is undone if it leaves the resource no node."""
+    """Assign the primary and apply the colocation. Revert an optional colocation that leaves no allowed node."""
     dispensable = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
     before = resource.scores.copy() if dispensable else None
     if not colocation.primary.decided:
@@ -109,7 +109,7 @@ def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
 
 
 def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
-    """Return the best entry of the table, if there is any."""
+    """Return the best entry in the resource's score table, or None."""
     freest = reserve_capacity(resource)
     prefer = prefer or freest
     current = resource.current_node
@@ -133,7 +133,7 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
 
 
 def _keep_current(best: ScoreEntry, nodes: list[ScoreEntry], current: Node | None) -> ScoreEntry:
-    """Return the entry of the current node if its score equals that of the best one, else the best one."""
+    """Return the current node's entry if it ties with the best score, or else the best entry."""
     if current is not None and current.available and current.master.score >= 0:
         for entry in nodes:
             if entry.score != best.score:

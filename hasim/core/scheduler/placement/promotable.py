@@ -1,4 +1,4 @@
-"""Choosing which instances of a promotable clone are promoted.
+"""Choose which instances of a promotable clone to promote.
 
 Corresponds to `pcmk__set_instance_roles`, `pcmk__add_promotion_scores` and `pcmk__require_promotion_tickets` in
 Pacemaker.
@@ -26,7 +26,7 @@ _INSTANCE = re.compile(r":[0-9]+$")
 
 
 def add_promotion_scores(clone: Clone) -> None:
-    """Add the positive promotion scores of each instance to its scores on the nodes."""
+    """Add each instance's positive promotion scores to its node scores."""
     for instance in clone.children:
         for node, entry in instance.scores.items():
             score, _ = promotion_score(instance, node) if node.available else (0, True)
@@ -36,7 +36,7 @@ def add_promotion_scores(clone: Clone) -> None:
 
 
 def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
-    """The promotion score of an instance (or member of one) on `node`, and whether it is 0 because none is set."""
+    """Return the promotion score of an instance or member on `node`, and whether it defaulted to 0."""
     if not isinstance(resource, Primitive):
         parts = [promotion_score(child, node) for child in resource.children]
         return sum(score for score, _ in parts), all(default for _, default in parts)
@@ -50,7 +50,7 @@ def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
 
 
 def _attribute(resource: Primitive, node: Node, name: str) -> str | None:
-    """Return an attribute of a node; of a guest node's host if the resource has ``container-attribute-target=host``."""
+    """Return a node attribute, using a guest node's host if the resource has ``container-attribute-target=host``."""
     if node.is_guest and resource.meta.get("container-attribute-target", "").lower() == "host":
         return host_attribute(node, name, assigned=resource.decided)
     return node.attributes.get(name)
@@ -74,7 +74,7 @@ def _applies(resource: Primitive, node: Node) -> bool:
 
 
 def choose_promoted(clone: Clone) -> None:
-    """Promote the best instances, as many as there may be; the others become (or stay) unpromoted."""
+    """Promote the best instances up to the limit, and set the others to unpromoted."""
     promotion = _PromotionChooser(clone)
     promotion.rate()
     promotion.sort()
@@ -84,7 +84,7 @@ def choose_promoted(clone: Clone) -> None:
 
 
 class _PromotionChooser:
-    """Chooses which instances of one clone are promoted; `scores` holds the promotion score of each."""
+    """Chooses the instances of a clone to promote. `scores` holds each instance's promotion score."""
 
     def __init__(self, clone: Clone) -> None:
         self.clone = clone
@@ -141,7 +141,7 @@ class _PromotionChooser:
                         rating.add(node_score.score, cause)
 
     def sort(self) -> None:
-        """Complete the promotion scores by the clone's own score table, and sort the instances by them."""
+        """Merge the clone's node scores into the promotion scores, and sort the instances by the result."""
         clone = self.clone
         clone.spreading = clone.promotion_begun = True
         for rating in self.scores.values():
@@ -196,7 +196,7 @@ class _PromotionChooser:
         return by_score or right.current_role - left.current_role or order.compare(left, right)
 
     def choose(self) -> None:
-        """Promote instances in this order, at most promoted-max."""
+        """Promote up to promoted-max instances in sorted order."""
         promoted = 0
         for instance in self.clone.children:
             self._record(instance)
@@ -239,7 +239,7 @@ class _PromotionChooser:
 
 
 def _will_be_there(node: Node) -> bool:
-    """Return whether a node is available; a guest node only if its launcher is assigned to a node."""
+    """Return whether a node is available. A guest node also requires its launcher to be assigned."""
     launcher = node.launcher if node.is_guest else None
     return node.available and (launcher is None or launcher.assigned is not None)
 

@@ -1,4 +1,4 @@
-"""Utilization: comparing what resources need with the free capacity of nodes.
+"""Compare the utilization of resources with the free capacity of nodes.
 
 Corresponds to `pcmk__ban_insufficient_capacity`, `pcmk__consume_node_capacity` and `pcmk__compare_node_capacities` in
 Pacemaker.
@@ -19,10 +19,10 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def reserve_capacity(resource: Primitive) -> Node | None:
-    """Ban the nodes without enough free capacity for `resource` and all that must be placed with it.
+    """Ban the nodes that lack the capacity for `resource` and all resources that must be colocated with it.
 
-    If no node has enough for all of them, only nodes without enough for the resource itself are banned, and the node
-    with the most free capacity is returned, to be preferred among equally good ones.
+    If no node can hold all of them, ban only the nodes that cannot hold the resource itself, and return the node with
+    the most free capacity as a tiebreaker.
     """
     cluster = resource.cluster
     if cluster.options.placement_strategy == "default":
@@ -55,7 +55,7 @@ def _shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
 
 
 def _bound(resource: Resource, colocated: dict[Resource, None]) -> dict[Resource, None]:
-    """`resource` and all that must be placed together with it, added to `found`."""
+    """Add `resource` and all resources that must be colocated with it to `colocated`, and return the result."""
     if resource in colocated:
         return colocated
     colocated[resource] = None
@@ -79,7 +79,7 @@ def _binds(colocation: Colocation, dependent: Resource, primary: Resource) -> bo
 
 
 def _counted_members(group: Group) -> list[Resource]:
-    """Return the members whose utilization is added up; of a group that is not colocated, only the first."""
+    """Return the group members whose utilization counts. In a non-colocated group, only the first member counts."""
     together = group.colocated or isinstance(group.parent, Clone)
     return group.children if together else group.children[:1]
 

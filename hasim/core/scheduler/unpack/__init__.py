@@ -1,1 +1,1 @@
-"""Reading the CIB into the working set: options, nodes, resources, constraints."""
+"""Unpack the options, nodes, resources, and constraints of a CIB into the working set."""

@@ -1,4 +1,4 @@
-"""Creating the resources of a bundle: its inner clone, and a container, address and connection for each replica.
+"""Create a bundle's implicit resources: a clone, and a container, IP address, and connection for each replica.
 
 Corresponds to `pe__unpack_bundle` in Pacemaker.
 """
@@ -32,7 +32,7 @@ _PREFERENCE = 500
 
 
 def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
-    """The bundle that `element` configures, with all that it implies; None if it is unusable and therefore ignored."""
+    """Create a bundle and its implicit resources from `element`. Return None if the configuration is invalid."""
     config = read_bundle(element)
     if config is None:
         return None
@@ -71,7 +71,7 @@ def _add_replica(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig,
     if bundle.inner is None:
         return
     child = bundle.inner.children[number]
-    assert isinstance(child, Primitive)  # nothing else can be bundled
+    assert isinstance(child, Primitive)  # Only primitives can be bundled.
     child.replica, replica.child = replica, child
     container.utilization, child.utilization = child.utilization, {}
     _connect(builder, bundle, config, replica)
@@ -81,13 +81,13 @@ def _add_replica(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig,
 
 def _make(builder: ResourceBuilder, bundle: Bundle, element: Element) -> Primitive:
     primitive = builder.make(element, bundle)
-    assert isinstance(primitive, Primitive)  # made from a complete element
+    assert isinstance(primitive, Primitive)  # The generated element is always valid.
     bundle.children.append(primitive)
     return primitive
 
 
 def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, replica: Replica) -> None:
-    """Make the guest node inside a container, and the connection to it."""
+    """Create a container's guest node and the connection to it."""
     cluster, child, clone = builder.cluster, replica.child, bundle.inner
     assert child is not None
     assert clone is not None
@@ -118,7 +118,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
 
 
 def _guest_node(cluster: WorkingSet, name: str) -> Node:
-    """Return the guest node inside a container, created if missing. All other resources are banned from it."""
+    """Return a container's guest node, creating it if necessary. All other resources are banned from it."""
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)
     node.master.put(-INFINITY, cause)

@@ -1,8 +1,8 @@
-"""The configuration of the resources that a bundle implies: containers, addresses, connections and a clone.
+"""Generate the configuration of a bundle's implicit containers, IP addresses, connections, and clone.
 
-Pacemaker turns a ``bundle`` element into ordinary resources: for each replica a container, an IP address (with
-``ip-range-start``) and, if a primitive is bundled, a connection to the guest node inside the container; and a clone of
-the primitive, whose instances run on those guest nodes.
+Pacemaker turns a ``bundle`` element into ordinary resources. Each replica has a container, an IP address (if
+``ip-range-start`` is set), and, if a primitive is bundled, a connection to the container's guest node. The primitive
+becomes a clone whose instances run on those guest nodes.
 
 Corresponds to `create_container_resource` in Pacemaker.
 """
@@ -18,12 +18,12 @@ from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.core.scheduler.remote import connection_element
 
 AGENTS = ("docker", "podman", "rkt")
-"""The kinds of containers; the names of their resource agents as well."""
+"""The container types, which are also the names of their resource agents."""
 MOST_REPLICAS = 10_000
-"""Replicas beyond this can only be a mistake, and would not fit into memory."""
+"""The maximum number of replicas. A larger value is certainly a mistake and would exhaust memory."""
 _REMOTE_PORT = "3121"
 _HOST_NAME = "#uname"
-"""The address of a connection whose container has none of its own: that of the container's host."""
+"""A placeholder for the host's address, used to connect to a container that has no address."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ class _Mount:
     target: str
     options: str = ""
     per_replica: bool = False
-    """Each replica has a folder of its own below `source`."""
+    """Whether each replica gets its own subdirectory of `source`."""
 
 
 @dataclass(slots=True)
@@ -61,7 +61,7 @@ class BundleConfig:
 
     @property
     def addresses(self) -> list[str]:
-        """The address of each replica; empty texts without a range."""
+        """The address of each replica, or empty strings if there is no address range."""
         if not self.first_address:
             return [""] * self.replicas
         addresses = [self.first_address]
@@ -78,7 +78,7 @@ class BundleConfig:
 
 
 def read_bundle(element: Element) -> BundleConfig | None:
-    """The options of a bundle; None where it is unusable and therefore ignored. CibError for absurdly many replicas."""
+    """Parse a bundle's options, or return None if they are invalid. Raises CibError for too many replicas."""
     container = next(iter(element.all(*AGENTS)), None)
     if container is None:
         return None
@@ -113,8 +113,8 @@ def read_bundle(element: Element) -> BundleConfig | None:
         return config
     if not config.first_address:
         if not config.control_port:
-            return None  # no connection to the containers would be possible
-        config.per_host = 1  # all containers on a host would have the same port
+            return None  # The cluster could not connect to the containers.
+        config.per_host = 1  # Multiple containers on one host would use the same port.
     port = config.control_port or _REMOTE_PORT
     config.mounts.append(_Mount("/etc/pacemaker/authkey", "/etc/pacemaker/authkey"))
     config.mounts.append(_Mount("/var/log/pacemaker/bundles", "/var/log", per_replica=True))
@@ -123,7 +123,7 @@ def read_bundle(element: Element) -> BundleConfig | None:
 
 
 def _number(element: Element, default: int, *names: str) -> int:
-    """Return the first of these attributes that is there, as a number of at least 0."""
+    """Return the first of the named attributes that is set, as a nonnegative integer."""
     for name in names:
         text = element.get(name)
         if text is not None:
@@ -146,7 +146,7 @@ def _read_network(config: BundleConfig, network: Element) -> None:
 
 
 def _next_address(address: str) -> str:
-    """Return the address after this one. A last octet of 254 is followed by 1 in the next network of 256."""
+    """Return the next IP address. A last octet of 254 wraps to 1 in the next /24 network."""
     try:
         parsed = ip_address(address)
     except ValueError:
@@ -196,7 +196,7 @@ def _source(config: BundleConfig, mount: _Mount, number: int) -> str:
 
 
 def _run_options(config: BundleConfig, number: int, address: str) -> str:
-    """Return the command-line options of a container. Every blank counts: a digest of them is recorded."""
+    """Return a container's command-line options. Whitespace is significant, because it affects the digest."""
     text = " --restart=no" if config.agent == "docker" else ""
     if config.first_address:
         text += f" -h {config.name}-{number}"

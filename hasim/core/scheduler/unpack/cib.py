@@ -1,16 +1,16 @@
-"""Reading a CIB into the working set of one decision.
+"""Unpack a CIB into the working set for one scheduler run.
 
 ============ ==========================================================================
 options      cluster options
-nodes        nodes, their permanent attributes and capacities
-node_state   whether a cluster node is a working member
-remote_state whether a remote or guest node is online
-resources    primitives, groups and clones (`templates`, `upgrade`)
-bundle       bundles, from the elements that `bundle_config` makes
+nodes        nodes, with their permanent attributes and capacities
+node_state   the online status of cluster nodes
+remote_state the online status of remote and guest nodes
+resources    primitives, groups, clones, and templates (see also `upgrade`)
+bundle       bundles, from the elements that `bundle_config` generates
 ============ ==========================================================================
 
-`hasim.core.scheduler.history` reads the histories of resources. The constraints (`location`, `colocation`,
-`tickets`, `health`) are read by `prepare` in `hasim.core.scheduler.placement.assign_all`.
+The `history` package unpacks the operation histories. The constraints (`location`, `colocation`, `tickets`, and
+`health`) are unpacked by `prepare` in `placement.assign_all`.
 
 Corresponds to `pcmk_unpack_scheduler_input` in Pacemaker.
 """
@@ -80,7 +80,7 @@ def unpack_cluster(
         node = state_node(cluster, state)
         if node is None:
             continue
-        if node.is_remote:  # its state follows from the history of its connection
+        if node.is_remote:  # A remote node's state is derived from the history of its connection.
             node.remote_was_fenced = (parse_integer(state.get("node_fenced")) or 0) != 0
         else:
             unpack_node_state(cluster, node, state)

@@ -1,4 +1,4 @@
-"""Reading colocation constraints, and sorting those of one resource in the order in which they are applied.
+"""Unpack colocation constraints, and sort each resource's colocations in the order in which they are applied.
 
 Corresponds to `pcmk__unpack_colocation` and `pcmk__new_colocation` in Pacemaker.
 """
@@ -28,7 +28,7 @@ GROUP_MEMBERS = "#group-members"
 
 
 def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
-    """Read one ``rsc_colocation``."""
+    """Unpack one ``rsc_colocation`` element."""
     score = parse_score(element.get("score"))
     sets = list(resource_sets(cluster, element))
     if sets:
@@ -49,13 +49,13 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
 
 
 def _role(text: str | None) -> Role:
-    """Return the role that a colocation names; UNKNOWN, for any role, if that is Started."""
+    """Parse a colocation role. Started is returned as UNKNOWN, which matches any role."""
     role = Role.parse(text)
     return Role.UNKNOWN if role is Role.STARTED else role
 
 
 def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names: tuple[str, str]) -> None:
-    """Read a colocation with a template or tag on one side: it applies to each resource of that."""
+    """Unpack a colocation with a template or tag on one side, applying it to each referenced resource."""
     roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
     for dependent in resolve(cluster, names[0]):
         for primary in resolve(cluster, names[1]):
@@ -135,7 +135,7 @@ def add_colocation(cluster: WorkingSet, colocation: Colocation) -> bool:
 
 
 def add_group_colocations(cluster: WorkingSet, group: Group) -> None:
-    """The members of a group must each be with the one before it."""
+    """Colocate each member of a group with the previous member."""
     if not group.colocated:
         return
     for previous, member in zip(group.children, group.children[1:], strict=False):
@@ -145,7 +145,7 @@ def add_group_colocations(cluster: WorkingSet, group: Group) -> None:
         )
 
 
-# the order in which the colocations of a resource are applied
+# Colocation processing order
 
 _KINDS = ((Group, 1), (Clone, 2), (Bundle, 3))
 _Key = tuple[int, int, bool, str]
@@ -167,14 +167,14 @@ def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) 
 
 
 def this_with(resource: Resource) -> list[Colocation]:
-    """Return the colocations of which `resource` is a dependent, including those of the groups and clones around it."""
+    """Return the colocations in which `resource` is the dependent, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
     _collect(resource, resource, colocations, by_primary=True)
     return colocations
 
 
 def with_this(resource: Resource) -> list[Colocation]:
-    """Return the colocations of which `resource` is a primary, including those of the groups and clones around it."""
+    """Return the colocations in which `resource` is the primary, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
     _collect(resource, resource, colocations, by_primary=False)
     return colocations
@@ -212,7 +212,7 @@ def _collect(resource: Resource, origin: Resource, collected: list[Colocation], 
 
 
 def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
-    """Whether a bundle's colocations apply to `origin`: to its containers, and while it chooses promoted instances."""
+    """Return whether a bundle's colocations apply to `origin`, as they do for containers and during promotion."""
     if origin is bundle or (isinstance(origin, Primitive) and origin.is_container):
         return True
     clone = bundle.inner
@@ -238,7 +238,7 @@ def _collect_of_dependent_group(group: Group, origin: Resource, collected: list[
     for member in group.children:
         if member is origin:
             return
-        if not member.managed:  # as it cannot be moved, `origin` must follow these itself
+        if not member.managed:  # An unmanaged member cannot move, so `origin` must apply these colocations itself.
             for colocation in group.this_with:
                 if colocation.score >= INFINITY:
                     insert(collected, colocation, by_primary=True)
@@ -246,12 +246,12 @@ def _collect_of_dependent_group(group: Group, origin: Resource, collected: list[
 
 
 def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary: bool) -> None:
-    """Add `extra` to `found`.
+    """Merge `extra` into `collected`.
 
-    If `found` is not empty, the first of `extra` is added once for each of them, and the others never. This is a fault
-    of Pacemaker 3.0 (``pcmk__add_this_with_list`` and ``pcmk__add_with_this_list``), kept here because it decides about
-    scores: a resource with colocations of its own, inside a group or clone with several, is pulled by the first of
-    those several times. Pacemaker 2.1.5 still added each of them.
+    If `collected` is not empty, the first element of `extra` is added once per element of `extra`, and the others are
+    dropped. This reproduces a bug in Pacemaker 3.0 (``pcmk__add_this_with_list`` and ``pcmk__add_with_this_list``)
+    that affects scores. If a resource has its own colocations and its group or clone has several, the first inherited
+    colocation is applied repeatedly. Pacemaker 2.1.5 added each colocation once.
     """
     added = list(extra)
     if not collected:
@@ -262,9 +262,9 @@ def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary:
 
 
 def has_influence(colocation: Colocation, primary: Resource | None = None) -> bool:
-    """Return whether the dependent's scores influence where `primary` (by default that of the colocation) is placed."""
+    """Return whether the dependent's scores influence the placement of `primary` (default: the colocation's)."""
     primary = primary or colocation.primary
     dependent = colocation.dependent
     if isinstance(dependent, Primitive) and dependent.may_nest and not primary.failed and len(primary.active_on) == 1:
-        return False  # an active container that has not failed does not move for its connection
+        return False  # A healthy, active container does not move to follow its connection.
     return colocation.influence or not primary.active_on

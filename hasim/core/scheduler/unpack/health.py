@@ -1,4 +1,4 @@
-"""Node health: location constraints that follow from the health attributes of nodes.
+"""Create location constraints from node health attributes.
 
 Corresponds to `pcmk__apply_node_health` and `pe__sum_node_health_scores` in Pacemaker.
 """
@@ -16,7 +16,7 @@ _PREFIX = "#health"
 
 
 def measure_health(cluster: WorkingSet) -> None:
-    """Set the health of each node: the sum of its health attributes; None without a strategy."""
+    """Set each node's health to the sum of its health attributes, or None if there is no health strategy."""
     if cluster.options.health_strategy != "none":
         for node in cluster.nodes:
             node.health = _sum(cluster, node, cluster.options.health_base if _counts_base(cluster) else 0)

@@ -1,4 +1,4 @@
-"""Location constraints: which nodes a resource prefers, avoids, or may run on at all.
+"""Unpack and apply location constraints, which determine the nodes that a resource prefers or avoids.
 
 Corresponds to `pcmk__unpack_location` and `pcmk__apply_locations` in Pacemaker.
 """
@@ -40,7 +40,7 @@ class _Target:
 
 
 def unpack_location(cluster: WorkingSet, element: Element) -> None:
-    """Read one ``rsc_location``."""
+    """Unpack one ``rsc_location`` element."""
     for single in upgrade_location(element):
         for target in _targets(cluster, single):
             location = _read(cluster, single, target)
@@ -49,7 +49,7 @@ def unpack_location(cluster: WorkingSet, element: Element) -> None:
 
 
 def add_location(cluster: WorkingSet, location: Location) -> None:
-    """Add a location constraint, in front of the resource's older ones."""
+    """Prepend a location constraint to its resource's list."""
     if location.discovery is ResourceDiscovery.EXCLUSIVE:
         location.resource.exclusive_discovery = True
     location.resource.locations.insert(0, location)
@@ -90,7 +90,7 @@ def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | 
     if node_name is not None and score is not None:
         node = cluster.node(node_name)
         if node is None or node.name.lower() != node_name.lower():
-            return None  # unlike elsewhere, an id is not accepted
+            return None  # Unlike elsewhere, a node ID is not accepted here.
         entries = [NodeScore(node, parse_score(score))]
     else:
         first = element.first("rule")
@@ -144,7 +144,7 @@ def _with_parameters(context: RuleContext, resource: Resource, node_name: str) -
 
 
 def _attribute_score(text: str | None, *, always: bool) -> int | None:
-    """The score that a node attribute holds, or None; with `always`, -INFINITY for no attribute and 0 for no score."""
+    """Parse a score attribute, or return None. With `always`, use -INFINITY if it is missing and 0 if it is invalid."""
     if always:
         return -INFINITY if text is None else parse_score(text)
     if not text:
@@ -153,17 +153,17 @@ def _attribute_score(text: str | None, *, always: bool) -> int | None:
     return None if score == -1 and parse_score(text, 1) == 1 else score
 
 
-# applying
+# Applying location constraints
 
 
 def apply_locations(cluster: WorkingSet) -> None:
-    """Put the scores of all location constraints into the tables, the newest first."""
+    """Apply all location constraints to the score tables, newest first."""
     for location in reversed(cluster.locations):
         apply_location(location.resource, location)
 
 
 def apply_location(resource: Resource, location: Location, *, factor: int = 1) -> None:
-    """Apply `location` to `resource` and its parts. With the factor 0, it adds no scores, only missing nodes."""
+    """Apply `location` to `resource` and its descendants. A factor of 0 only adds the missing nodes."""
     apply_to_table(resource, location, factor)
     if isinstance(resource, Group):
         for index, member in enumerate(resource.children):
@@ -187,10 +187,10 @@ def _apply_to_bundle(bundle: Bundle, location: Location, factor: int) -> None:
 
 
 def apply_to_table(resource: Resource, location: Location, factor: int = 1, table: ScoreTable | None = None) -> None:
-    """Apply `location` to the table of one resource, if the resource is to have the role it is for.
+    """Apply `location` to one resource's score table if the constraint's role matches the resource's next role.
 
-    A node without an entry gets one: that is how a resource is allowed somewhere in an opt-in cluster. `table` is
-    changed instead of the resource's own table.
+    Missing nodes are added to the table, which is how an opt-in cluster allows a resource on a node. If `table` is
+    given, it is modified instead of the resource's table.
     """
     if location.role is not Role.UNKNOWN and location.role is not resource.next_role:
         return

@@ -1,4 +1,4 @@
-"""Whether a node is a working member of the cluster, from its ``node_state``.
+"""Determine the online status of a cluster node from its ``node_state`` element.
 
 Corresponds to `determine_online_status_fencing` in Pacemaker.
 """
@@ -17,7 +17,7 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
-    """Read the transient attributes of `node`, and find out whether it is online and clean."""
+    """Unpack the transient attributes of `node`, and determine whether it is online and clean."""
     transient = state.first("transient_attributes") or Element("transient_attributes")
     read_attributes(cluster, node, transient, "instance_attributes", transient=True)
     node.unclean = False
@@ -32,7 +32,7 @@ def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
 
 
 def _score_master(cluster: WorkingSet, node: Node) -> None:
-    """If the node is offline or shutting down, ban it in all entries of score tables that are created later."""
+    """Set a node's default score to -INFINITY if it is offline or shutting down."""
     if not node.online or node.shutting_down:
         detail = CauseDetail.of("shutting-down" if node.online else "offline")
         node.master.ban(cluster.cause(CauseKind.NODE, -INFINITY, detail=detail))
@@ -45,9 +45,9 @@ class _Membership:
         self.cluster = cluster
         self.node = node
         self.member = _when(state.get("in_ccm"), cluster.now)
-        """Epoch seconds since when it is a member, 0 if it is none, -1 if it was never seen."""
+        """The Unix time at which the node became a member, 0 if it is not a member, or -1 if it was never seen."""
         self.peer = _peer(state.get("crmd"))
-        """The same of the controller's process group."""
+        """Like `member`, but for the controller's process group."""
         self.join = state.get("join") or cluster.policy.default_join
         self.expected = state.get("expected") or "down"
 
@@ -107,7 +107,7 @@ class _Membership:
 
 
 def _when(text: str | None, now: int) -> int:
-    """The time that `text` gives as epoch seconds or a boolean: `now` for true, 0 for false; -1 if it is missing."""
+    """Parse a Unix time or a boolean. Return `now` for true, 0 for false, and -1 if the value is missing."""
     if text is None:
         return -1
     flag = parse_boolean(text)

@@ -1,4 +1,4 @@
-"""Reading the nodes section.
+"""Unpack the nodes section.
 
 Corresponds to `unpack_nodes` and `pe_create_node` in Pacemaker.
 """
@@ -17,7 +17,7 @@ from hasim.core.scores import CauseKind
 
 
 def unpack_nodes(cluster: WorkingSet) -> None:
-    """Make the nodes of the cluster, in the natural order of their names, with their permanent attributes."""
+    """Create the cluster nodes with their permanent attributes, in natural name order."""
     for element in cluster.cib.nodes.all("node"):
         name = element.get("uname") or element.id
         if not name or element.get("type") == "ping":

@@ -1,4 +1,4 @@
-"""Reading the cluster options.
+"""Unpack the cluster options.
 
 Corresponds to `unpack_config` in Pacemaker.
 """
@@ -23,7 +23,7 @@ _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "cu
 
 
 def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
-    """Return the options of a CIB. What is absent or not a valid value has its default."""
+    """Return the cluster options of a CIB, using the defaults for missing or invalid values."""
     values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
     return _options(tuple(values.items()), bool(had_quorum))
@@ -31,7 +31,7 @@ def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
 
 @lru_cache(maxsize=64)
 def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
-    """Remembered, since nearly all decisions are about a cluster whose options are as they were."""
+    """Parse the cluster options. Results are cached, because the options rarely change between scheduler runs."""
     values = dict(pairs)
 
     def text(name: str) -> str | None:
@@ -75,13 +75,13 @@ def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOpt
 
 
 def _quorum_policy(text: str | None, may_fence: bool) -> str:
-    """The effective no-quorum-policy: ``fence`` means ``stop`` without fencing, or if there has never been quorum."""
+    """Return the effective no-quorum-policy. ``fence`` becomes ``stop`` without fencing or before the first quorum."""
     policy = _QUORUM_POLICIES.get((text or "").lower(), "stop")
     return "stop" if policy == "fence" and not may_fence else policy
 
 
 def _health_colours(values: Mapping[str, str]) -> dict[str, int]:
-    """What the colours mean as scores under the chosen node-health-strategy."""
+    """Return the score of each health color under the configured node-health-strategy."""
     strategy = values.get("node-health-strategy", "none").lower()
     if strategy == "migrate-on-red":
         return {"green": 0, "yellow": 0, "red": -INFINITY}

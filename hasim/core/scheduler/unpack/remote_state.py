@@ -1,4 +1,4 @@
-"""The state of remote and guest nodes, which follows from that of their connections and launchers.
+"""Derive the state of remote and guest nodes from their connections and launchers.
 
 Corresponds to `determine_remote_online_status` in Pacemaker.
 """
@@ -25,7 +25,7 @@ def is_readable(cluster: WorkingSet, node: Node) -> bool:
 
 
 def determine_online(node: Node) -> None:
-    """Find out whether a remote or guest node is online, from the roles found so far."""
+    """Determine whether a remote or guest node is online, based on the roles unpacked so far."""
     connection = node.connection
     if connection is None:
         node.online = False
@@ -47,7 +47,7 @@ def determine_online(node: Node) -> None:
 
 
 def read_remote_state(cluster: WorkingSet, node: Node, state: Element) -> None:
-    """Read what the status section says of a remote or guest node, apart from histories."""
+    """Unpack the status of a remote or guest node, excluding its operation history."""
     determine_online(node)
     node.remote_maintenance = bool(parse_integer(state.get("node_in_maintenance")))
     if not node.needs_reset:
@@ -68,7 +68,7 @@ def read_remote_state(cluster: WorkingSet, node: Node, state: Element) -> None:
 
 
 def finalize_remote_nodes(cluster: WorkingSet, read: set[Node]) -> None:
-    """Plan to stop the connections of remote nodes that shut down, and settle the state of nodes without a history."""
+    """Stop the connections of remote nodes that are shutting down, and finalize the nodes that have no history."""
     for node in cluster.nodes:
         if not node.is_remote:
             continue

@@ -1,4 +1,4 @@
-"""Reading the resources section: templates, primitives, groups, clones and their instances.
+"""Unpack the templates, primitives, groups, and clones in the resources section.
 
 Corresponds to `unpack_resources` and `pe__unpack_resource` in Pacemaker.
 """
@@ -26,7 +26,7 @@ from hasim.core.scores import ResourceDiscovery
 
 
 def with_template(element: Element, template: Element) -> Element:
-    """`element` merged with the `template` that it names.
+    """Return `element` merged with the `template` that it references.
 
     The result is a copy of the template with the resource's id, and with the resource's own children after those of the
     template, which gives them precedence. An operation of the resource replaces one with the same name and role.
@@ -54,7 +54,7 @@ def _purpose(operation: Element) -> tuple[str, str]:
 
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 MOST_INSTANCES = 10_000
-"""A clone-max beyond this can only be a mistake, and would not fit into memory."""
+"""The maximum clone-max. A larger value is certainly a mistake and would exhaust memory."""
 _ONLY_OCF_KNOWS = frozenset({"ocf", "stonith"})
 """Agent classes that support globally unique clones."""
 _MULTIPLE_ACTIVE = {member.value: member for member in MultipleActive}
@@ -62,9 +62,9 @@ _REQUIRES = {member.value: member for member in Requires}
 
 
 def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
-    """Create all configured resources; the greatest priority first, otherwise in document order.
+    """Create all configured resources, sorted by descending priority and then in document order.
 
-    Returns the builder, to create the resources that are found only in the status section.
+    Return the builder, which is later used to create the orphans found in the status section.
     """
     templates = {template.id: template for template in cluster.cib.resources.all("template")}
     cluster.templates = {name: [] for name in templates}
@@ -77,7 +77,7 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
             cluster.resources.append(resource)
     cluster.resources.sort(key=lambda resource: -resource.priority)
     leaves = list(cluster.leaves())
-    for leaf in leaves:  # for connections into bundles, this only adds them to `launched`
+    for leaf in leaves:  # For bundle connections, this only adds them to `launched`.
         link_launcher(cluster, leaf)
     for leaf in leaves:
         if leaf.parent is None or cluster.policy.finds_connections_in_groups:
@@ -113,7 +113,7 @@ class ResourceBuilder:
     def make(
         self, element: Element, parent: Resource | None = None, instance: int | None = None, *, removed: bool = False
     ) -> Resource | None:
-        """The resource that `element` configures, with its parts; None if it is unusable and therefore ignored."""
+        """Create a resource and its children from `element`. Return None if the configuration is invalid."""
         upgraded = self._newest(element)
         if upgraded is None or not upgraded.id:
             return None
@@ -155,7 +155,7 @@ class ResourceBuilder:
         return primitive
 
     def _read_connection_options(self, connection: Primitive) -> None:
-        """Read the reconnect_interval of a connection, which is also its failure-timeout, and how it may move."""
+        """Unpack a connection's migration options and its reconnect_interval, which is also its failure-timeout."""
         interval = parameters(connection).get("reconnect_interval")
         if interval is not None:
             connection.reconnect_interval = parse_duration(interval)
@@ -168,7 +168,7 @@ class ResourceBuilder:
             connection.allow_migrate = True
 
     def expand(self, element: Element) -> Element | None:
-        """`element` with the template it names (if any) merged in; None if there is no such template."""
+        """Return `element` with its template expanded, or None if it references an unknown template."""
         name = element.get("template")
         if name is None:
             return element
@@ -204,7 +204,7 @@ class ResourceBuilder:
         return group
 
     def clone(self, element: Element, parent: Resource | None = None) -> Clone | None:
-        """Return the clone that `element` configures; None if it is unusable and therefore ignored."""
+        """Create a clone from `element`. Return None if the configuration is invalid."""
         child = next(iter(element.all("group", "primitive")), None)
         if child is None or not child.id or self._newest(child) is None:
             return None
@@ -227,7 +227,7 @@ class ResourceBuilder:
         return [expanded for member in members if (expanded := self.expand(member)) is not None]
 
     def _read_clone_options(self, clone: Clone, classes: list[str]) -> None:
-        """Read the options of a clone of primitives of these agent classes."""
+        """Unpack a clone's options. `classes` lists the agent classes of its primitives."""
         meta = clone.meta
         meta.setdefault("resource-stickiness", "1")
         clone.is_promotable = is_true(meta.get("promotable"))
@@ -256,7 +256,7 @@ class ResourceBuilder:
         """Create the instance `number` of a clone."""
         child = clone.element.all("group", "primitive")[0]
         instance = self.make(child, clone, number, removed=removed)
-        assert instance is not None  # checked when the clone was made
+        assert instance is not None  # Checked when the clone was created.
         clone.children.append(instance)
         return instance
 
@@ -264,7 +264,7 @@ class ResourceBuilder:
         """Read the options common to all kinds of resources, fill the score table, and register the resource's id."""
         cluster = self.cluster
         if isinstance(resource.parent, Clone):
-            instances = resource.parent.children  # all of them have the same meta-attributes
+            instances = resource.parent.children  # All instances have the same meta-attributes.
             resource.meta = dict(instances[0].meta) if instances else meta_attributes(resource)
             resource.meta["clone-max"] = str(resource.parent.clone_max)
         else:
@@ -290,7 +290,7 @@ def _full_id(element: Element, instance: int | None) -> str:
 
 
 def _whole(text: str | None, default: int) -> int:
-    """`text` as a number of at least 0; a text that is no number counts as 0."""
+    """Parse a nonnegative integer, treating invalid text as 0."""
     return default if text is None else max(parse_integer(text) or 0, 0)
 
 
@@ -299,13 +299,13 @@ def _count(meta: dict[str, str], name: str, legacy: str) -> int:
 
 
 def _get_default_stickiness(cluster: WorkingSet) -> str | None:
-    """Return the property that Pacemaker 1.1 reads, and that later releases convert when they upgrade its CIB."""
+    """Return the default stickiness property of Pacemaker 1.1, which later releases convert on upgrade."""
     value = cluster.options.values.get("default-resource-stickiness")
     return value if value is not None and has_legacy_schema(cluster.cib) else None
 
 
 def _read_options(resource: Resource) -> None:
-    """Read the meta-attributes that are options of all kinds of resources. What is not set keeps its default."""
+    """Unpack the meta-attributes common to all resource types. Unset options keep their defaults."""
     meta = resource.meta
     resource.priority = parse_score(meta.get("priority"))
     resource.stickiness = parse_score(meta.get("resource-stickiness") or _get_default_stickiness(resource.cluster))
@@ -326,7 +326,7 @@ def _read_options(resource: Resource) -> None:
 
 
 def _threshold(text: str, invalid: int) -> int:
-    """Return the migration threshold; `invalid` for a text that is no score."""
+    """Parse a migration threshold. Return `invalid` if the text is not a valid score."""
     score = parse_score(text, invalid)
     return score if score >= 0 else INFINITY
 

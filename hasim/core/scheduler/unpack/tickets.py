@@ -1,4 +1,4 @@
-"""Tickets: resources that may run only while the cluster has been granted a ticket.
+"""Ticket constraints, which allow a resource to run only while the cluster holds a ticket.
 
 Corresponds to `pcmk__unpack_rsc_ticket` and `unpack_ticket_state` in Pacemaker.
 """
@@ -18,7 +18,7 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 
 def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
-    """Read one ``rsc_ticket``, and apply its loss-policy to resources without the ticket."""
+    """Unpack one ``rsc_ticket`` element, and apply its loss-policy if the ticket is not granted."""
     name = element.get("ticket")
     if not name:
         return

@@ -1,4 +1,4 @@
-"""Converting elements of older schemas to the form of the newest schema.
+"""Upgrade elements from older schemas to the latest schema.
 
 Corresponds to the stylesheets `upgrade-*.xsl` of Pacemaker's schemas.
 """
@@ -14,7 +14,7 @@ _DROPPED_CLASSES = frozenset({"nagios", "upstart"})
 
 
 def upgrade_resource(element: Element, *, keep_removed: bool = False) -> Element | None:
-    """A resource as the newest schema has it; None for one of a kind that no longer exists, unless `keep_removed`.
+    """Upgrade a resource element. Return None for a type that is no longer supported, unless `keep_removed` is true.
 
     A ``master`` becomes a promotable ``clone``.
     """
@@ -29,9 +29,9 @@ def upgrade_resource(element: Element, *, keep_removed: bool = False) -> Element
 
 
 def upgrade_location(element: Element) -> Iterator[Element]:
-    """The location constraints that one ``rsc_location`` amounts to: one for each of its rules, if there are several.
+    """Upgrade an ``rsc_location`` element, splitting it into one constraint per rule.
 
-    The rules of a ``lifetime`` further restrict each of them.
+    Any ``lifetime`` rules are added to each resulting constraint.
     """
     lifetime = element.first("lifetime")
     if lifetime is not None:
@@ -45,7 +45,7 @@ def upgrade_location(element: Element) -> Iterator[Element]:
 
 
 def _within(element: Element, lifetime: Element) -> Element:
-    """`element` restricted to its lifetime: both the rule it has (or its node) and that of the lifetime must hold."""
+    """Return `element` with its rule or node condition combined with the lifetime rule, so that both must match."""
     bounds = lifetime.all("rule")
     if not bounds:
         return element

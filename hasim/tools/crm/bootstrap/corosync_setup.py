@@ -1,4 +1,4 @@
-"""Creation of corosync.conf, and the changes to its node list and quorum device."""
+"""Create corosync.conf, and update its node list and quorum device."""
 
 from __future__ import annotations
 

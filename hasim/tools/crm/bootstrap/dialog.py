@@ -19,11 +19,11 @@ COMMON_OPTIONS = (
 )
 _LOG = "/var/log/crmsh/crmsh.log"
 _PATIENCE = 300
-"""Seconds to wait for the cluster. The real crmsh waits forever."""
+"""The time in seconds to wait for the cluster. The real crmsh waits indefinitely."""
 
 
 def parse_options(shell: CrmShell, summary: str, options: Sequence[Option], arguments: list[str]) -> ParsedArgs | None:
-    """Parse the arguments of a command, or print its help and return None. Raises CommandError for a wrong option."""
+    """Parse a command's arguments, or print its help and return None. Raises CommandError for an invalid option."""
     try:
         parsed = parse_args(options, arguments, abbreviate=True)
     except UsageError as error:
@@ -48,7 +48,7 @@ class Dialog:
         shell.console.recent.clear()
 
     def get_list(self, option: str) -> list[str]:
-        """Return the values of a repeatable option, each of which may hold several separated by spaces or ``;``."""
+        """Return the values of a repeatable option, splitting each occurrence at spaces and semicolons."""
         return [word for value in self.options.get_all(option) for word in value.replace(";", " ").split()]
 
     def inform(self, text: str) -> None:
@@ -68,7 +68,7 @@ class Dialog:
         return default
 
     def ask(self, question: str, default: str = "", validate: Callable[[str], object] = str) -> str:
-        """Ask for a value until `validate` no longer raises CommandError for it."""
+        """Prompt for a value until `validate` accepts it without raising CommandError."""
         while self.is_interactive:
             answer = self._read(f"{question} [{default}]") or default
             try:
@@ -95,7 +95,7 @@ class Dialog:
         return answer.strip()
 
     def wait_for(self, message: str, condition: Callable[[], bool]) -> None:
-        """Let simulated time pass until a condition holds. Raises CommandError after five minutes."""
+        """Advance simulated time until a condition holds. Raises CommandError after five minutes."""
         self.inform(message)
         for _ in range(_PATIENCE // 2):
             if condition():

@@ -1,4 +1,4 @@
-"""``crm cluster init``: creates a one-node cluster, or runs one stage of that."""
+"""The ``crm cluster init`` command, which creates a one-node cluster or runs a single setup stage."""
 
 from __future__ import annotations
 
@@ -108,7 +108,7 @@ _REQUIRED_OPTIONS = {
     "admin": (("admin-ip",), "Stage admin needs an address (use -A option)"),
     "qdevice": (("qnetd-hostname",), "Option --qnetd-hostname is required if want to configure qdevice"),
 }
-"""The options of which a single stage needs one if it cannot ask, and the error without them."""
+"""For each stage, the options of which one is required in non-interactive mode, and the error if all are missing."""
 
 
 def init_cluster(shell: CrmShell, arguments: list[str]) -> bool:
@@ -152,7 +152,7 @@ def _validate_stage(dialog: Dialog, stage: str) -> None:
 
 
 def _validate_options(dialog: Dialog, stage: str) -> list[Host]:
-    """Check the options before anything is changed, and return the further nodes of ``-N``."""
+    """Validate the options before making any changes, and return the additional nodes given with ``-N``."""
     local, options = dialog.local, dialog.options
     if "sbd-device" in options and "enable-sbd" in options:
         raise CommandError("Can't use -s and -S options together")

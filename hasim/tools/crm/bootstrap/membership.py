@@ -1,4 +1,4 @@
-"""``crm cluster join`` and ``crm cluster remove``: add a node to a running cluster, or take one out."""
+"""The ``crm cluster join`` and ``remove`` commands, which add and remove nodes in a running cluster."""
 
 from __future__ import annotations
 

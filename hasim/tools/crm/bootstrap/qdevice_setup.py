@@ -23,11 +23,11 @@ _SETTINGS = {
     "tie_breaker": ("qdevice-tie-breaker", "QNetd TIE_BREAKER (lowest/highest/valid node id)", "lowest"),
     "tls": ("qdevice-tls", "Whether using TLS on QDevice/QNetd (on/off/required)", "on"),
 }
-"""For each key of ``quorum.device.net``: its option, its question and its default."""
+"""The option, prompt, and default for each ``quorum.device.net`` key."""
 
 
 def read_device_options(dialog: Dialog) -> dict[str, str]:
-    """Return the validated ``quorum.device.net`` keys from the options; empty without ``--qnetd-hostname``."""
+    """Return the validated ``quorum.device.net`` settings, which are empty without ``--qnetd-hostname``."""
     options = dialog.options
     if "qnetd-hostname" not in options:
         if any(name.startswith("qdevice-") for name, _ in options.given):
@@ -61,7 +61,7 @@ def _require_package(host: Host, package: str) -> None:
 
 
 def _find_qnetd_machine(local: Host, name: str) -> str:
-    """Return the machine with a name or address; empty for a host outside the session, which is always ready."""
+    """Return the machine with a name or address, or "" for an external host, which is assumed to be ready."""
     return find_machine(local.context.sim, local.name, resolve(local.context.sim, local.name, name) or "")
 
 

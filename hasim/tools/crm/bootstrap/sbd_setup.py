@@ -16,10 +16,10 @@ from hasim.tools.crm.hosts import Host, connect_all
 WATCHDOG_CONF = f"{AT_BOOT}/watchdog.conf"
 UNIT_OVERRIDES = "/etc/systemd/system/sbd.service.d"
 QDEVICE_WATCHDOG_TIMEOUT = 35
-"""Seconds. Diskless SBD must outlast the 30 seconds in which a quorum device may decide."""
+"""The diskless SBD watchdog timeout in seconds, which must exceed the quorum device's 30-second timeout."""
 _RESOURCE = "stonith-sbd"
 _WATCHDOG_TIMEOUT, _DELAY_MAX, _STONITH_TIMEOUT, _UNIT_TIMEOUT = 15, 30, 60, 90
-"""Defaults in seconds: of crmsh for the watchdog and pcmk_delay_max, of Pacemaker, and of systemd."""
+"""The defaults in seconds for the watchdog and pcmk_delay_max (crmsh), fencing (Pacemaker), and units (systemd)."""
 
 
 def init_sbd(dialog: Dialog) -> None:
@@ -125,7 +125,7 @@ def configure_fencing(dialog: Dialog) -> None:
         local.check("crm", "configure", "property", "stonith-watchdog-timeout=-1", "stonith-enabled=true")
         return
     if disk := find_initialised_disk(local.context.sim, local.name, devices[0]):
-        # The plugin sets this value itself, but fails its first start when it has to.
+        # The plugin would set this value itself, but its first start would then fail.
         dialog.raise_stonith_timeout(disk.times.msgwait * 12 // 10 * 12 // 10)
     if not _has_fence_device(dialog):
         local.check("crm", "configure", "primitive", _RESOURCE, "stonith:external/sbd")

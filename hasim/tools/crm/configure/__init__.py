@@ -1,1 +1,1 @@
-"""The level `crm configure`: editing, checking and committing the configuration."""
+"""The ``crm configure`` level, which edits, verifies, and commits the configuration."""

@@ -76,7 +76,7 @@ def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
     if kind != "dot":
         shell.console.error(f"graph type {kind} is not supported")
         raise CommandError("Failed to create graph")
-    if not file:  # the real crm would show the graph in a window
+    if not file:  # The real crm would show the graph in a window.
         shell.console.error("dotty not found")
         return False
     if len(file) > 1 and file[1] != "dot":

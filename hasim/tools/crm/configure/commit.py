@@ -19,11 +19,11 @@ from hasim.tools.pacemaker.verify_config import verify_configuration
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
 _NO_SUCH = 105
 _OLD_DEFAULT_TIMEOUT = "20s"
-"""The timeout of an operation without one; crmsh in dialect 1.1 compares it with what the agent recommends."""
+"""The default operation timeout, which crmsh compares with the agent's recommendation in dialect 1.1."""
 
 
 def commit_draft(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
-    """Verify the changed objects and store the configuration. False if it was not stored; `force` ignores errors."""
+    """Verify the changed objects and store the configuration. Return whether it was stored. `force` ignores errors."""
     if not draft.has_changed:
         shell.console.info("apparently there is nothing to commit")
         shell.console.info("try changing something first")
@@ -38,7 +38,7 @@ def commit_draft(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bo
 
 
 def commit_pending(shell: CrmShell) -> bool:
-    """Commit the changes, if there are any, and drop the draft. False if a change could not be stored."""
+    """Commit any pending changes and discard the draft. Return False if they could not be stored."""
     draft = shell.open_draft
     succeeded = commit_draft(shell, draft) if draft is not None and draft.has_changed else True
     shell.discard_draft()
@@ -46,7 +46,7 @@ def commit_pending(shell: CrmShell) -> bool:
 
 
 def leave_configure(shell: CrmShell) -> bool:
-    """Commit the pending changes, on a terminal only if the user agrees. False if a change could not be stored."""
+    """Commit pending changes, asking first on a terminal. Return False if they could not be stored."""
     draft = shell.open_draft
     asks = shell.is_interactive and not shell.is_in_transit and draft is not None and draft.has_changed
     if asks and not shell.confirm("There are changes pending. Do you want to commit them?"):
@@ -61,7 +61,7 @@ def _format_verify_line(line: str, indent: int) -> str:
 
 
 def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
-    """Print the result of crm_verify, and of crm's own checks of the objects `chosen`. False if there are errors."""
+    """Run crm_verify and crm's own checks on the `chosen` objects, and return False if there are errors."""
     lines, status = verify_configuration(
         Cib(build_partial_cib(draft, draft.inventory.items, ())), shell.context.dialect
     )
@@ -80,9 +80,9 @@ def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> b
 
 
 def store(shell: CrmShell, draft: DraftCib) -> bool:
-    """Store the changes of the draft in the CIB, and reload the draft from the result. False if that failed.
+    """Store the draft's changes in the CIB and reload the draft. Return False on failure.
 
-    Like the real crm it applies only the difference, so changes that others have made since the edit began are kept.
+    As in the real crm, only the difference is applied, so concurrent changes by others are preserved.
     """
     current = shell.query_cib()
     if current is None:

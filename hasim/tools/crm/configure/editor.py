@@ -39,7 +39,7 @@ def edit(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _apply(shell: CrmShell, arguments: list[str], text: str) -> bool:
-    """Replace the selected objects. If crm would commit next, do it here so that a refusal reopens the editor."""
+    """Replace the selected objects. If a commit would follow, commit now so that an error reopens the editor."""
     shell.console.recent.clear()
     draft = shell.require_draft()
     succeeded = replace_objects(draft, selection.select_objects(draft.inventory, arguments, draft), text)

@@ -14,7 +14,7 @@ from hasim.tools.crm.shell import CrmShell
 
 
 def set_meta(shell: CrmShell, resources: Iterable[str], name: str, value: str) -> bool:
-    """Set a meta-attribute of resources; it is stored at once unless there are other uncommitted changes."""
+    """Set a meta-attribute on resources, and commit immediately unless there are other pending changes."""
     draft = shell.get_draft()
     if draft is None:
         return False
@@ -32,9 +32,9 @@ def set_meta(shell: CrmShell, resources: Iterable[str], name: str, value: str) -
 
 
 def set_resource_meta(shell: CrmShell, draft: DraftCib, pattern: str, name: str, value: str) -> bool:
-    """Set a meta-attribute, in the draft, of the resources that a pattern or a tag names. False if there are none.
+    """Set a meta-attribute in the draft on the resources matching a pattern or tag. Return False if none match.
 
-    For a primitive in a group it is set on the primitive, for every other resource on its outermost container.
+    The attribute is set directly on a primitive in a group, and on the outermost container for any other resource.
     """
     items = _select_resources(draft, pattern)
     if not items:
@@ -52,7 +52,7 @@ def set_resource_meta(shell: CrmShell, draft: DraftCib, pattern: str, name: str,
 
 
 def _clear_member_overrides(shell: CrmShell, target: Element, name: str) -> Element:
-    """Remove a meta-attribute from the members of a group (possibly cloned), where the user confirms it.
+    """Remove a meta-attribute from the members of a possibly cloned group, if the user confirms.
 
     The value of a member overrides the group's. crm asks for each member; without a terminal the answer is no, unless
     --force is given.

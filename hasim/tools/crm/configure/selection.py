@@ -15,11 +15,11 @@ _REQUIRED_SECTIONS = ("crm_config", "nodes", "resources", "constraints")
 
 
 class UnknownObjectError(Exception):
-    """No object has this id."""
+    """Raised when no object has the given ID."""
 
 
 def format_selection(shell: CrmShell, draft: DraftCib, words: list[str], hidden: tuple[str, ...]) -> tuple[str, bool]:
-    """Format the selection as statements, or as XML after ``xml``; the flag is False if an object is unknown."""
+    """Format the selection as statements or XML, and return it with a flag that is False if an object is unknown."""
     xml = bool(words) and words[0] == "xml"
     presenter = shell.make_formatter(draft)
     succeeded = True

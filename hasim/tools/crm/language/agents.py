@@ -1,4 +1,4 @@
-"""The known resource agents with their parameters and the timeouts and intervals that they advise."""
+"""The known resource agents, with their parameters and recommended timeouts and intervals."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ FENCING_PARAMETERS = (
 
 @dataclass(frozen=True, slots=True)
 class AgentParameter:
-    """A parameter of an agent; `unique` says that no two resources may have the same value."""
+    """An agent parameter. If `unique` is true, no two resources may have the same value."""
 
     name: str
     required: bool = False
@@ -89,7 +89,7 @@ class AgentMetadata:
 
 @cache
 def _load_table() -> dict[str, tuple[list[str], list[str]]]:
-    """Return the parsed table: full name -> (parameters, actions), both still with the marks of the table."""
+    """Parse the agent table into a mapping from full name to (parameters, actions), with the markers intact."""
     table: dict[str, tuple[list[str], list[str]]] = {}
     entry: tuple[list[str], list[str]] = ([], [])
     for line in filter(None, (AGENTS + FENCE_AGENT_TABLE).split("\n")):
@@ -108,7 +108,7 @@ _node: ContextVar[tuple[Simulation, str] | None] = ContextVar("node", default=No
 
 @contextmanager
 def use_node_agents(sim: Simulation, node: str) -> Iterator[None]:
-    """Make the agents known that are installed on a node: those of additional packages, and users' scripts."""
+    """Temporarily register the agents installed on a node, including additional packages and user scripts."""
     token = _node.set((sim, node))
     try:
         yield
@@ -122,7 +122,7 @@ def _get_machine() -> Machine | None:
 
 
 def _list_simulated_agents() -> dict[str, ResourceAgent]:
-    """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
+    """Return the simulated OCF agents that are not in the table, such as those defined by a lesson."""
     machine = _get_machine()
     agents = {
         name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
@@ -171,9 +171,9 @@ def query_script_metadata(name: str) -> str | None:
 
 
 def get_agent(name: str) -> AgentMetadata | None:
-    """Return the agent with this full name; None if it is not installed or its metadata is invalid.
+    """Return the agent with the given full name, or None if it is not installed or its metadata is invalid.
 
-    Services of systemd (classes systemd and service) have no parameters and all the same recommended values.
+    Agents of the systemd and service classes have no parameters and share the same recommended values.
     """
     text = query_script_metadata(name)
     return get_packaged_agent(name) if text is None else _make_script_metadata(name, text)
@@ -253,7 +253,7 @@ def _make_service_metadata(name: str, timeout: str = "100", interval: str = "60"
 
 
 def get_resource_agent(element: Element) -> AgentMetadata | None:
-    """Return the agent of a primitive or template; None if it is not installed."""
+    """Return the agent of a primitive or template, or None if it is not installed."""
     return get_agent(get_agent_name(element))
 
 

@@ -1,4 +1,4 @@
-"""Resources in constraints: finding, renaming and removing them. Also resolves references to members and sets."""
+"""Find, rename, and remove resource references in constraints, and resolve references to members and sets."""
 
 from __future__ import annotations
 
@@ -103,9 +103,9 @@ def remove_reference(constraint: Element, resource: str) -> Element:
 
 
 def _flatten_sets(constraint: Element) -> Element:
-    """Return the constraint on the two resources of its sets, written without sets.
+    """Rewrite a constraint whose sets contain two resources as a simple constraint.
 
-    In a colocation they are swapped if they are in a single set, because there the second resource depends on the
+    In a colocation, two resources in a single set are swapped, because the second resource of a set depends on the
     first.
     """
     sets = constraint.all("resource_set")
@@ -159,7 +159,7 @@ def resolve_members(container: Element, find: Callable[[str], Element | None]) -
 
 
 def resolve_set_ids(element: Element, context: ParseContext) -> Element:
-    """Return the element with every id-ref that names an object changed to the id of that object's set."""
+    """Return the element with each id-ref to an object replaced by the ID of that object's attribute set."""
     id_ref = element.get("id-ref")
     if id_ref is not None:
         element = element.with_attributes({"id-ref": context.resolve_set(element.tag, id_ref)})

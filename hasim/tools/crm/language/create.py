@@ -1,4 +1,4 @@
-"""Adding objects to a draft, and changing them."""
+"""Create and update objects in a draft."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _VALID_ID = re.compile(r"[A-Za-z_][\w._-]*")
 
 
 def create(draft: DraftCib, words: Sequence[str]) -> bool:
-    """Apply one statement, given as its words, to the draft. False if it failed; the draft's messages say why."""
+    """Apply a tokenized statement to the draft. On failure, add messages to the draft and return False."""
     try:
         element = parse_words([Token(text) for text in words], draft.make_parse_context(strict=True))
     except StatementSyntaxError as fault:
@@ -99,7 +99,7 @@ def ensure_id(draft: DraftCib, element: Element) -> Element | None:
 
 
 def complete_element(draft: DraftCib, element: Element, old: Element | None) -> Element:
-    """Complete a parsed element: add ids, resolve id-refs to sets, and put in the members of containers."""
+    """Complete a parsed element by adding IDs, resolving id-refs, and inserting the members of containers."""
     element = assign_ids(element, old, draft.inventory.copy_ids())
     element = constraint_references.resolve_set_ids(element, draft.make_parse_context())
     element, missing = constraint_references.resolve_members(element, draft.find_element)
@@ -135,7 +135,7 @@ def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Eleme
 
 
 def _reparse(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Element) -> None:
-    """Parse the statement of a new object once more, as crm does; this repeats messages about its faults."""
+    """Parse a new object's statement again, as crm does, which repeats any diagnostics."""
     bare = normalize_element(element)
     bare = bare.with_children([child for child in bare.children if child.tag != object_kinds.COMMENT_TAG])
     text = format_statement(kind, id_, bare, FormatContext(node_count=len(draft.inventory.node_names)), broken=False)
@@ -180,7 +180,7 @@ def _redirect_constraints(draft: DraftCib, element: Element, id_: str) -> None:
 
 
 def update(draft: DraftCib, item: CibObject, element: Element) -> bool:
-    """Replace an object by `element`; members that a container loses are put at the end of the resources."""
+    """Replace an object with `element`. Members removed from a container move to the end of the resources section."""
     label = str(item)
     before, after = draft.list_members(item), [child.id for child in object_kinds.list_child_resources(element)]
     if element.tag in object_kinds.CONTAINER_TAGS and after:
@@ -206,7 +206,7 @@ def _report_duplicate(draft: DraftCib, item: CibObject) -> CibObject:
 
 
 def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
-    """Return a primitive whose parameters typed with hyphens get the agent's names, if these have underscores."""
+    """Replace hyphens with underscores in a primitive's parameter names where the agent uses underscores."""
     if element.tag not in ("primitive", "template"):
         return element
     named = element

@@ -1,4 +1,4 @@
-"""Removing objects from a draft, and renaming them."""
+"""Delete and rename objects in a draft."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from hasim.tools.crm.language.object_kinds import CONSTRAINT_TAGS, CONTAINER_TAG
 
 
 def delete(draft: DraftCib, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:
-    """Delete objects and those that depend on them. False if one does not exist (unless `force`) or is running."""
+    """Delete objects and their dependents. Return False if one is running or, unless `force`, does not exist."""
     succeeded = True
     chosen: list[CibObject] = []
     for id_ in ids:
@@ -61,9 +61,9 @@ def _delete_with_parent(draft: DraftCib, item: CibObject, quiet: bool) -> None:
 
 
 def remove(draft: DraftCib, item: CibObject, *, quiet: bool = False) -> None:
-    """Remove one object. Its members are kept; it is removed from tags and constraints, and these if they become empty.
+    """Remove an object but keep its members, and delete the tags and constraints that become empty.
 
-    A constraint on a container passes to its first member. With `quiet` there are no messages about removals.
+    A constraint on a container is transferred to its first member. `quiet` suppresses the removal messages.
     """
     freed = draft.inventory.list_children(item)
     draft.detach(item)
@@ -116,7 +116,7 @@ def _remove_from_constraint(draft: DraftCib, name: str, item: CibObject, freed: 
 
 
 def rename(draft: DraftCib, old: str, new: str, *, live: bool = False) -> bool:
-    """Rename an object, also in the constraints that name it. False if that is not possible."""
+    """Rename an object and update the constraints that refer to it. Return False on failure."""
     if new in draft.inventory.copy_ids():
         draft.messages.error(f"{new}: id is already in use")
         return False
@@ -147,7 +147,7 @@ def rename(draft: DraftCib, old: str, new: str, *, live: bool = False) -> bool:
 def erase(draft: DraftCib, *, force: bool = False) -> bool:
     """Delete everything except the nodes. If a resource is running, nothing is deleted and the result is False.
 
-    An object that was already removed with another one, such as a tag whose members are gone, is reported as missing
+    An object that was already removed with another one, such as a tag with no members left, is reported as missing
     unless `force` is set.
     """
     objects = [

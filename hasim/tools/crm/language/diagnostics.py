@@ -1,4 +1,4 @@
-"""Messages about statements and edits, which crm prints later."""
+"""Diagnostics for statements and edits, which crm collects and prints later."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Diagnostic:
-    """One message; `line` is the number of the input line that it is about, from 1, or 0 for none."""
+    """A diagnostic message. `line` is the 1-based input line number, or 0 if it is unknown."""
 
     level: Severity
     text: str
@@ -27,7 +27,7 @@ class DiagnosticList(list[Diagnostic]):
     """A list of messages in the order in which they were added."""
 
     line = 0
-    """The number of the line that is being read; new messages get it."""
+    """The current input line number, which is attached to new messages."""
 
     def error(self, text: str) -> None:
         """Add an error."""
@@ -38,5 +38,5 @@ class DiagnosticList(list[Diagnostic]):
         self.append(Diagnostic(Severity.WARNING, text, self.line))
 
     def info(self, text: str) -> None:
-        """Add an information message."""
+        """Add an informational message."""
         self.append(Diagnostic(Severity.INFO, text, self.line))

@@ -32,7 +32,7 @@ class DraftCib:
     ) -> None:
         self.base = cib
         self.dialect = dialect
-        """The release whose crmsh edits it."""
+        """The dialect, which selects the crmsh version."""
         self.cib = cib
         self.messages = DiagnosticList()
         self.changed: dict[Key, None] = {}
@@ -73,7 +73,7 @@ class DraftCib:
         )
 
     def find_element(self, id_: str) -> Element | None:
-        """Return the element of the object with this id, nodes excepted."""
+        """Return the element of the non-node object with the given ID."""
         item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
@@ -92,7 +92,7 @@ class DraftCib:
         self.touch(item)
 
     def touch(self, item: CibObject) -> None:
-        """Record that an object was changed, and the containers that it is in."""
+        """Mark an object and its containers as changed."""
         self.mark_changed(item.id, is_node=item.is_node)
         if item.parent is not None:
             self.touch(item.parent)

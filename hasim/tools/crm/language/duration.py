@@ -1,4 +1,4 @@
-"""Reading durations as crmsh does."""
+"""Parse durations as crmsh does."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _MICROSECONDS = {
 
 
 def parse_milliseconds(text: str | None) -> int:
-    """Return a duration in milliseconds; a number without a unit means seconds. -1 for an invalid text."""
+    """Parse a duration in milliseconds, or return -1 if it is invalid. A number without a unit means seconds."""
     match = _TIME.match(text or "")
     if match is None or (match[2] or "").lower() not in _MICROSECONDS:
         return -1

@@ -1,4 +1,4 @@
-"""Makes ids for elements that were typed without them.
+"""Generate IDs for elements that were entered without them.
 
 A changed element keeps its earlier ids. A new id is made from the parent's id, the name and, for an operation, the
 interval; a number is added if it is already in use.
@@ -89,7 +89,7 @@ def assign_ids(element: Element, old: Element | None, used: set[str]) -> Element
 class _IdAssigner:
     def __init__(self, used: set[str]) -> None:
         self.used = used
-        self.kept: set[int] = set()  # earlier elements whose ids are already taken over
+        self.kept: set[int] = set()  # The old elements whose IDs have already been reused.
 
     def apply(self, element: Element, old: Element | None, prefix: str) -> Element:
         before = self.find(element, old)

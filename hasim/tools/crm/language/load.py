@@ -1,4 +1,4 @@
-"""Applying a whole text of statements, or of XML, to a draft."""
+"""Load a text of statements or XML into a draft."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ METHODS = ("update", "replace", "push")
 
 
 def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = False) -> bool:
-    """Apply a string to the draft.
+    """Load a text into the draft.
 
-    The method ``update`` adds and changes objects, ``replace`` deletes all others first, ``push`` deletes those that
-    the text does not contain. If anything in the text is wrong, the result is False and none of it is applied; what
-    ``replace`` has deleted stays deleted, as in crmsh 4.4.1.
+    The ``update`` method adds and changes objects, ``replace`` first deletes all objects, and ``push`` deletes those
+    that are not in the text. If the text has an error, none of it is applied and False is returned. As in crmsh 4.4.1,
+    the objects deleted by ``replace`` are not restored.
     """
     if method == "replace":
         erase(draft)
@@ -66,7 +66,7 @@ def _is_repeated_set(element: Element, earlier: list[Element]) -> bool:
 
 
 def replace_objects(draft: DraftCib, items: list[CibObject], text: str) -> bool:
-    """Replace the objects `items` by those of a string; those that the text does not contain are deleted."""
+    """Replace the objects in `items` with those defined in `text`, deleting any that it omits."""
     elements = _read(draft, text)
     return elements is not None and apply(draft, elements, items, merge=False, only=True)
 
@@ -160,10 +160,10 @@ def apply(
     only: bool = False,
     xml: bool = False,
 ) -> bool:
-    """Create or change objects, and delete those of `replaced` that are not among them. False undoes everything.
+    """Create or update objects, and delete the rest of `replaced`. On failure, roll back and return False.
 
-    `merge` adds values to properties and defaults instead of replacing them. With `only` it is an error if the text has
-    an object that exists and is not in `replaced`.
+    With `merge`, values are added to properties and defaults instead of replacing them. With `only`, it is an error if
+    an existing object is not in `replaced`.
     """
     before = (draft.cib, dict(draft.changed), draft.removed)
     for is_node in (True, False):

@@ -1,4 +1,4 @@
-"""Normal forms of elements, in which objects are shown, stored and compared, and their XML text as crm writes it."""
+"""Normalize elements for display, storage, and comparison, and serialize them as crm does."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def normalize_element(element: Element) -> Element:
 def normalize_for_storage(element: Element) -> Element:
     """Return the element with the changes that crm makes to the whole configuration whenever it stores anything.
 
-    crm puts the members of every container behind its attribute sets, and removes the default type from expressions
+    crm puts the members of every container after its attribute sets, and removes the default type from expressions
     of rules. An element that needs no change is returned as the same object.
     """
     children = [normalize_for_storage(child) for child in element.children]
@@ -53,18 +53,18 @@ def normalize_cibadmin_output(element: Element) -> Element:
 
 
 def mark_comments(element: Element) -> Element:
-    """Return the object with its comments as crmsh keeps them.
+    """Return the object with its comments normalized as in crmsh.
 
-    Each comment begins with a number sign. As in crm, comments behind the first element that is not the very first
-    child are moved in front of that element.
+    Each comment starts with ``#``. As in crm, comments that follow the first element other than the very first child
+    are moved before that element.
     """
     return element.with_children([child for child, _ in _arrange_children(element, 0)])
 
 
 def _arrange_children(element: Element, depth: int) -> list[tuple[Element, str]]:
-    """Mark and reorder the comments among an object's children, pairing each with the white space after it.
+    """Mark and reorder the comments among an object's children, pairing each with its trailing whitespace.
 
-    That white space is the one before the next element, or before the end of the object, in the original document.
+    This is the whitespace that precedes the next element or the closing tag in the original document.
     """
     last = len(element.children) - 1
     rows = [
@@ -91,7 +91,7 @@ def _make_line_break(depth: int) -> str:
 def format_xml_lines(element: Element, depth: int) -> list[str]:
     """Return an object as lines of XML. An element with a comment has no line breaks except after the comment.
 
-    `depth` is the object's depth in its document, which determines the white space after comments.
+    `depth` is the object's depth in its document, which determines the whitespace after comments.
     """
     head, end, rest = _format_pretty(element, depth, "", element.tag).partition(">")
     return (_escape_non_ascii(head, "&#x{:X};") + end + _escape_non_ascii(rest)).split("\n")
@@ -103,7 +103,7 @@ def serialize_document(root: Element) -> str:
 
 
 def _escape_non_ascii(text: str, form: str = "&#{};") -> str:
-    """Return the text with characters outside ASCII as references, by default decimal ones."""
+    """Replace non-ASCII characters with character references, which are decimal by default."""
     return "".join(letter if letter.isascii() else form.format(ord(letter)) for letter in text)
 
 

@@ -14,9 +14,9 @@ from hasim.util.execution_budget import spend
 
 @dataclass(frozen=True, eq=False)
 class CibObject:
-    """One object. `element` is its XML element; for rsc_defaults and op_defaults the attribute set inside.
+    """A configuration object. `element` is its XML element or, for rsc_defaults and op_defaults, the attribute set.
 
-    `path` has the elements around it, beginning with the configuration; `parent` is the resource that contains it.
+    `path` lists its ancestors, starting with the configuration element. `parent` is the resource that contains it.
     """
 
     kind: ObjectKind
@@ -26,14 +26,14 @@ class CibObject:
 
     @property
     def id(self) -> str:
-        """The id of the object; for the fencing topology, which has none, its keyword."""
+        """The object's ID, or the keyword for the fencing topology, which has no ID."""
         if self.kind.keyword == "fencing_topology":
             return "fencing_topology"
         return self.element.id or self.element.get("uname") or self.kind.default_id or ""
 
     @property
     def is_node(self) -> bool:
-        """Whether it is a node. Nodes have a namespace of their own: a resource may have the same id as a node."""
+        """Whether this is a node. Nodes have their own namespace, so a resource may have the same ID as a node."""
         return self.kind.keyword == "node"
 
     @property
@@ -71,7 +71,7 @@ def _get_names(item: CibObject) -> set[str]:
 
 
 _OBJECT = 10
-"""The cost per object, in steps of the input's budget, of indexing a changed configuration."""
+"""The execution budget cost, per object, of indexing a changed configuration."""
 
 
 class ObjectIndex:
@@ -93,12 +93,12 @@ class ObjectIndex:
         return [item for item in self.items if any(fnmatchcase(name, pattern) for name in _get_names(item))]
 
     def find(self, id_: str) -> CibObject | None:
-        """Return the object with this id; a node only if no other object has it."""
+        """Return the object with the given ID, preferring other objects over nodes."""
         matches = self.find_matching(id_)
         return next((item for item in matches if not item.is_node), matches[0] if matches else None)
 
     def find_resource(self, id_: str) -> CibObject | None:
-        """Return the object with this id, nodes excepted."""
+        """Return the non-node object with the given ID."""
         return next((item for item in self.find_matching(id_) if not item.is_node), None)
 
     def find_node(self, name: str) -> CibObject | None:

@@ -82,7 +82,7 @@ ID_SUFFIXES = {
     "write": "write",
     "deny": "deny",
 }
-"""The suffix that such an element adds to its parent's id to form its own; other elements add none."""
+"""The suffix that each element type appends to its parent's ID to form its own ID."""
 
 
 def is_container(element: Element) -> bool:

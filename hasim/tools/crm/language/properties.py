@@ -51,7 +51,7 @@ PROPERTIES: dict[str, str | None] = {
     "enable-acl": "false",
     "cluster-ipc-limit": "500",
 }
-"""The properties and defaults in the metadata of Pacemaker 2.1.5's daemons, in its order; None for no default."""
+"""The properties and defaults in the metadata of Pacemaker 2.1.5's daemons, in its order, or None for no default."""
 
 WRITTEN_PROPERTIES = ("last-lrm-refresh",)
 """Properties that the cluster itself writes and that are in no daemon's metadata."""

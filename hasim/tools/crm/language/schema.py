@@ -63,7 +63,7 @@ class CibSchema:
 
     @property
     def promoted_names(self) -> bool:
-        """Whether the roles are called Promoted and Unpromoted (Master and Slave still work)."""
+        """Whether the schema uses the role names Promoted and Unpromoted. Master and Slave remain valid."""
         return self.version >= (3, 7)
 
     @property
@@ -83,7 +83,7 @@ class CibSchema:
 
     @property
     def expression_types(self) -> tuple[str, ...]:
-        """The types as which a rule can compare values."""
+        """The value types that a rule expression can compare."""
         return list_allowed_values("expression", "type", self.version)
 
     @property

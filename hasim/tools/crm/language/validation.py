@@ -1,7 +1,7 @@
-"""Checks of objects before they are committed: for errors and bad practice that the syntax allows.
+"""Validate objects before a commit, to find errors and bad practice that the syntax allows.
 
-Every check returns 0 (nothing found), 1 (warning) or 2 (error, not to be committed). The rules and messages are those
-of crmsh 4.4.1; differences of older releases depend on flags.
+Every check returns 0 (no problem), 1 (warning), or 2 (error, which prevents the commit). The rules and messages match
+crmsh 4.4.1, and flags select the behavior of older releases.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ def check_objects(
 
 
 def expand_template(draft: DraftCib, primitive: Element) -> Element | None:
-    """Return a primitive merged with its template; None if that template does not exist."""
+    """Return a primitive merged with its template, or None if that template does not exist."""
     name = primitive.get("template")
     if not name:
         return primitive
@@ -269,7 +269,7 @@ class ObjectValidator:
     def _check_child_references(self, item: CibObject) -> int:
         worst = 0
         names: list[str] = list(constraint_references.list_referenced_resources(item.element))
-        if not names:  # a location by pattern: crm looks for a resource called None
+        if not names:  # For a pattern-based location, crm looks up a resource named "None".
             names = ["None"]
         for id_ in names:
             target = self.draft.inventory.find(id_)

@@ -1,1 +1,1 @@
-"""The levels of crm, one module each; `configure` and `history` are packages of their own beside this one."""
+"""The crm levels, one module each. The `configure` level is in a sibling package."""

@@ -54,7 +54,7 @@ def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _make_unused_name(shell: CrmShell) -> str:
-    """Return an unused name for an unnamed shadow configuration. The real crm takes random letters, this one counts."""
+    """Return an unused name for a temporary shadow CIB. It uses a counter where the real crm uses random letters."""
     number = 1
     while f"crmsh_{number:08}" in list_shadow_names(shell.context):
         number += 1
@@ -62,7 +62,10 @@ def _make_unused_name(shell: CrmShell) -> str:
 
 
 def _can_create(shell: CrmShell, name: str, *, empty: bool) -> bool:
-    """Return whether --force is unnecessary: the shadow is new, and not an empty one while another is in use."""
+    """Return whether a shadow CIB can be created without --force.
+
+    It must not exist yet, and it must not be empty if another shadow CIB is in use.
+    """
     problem = ""
     if empty and shell.shadow and shell.shadow != name:
         problem = f"The supplied shadow instance ({name}) is not the same as the active one ({shell.shadow}).\n{_FORCE}"
@@ -196,7 +199,7 @@ def use(shell: CrmShell, arguments: list[str]) -> bool | None:
 
 
 def leave(shell: CrmShell) -> None:
-    """Stop using the shadow configuration; a temporary one (made by ``cib new`` without a name) is deleted."""
+    """Stop using the shadow CIB, and delete it if it is temporary (created by ``cib new`` without a name)."""
     name = shell.shadow
     shell.use_shadow("")
     if shell.shadow_is_temporary:

@@ -171,7 +171,7 @@ def set_operation_result(shell: CrmShell, arguments: list[str]) -> bool:
         raise CommandError(f"Invalid operation status '{status}'")
     node_name = more[1] if len(more) > 1 else ""
     action, _, interval = name.partition(":")
-    if name == "monitor":  # the real crm never finds the only monitor, because it looks in the wrong place
+    if name == "monitor":  # The real crm fails to find a resource's only monitor because of a lookup bug.
         shell.console.error("need interval for the monitor op")
         return False
     if not node_name:

@@ -75,7 +75,7 @@ def _select_hosts(shell: CrmShell, arguments: list[str]) -> list[Host]:
 
 
 def _list_units(host: Host) -> list[str]:
-    """Return Pacemaker's unit, after that of the quorum device if there is one."""
+    """Return the quorum device's unit, if there is one, followed by Pacemaker's unit."""
     has_device = host.files.exists(PATH) and "model:" in host.files.read(PATH)
     return (
         ["corosync-qdevice", "pacemaker"] if has_device and host.has_unit("corosync-qdevice.service") else ["pacemaker"]

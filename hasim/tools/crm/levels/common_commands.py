@@ -56,7 +56,7 @@ def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
 
 
 def format_level_help(level: CommandLevel) -> str:
-    """Return the help text of a level: the levels below it and its commands."""
+    """Return the help text for a level, listing its sublevels and commands."""
     title = level.help or level.name
     lines = [title[:1].upper() + title[1:], ""]
     if level.levels:
@@ -77,7 +77,7 @@ def list_names(shell: CrmShell, arguments: list[str]) -> None:
     here = [".."] if len(shell.stack) > 1 else []
     names = sorted([*here, *shell.level.levels, *shell.level.commands])
     width = max([_WIDTH, *map(len, names)]) + 2
-    rows = len(names) // _COLUMNS  # as crm has it, names that do not fill a row make the rows longer
+    rows = len(names) // _COLUMNS  # As in crm, leftover names lengthen the rows instead of adding a row.
     for row in range(rows):
         shell.console.out("".join(f"{name:<{width}} " for name in names[row::rows]))
 

@@ -23,7 +23,7 @@ _VALUE = re.compile(r"(\w+):\s*([\S ]+)")
 
 @dataclass(frozen=True, slots=True)
 class ConfToken:
-    """A comment, the beginning or end of a section, or a value; `path` is dotted, and empty for comments and ends."""
+    """A comment, section start, section end, or value. `path` is dotted, and is empty for comments and section ends."""
 
     kind: str
     path: str = ""
@@ -37,7 +37,7 @@ class ConfToken:
 
 
 class CorosyncConfError(Exception):
-    """The text is not a valid corosync.conf, or a change is not possible in it."""
+    """Raised when a corosync.conf is invalid or cannot be modified as requested."""
 
 
 def _tokenize(text: str) -> Iterator[ConfToken]:
@@ -126,7 +126,7 @@ class CorosyncConf:
         return next(number for number in range(1, len(used) + 2) if number not in used)
 
     def remove_section(self, path: str, key: str = "", value: str = "") -> bool:
-        """Remove the first section with this path, and with this value for `key` if given; False if there is none."""
+        """Remove the first section that matches `path` and, if given, `key` and `value`. Return False if missing."""
         start = self._find(path)
         while start >= 0:
             end = self._find_section_end(start)

@@ -59,7 +59,7 @@ def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
         if name not in known:
             raise CommandError(f'Node "{name}" is not a cluster node')
     chosen = known if all_nodes else names
-    for name in chosen:  # as in crm, which removes from the list while iterating over it
+    for name in chosen:  # Like crm, remove items from the list while iterating over it.
         problem = _check_reachable(shell, name)
         if problem:
             shell.console.warning(problem)
@@ -88,7 +88,7 @@ def _list_members(shell: CrmShell) -> list[str]:
 
 
 def _check_reachable(shell: CrmShell, name: str) -> str:
-    """Ping a node and return a warning, or an empty string if it responds. With a CIB file none responds."""
+    """Ping a node and return a warning, or an empty string if it responds. With a CIB file, no node responds."""
     if not shell.context.cluster.live or lookup("ping") is None:
         error = "" if shell.context.cluster.live else f"ping: {name}: Name or service not known"
         return f'host "{name}" is unreachable: {error}' if error else ""
@@ -166,7 +166,7 @@ def _apply_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
 
 
 def _set_entry_standby(entry: Element, reboot: bool, used: set[str]) -> Element:
-    """Return a node entry (with `reboot` a node_state) with the attribute standby set to on."""
+    """Return a ``node`` element (or with `reboot`, a ``node_state``) with its standby attribute set to on."""
     if reboot:
         existing = entry.first("transient_attributes")
         holder = existing or Element(
@@ -357,7 +357,7 @@ def show_server(shell: CrmShell, arguments: list[str]) -> bool:
     cib = shell.query_cib()
     if cib is None:
         return False
-    for node in cib.nodes.all("node") if not arguments else ():  # crm 4.4.1 finds none of the nodes that are named
+    for node in cib.nodes.all("node") if not arguments else ():  # crm 4.4.1 finds no nodes if any are given by name.
         name = node.get("uname") or node.id
         shell.console.out((_get_address(cib, name) if node.get("type") == "remote" else "") or name)
     return True

@@ -33,7 +33,7 @@ _SHORT = {
         "set how to handle the attributes of child resources: manage-children {ask|never|always}",
     ),
 }
-"""Commands that set one preference: the usage, the preference and the help text of each."""
+"""The usage, preference name, and help text of each command that sets a single preference."""
 
 
 def _set(shell: CrmShell, name: str, value: str) -> None:

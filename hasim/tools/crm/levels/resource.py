@@ -178,7 +178,7 @@ def _is_lifetime(word: str) -> str:
 
 
 def _move_legacy(shell: CrmShell, arguments: list[str]) -> bool:
-    """``move`` as in crmsh in dialect 1.1: the target is optional, and messages of crm_resource are shown."""
+    """Run ``move`` as in dialect 1.1, where the target is optional and crm_resource's messages are shown."""
     rest = arguments[1:]
     options = ["-M", "-r", arguments[0]]
     force = shell.preferences.force

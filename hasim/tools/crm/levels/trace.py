@@ -127,7 +127,7 @@ def untrace(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _update_operations(primitive: Element, chosen: list[Element], change: Callable[[Element], Element]) -> Element:
-    """Return the primitive with `change` applied to the chosen operations, which are moved behind the others."""
+    """Return the primitive with `change` applied to the chosen operations, which are moved to the end."""
     children = []
     for child in primitive.children:
         if child.tag == "operations":
@@ -141,10 +141,10 @@ def _update_operations(primitive: Element, chosen: list[Element], change: Callab
 def _rebuild_operation(
     draft: DraftCib, item: CibObject, operation: Element, values: Mapping[str, str | None]
 ) -> Element:
-    """Return an operation with additional values; a value of None is removed.
+    """Return an operation with updated values, removing those that are None.
 
-    Like the real crm it makes a new operation from all values of the old one, with a new id and a single set of
-    instance attributes; anything else in the old one is lost.
+    As in the real crm, the operation is rebuilt with a new ID and a single set of instance attributes. Any other
+    content of the old operation is lost.
     """
     sets = operation.all("instance_attributes")
     pairs = {pair.get("name") or "": pair.get("value") for nvset in sets for pair in nvset.all("nvpair")}

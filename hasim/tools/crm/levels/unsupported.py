@@ -1,4 +1,4 @@
-"""The levels ``crm script`` and ``crm configure template``: their commands are known, but all of them are refused."""
+"""The ``crm script`` and ``crm configure template`` levels, whose commands are recognized but not simulated."""
 
 from __future__ import annotations
 

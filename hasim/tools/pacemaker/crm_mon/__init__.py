@@ -1,1 +1,1 @@
-"""`crm_mon`: shows the state of the cluster as text, HTML or XML."""
+"""The `crm_mon` program, which shows the cluster status as text or XML."""

@@ -23,13 +23,13 @@ def _list_others(report: StatusReport) -> tuple[str, list[FenceOperation]]:
 
 
 def build_failed_fencing(report: StatusReport) -> list[str] | None:
-    """Return the section of failed operations; None if there are none."""
+    """Return the section of failed operations, or None if there are none."""
     lines = [f"  * {format_fencing_summary(report.fencing, operation)}" for operation in _list_failed(report)]
     return ["Failed Fencing Actions:", *lines] if lines else None
 
 
 def build_fencing_history(report: StatusReport) -> list[str] | None:
-    """Return the section of pending and, if asked for, successful operations; None if there are none."""
+    """Return the section of pending and, if asked for, successful operations, or None if there are none."""
     title, operations = _list_others(report)
     lines = [f"  * {format_fencing_summary(report.fencing, operation)}" for operation in operations]
     return [f"{title}:", *lines] if lines else None

@@ -124,7 +124,7 @@ class MonitorOptions:
     sections: frozenset[Section] = field(default_factory=frozenset)
     ban_prefix: str = ""
     form: str = "text"
-    """console, text, html or xml."""
+    """The output format, such as console, text, or xml."""
 
     @property
     def target(self) -> str:
@@ -142,7 +142,7 @@ class MonitorOptions:
 
 
 def parse_arguments(arguments: list[str], dialect: Dialect) -> MonitorOptions:
-    """Parse the command line. Raises UsageError if it is wrong."""
+    """Parse the command line. Raises UsageError if it is invalid."""
     parsed = parse_args(TOOL.options, arguments, abbreviate=dialect.has_early_options)
     form = "xml" if "xml" in parsed else parsed.get("output-as", "text")
     if "as-html" in parsed or "web-cgi" in parsed:

@@ -33,7 +33,7 @@ _EXIT_NOT_CONNECTED = 102
 
 @program("crm_mon")
 def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
-    """Run crm_mon. Without -1 it keeps its display up to date on a terminal, and prints it once elsewhere."""
+    """Run crm_mon. On a terminal, the display is refreshed continuously unless -1 is given."""
     try:
         screen = parse_arguments(arguments, context.dialect)
     except UsageError as error:
@@ -49,7 +49,8 @@ def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
         try:
             text = context.stdin if path == "-" else context.files.read(context.resolve_path(path))
         except OSError:
-            return context.fail("Could not connect to the CIB: No such device or address", 0)  # 2.1.5 ends with 0
+            # Pacemaker 2.1.5 exits with status 0.
+            return context.fail("Could not connect to the CIB: No such device or address", 0)
         context = replace(context, cluster=CibFile(text))
     is_one_shot = any(name in screen.parsed for name in ("once", "simple", "output-as")) or screen.form != "text"
     if not is_one_shot and screen.target == "-" and context.cluster.live and not get_active_shadow(context):
@@ -102,7 +103,8 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str],
     except NotConnectedError as error:
         old = context.dialect.has_early_messages
         text = "Connection to cluster failed" if old else "Could not connect to the CIB"
-        return context.fail(f"{text}: {error.reason}", _EXIT_NOT_CONNECTED if old else 0)  # 2.1.5 ends with 0
+        # Pacemaker 2.1.5 exits with status 0.
+        return context.fail(f"{text}: {error.reason}", _EXIT_NOT_CONNECTED if old else 0)
     cluster = unpack_working_set(cib, int(context.now), context.dialect, live=context.cluster.live)
     if "simple" in screen.parsed:
         return _show_one_line(context, cluster)
@@ -138,14 +140,14 @@ def _render(report: StatusReport, arguments: list[str]) -> str:
     if report.screen.form != "xml":
         return render_legacy_text(report) if report.style.dialect.has_plain_lists else render_text(report)
     head = []
-    if report.checked:  # 2.1 begins with the state of pacemakerd
+    if report.checked:  # Pacemaker 2.1 prints the state of pacemakerd first.
         state = report.launcher.removeprefix("Pacemaker is ")
         head = [Element("pacemakerd", {"sys_from": "pacemakerd", "state": state, "last_updated": report.checked})]
     return _render_xml(report.screen, head + build_sections(report), report.style.dialect, arguments)
 
 
 def _render_xml(screen: MonitorOptions, content: list[Element], dialect: Dialect, arguments: list[str]) -> str:
-    """Return the XML document, for -X with the older root element."""
+    """Return the XML document, using the legacy root element for -X."""
     if "xml" in screen.parsed:
         return escape_non_ascii(
             write_xml(Element("crm_mon", {"version": get_pacemaker_version(dialect)}, tuple(content)))

@@ -1,4 +1,4 @@
-"""The data of one output of crm_mon (`StatusReport`), and the parts that several output formats share."""
+"""The data for one crm_mon report (`StatusReport`), and helpers shared by the output formats."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class StatusReport:
     """The numbers of resource instances, counted before constraints are unpacked, which may block resources."""
     quiet: bool = False
     checked: str = ""
-    """When pacemakerd reported that state; empty where the dialect does not show it."""
+    """The time at which pacemakerd reported its state, or an empty string if the dialect omits it."""
 
 
 def format_dc(report: StatusReport) -> str:
@@ -66,7 +66,7 @@ def format_pacemakerd_status(state: str, checked: str) -> str:
 
 
 def get_unique_value(cluster: WorkingSet, name: str) -> str:
-    """Return the value of the only nvpair with this name in the whole CIB; empty if there is none, or several."""
+    """Return the value of the nvpair with this name, or an empty string unless the CIB has exactly one."""
     pairs = [element for element in cluster.cib.root.walk() if element.tag == "nvpair" and element.get("name") == name]
     return pairs[0].get("value", "") or "" if len(pairs) == 1 else ""
 
@@ -85,7 +85,7 @@ def format_last_change(cluster: WorkingSet) -> str:
 
 
 def format_management_warning(cluster: WorkingSet) -> list[str]:
-    """Return the warning about maintenance mode or stop-all-resources; empty if neither is set."""
+    """Return the warning about maintenance mode or stop-all-resources, or an empty list if neither is set."""
     if cluster.options.maintenance_mode:
         return [
             "",
@@ -149,14 +149,14 @@ def make_display_options(screen: MonitorOptions, dialect: Dialect, cluster: Work
 
 
 def _select_nodes(name: str, cluster: WorkingSet) -> frozenset[str]:
-    """Return the names that --node selects: that of a node, or those of the nodes whose IDs a tag lists."""
+    """Return the node names that --node selects, given a node name or a tag."""
     if any(node.name == name for node in cluster.nodes):
         return frozenset([name])
     return frozenset([name, *(node.name for node in cluster.nodes if node.id in cluster.tags.get(name, ()))])
 
 
 def _select_resources(name: str, cluster: WorkingSet) -> frozenset[str]:
-    """Return the ids that --resource selects by id or tag; for a unique instance only the first one that is found."""
+    """Return the IDs that --resource selects by ID or tag. For unique instances, only the first match counts."""
     parts = [part for top in cluster.resources for part in top.walk()]
     match = next((part for part in parts if name in (part.id, part.configured_id)), None)
     return frozenset([match.id]) if match is not None and match.unique else _list_tagged(name, cluster)

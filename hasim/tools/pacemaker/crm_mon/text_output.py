@@ -167,7 +167,7 @@ _STATES = ("online", "standby", "maintenance")
 
 
 def render_one_line(cluster: WorkingSet) -> tuple[str, bool]:
-    """Return the line, and whether it is a warning."""
+    """Return the one-line status and whether it is a warning."""
     offline = " ".join(f"offline node: {node.name}" for node in cluster.nodes if not node.online)
     warnings = [] if any(node.is_dc for node in cluster.nodes) else ["No DC"]
     warnings += [offline] if offline else []

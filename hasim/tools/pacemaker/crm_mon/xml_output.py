@@ -218,7 +218,7 @@ def _build_failures(report: StatusReport) -> Element | None:
 
 
 def _get_exit_reason(failure: FailedOperation) -> str:
-    """Return the agent's reason for a failure. Like the real tool, it is escaped once more than XML requires."""
+    """Return the exit reason of a failure, escaped twice as in the real tool."""
     reason = get_recorded_value(failure, "exit-reason")
     return "none" if reason is None else escape_like_pacemaker(reason)
 

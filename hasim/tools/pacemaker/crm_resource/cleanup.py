@@ -19,12 +19,12 @@ _NOT_CONNECTED = 102
 
 @dataclass
 class _ReplyCounter:
-    """Counts the replies that controllers still have to send, and prints those that arrive."""
+    """Counts outstanding controller replies, and prints each reply as it arrives."""
 
     run: Invocation
     outstanding: int = 0
     greeting: bool = False
-    """Whether the controller's greeting is still to come, which 1.1 counts as a reply."""
+    """Whether the controller's hello message, which Pacemaker 1.1 counts as a reply, is still outstanding."""
 
     def poll(self) -> None:
         """Consume the replies that have arrived, without waiting."""
@@ -39,7 +39,7 @@ class _ReplyCounter:
             self.run.out("... got reply" + (" (done)" if self.outstanding <= 0 else ""))
 
     def wait(self) -> int:
-        """Wait for all replies, at most 60 seconds; returns the exit status."""
+        """Wait up to 60 seconds for all replies, and return the exit status."""
         old = self.run.dialect.has_early_messages
         number = self.outstanding + (1 if self.greeting else 0)
         if number <= 0:
@@ -105,7 +105,7 @@ def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> i
 
 
 def _select_nodes(part: Resource, run: Invocation) -> list[Node]:
-    """Return the online nodes on which to clean a resource: those with a history of it, else those where it may run."""
+    """Return the online nodes that have a history for a resource or, if there are none, its allowed nodes."""
     read = dict.fromkeys(history.node for history in run.cluster.histories if history.resource is part)
     known = [node for node in read if node in part.known_on] or list(part.scores) or run.cluster.nodes
     return [node for node in sort_in_hash_order(known, lambda node: node.id, as_list=True) if node.online]
@@ -175,9 +175,9 @@ def _list_failed_pairs(run: Invocation, failures: Iterable[FailedOperation]) -> 
 
 
 def _refresh_all(run: Invocation) -> int:
-    """Refresh all resources. All controllers get one message, so the tool waits only for the first reply (as 2.1.5).
+    """Refresh all resources with one broadcast message, and wait only for the first reply, as Pacemaker 2.1.5 does.
 
-    1.1 waits for none and ends after the controller's greeting.
+    Pacemaker 1.1 exits after the controller's hello message without waiting for a reply.
     """
     node, cluster = run.get_node(), run.context.cluster
     where = node.name if node is not None else "all nodes"

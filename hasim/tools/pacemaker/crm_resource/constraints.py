@@ -15,7 +15,7 @@ from hasim.tools.pacemaker.status_format.list_entry import ListEntry, render_ent
 
 
 def show_constraints(run: Invocation, *, recursive: bool) -> int:
-    """Print the constraints of a resource, or without --force those of the outermost resource around it."""
+    """Print the constraints of a resource's outermost ancestor or, with --force, of the resource itself."""
     resource = run.require_resource()
     add_constraints(run.cluster)
     for element in run.cib.constraints.all("rsc_colocation"):
@@ -44,7 +44,7 @@ class _ColocationWalker:
         self.seen: set[Resource] = set()
 
     def format_heading(self, resource: Resource) -> str:
-        """Return the line above the resources that are found for `resource`."""
+        """Return the heading for the resources that are colocated with `resource`."""
         return (
             f"Resources colocated with {resource.id}"
             if self.dependents

@@ -48,7 +48,7 @@ def show_digests(run: Invocation) -> int:
 def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -> HistoryEntry | None:
     """Find the recorded operation to compare with, preferring a start, then one with a restart digest.
 
-    Otherwise it is the newest. An instance of an anonymous clone has none, as its history has another name.
+    The fallback is the newest operation. An anonymous clone instance has none, because its history name differs.
     """
     histories = (
         element for state in run.cib.status.all("node_state") if state.id == node.id for element in state.walk()
@@ -80,7 +80,10 @@ def _get_effective_task(operation: HistoryEntry) -> bool:
 def _collect_parameters(
     resource: Primitive, node: Node, task: str, interval: int, given: dict[str, str]
 ) -> dict[str, str]:
-    """Merge operation, resource and command-line parameters, in rising priority; recurring operations add a timeout."""
+    """Merge operation, resource, and command-line parameters, in increasing precedence.
+
+    The parameters of a recurring operation include its timeout.
+    """
     values = dict(given)
     resource_parameters = parameters(resource, node)
     more: dict[str, str] = {}
@@ -98,7 +101,7 @@ def _collect_parameters(
 
 
 def _filter_public(values: dict[str, str], operation: HistoryEntry | None) -> dict[str, str]:
-    """Return the parameters without private ones, which the history names; without a history they are known by name."""
+    """Remove the private parameters, as listed in the history entry or else recognized by name."""
     private = _PRIVATE if operation is None else tuple((operation.other.get("op-secure-params") or "").split())
     return {name: text for name, text in values.items() if name not in (*private, "CRM_meta_timeout")}
 

@@ -18,7 +18,7 @@ EXISTS = 108
 
 
 class ToolError(Exception):
-    """The command failed; has the text for standard error and the exit status."""
+    """Raised when a command fails. It holds the error message and the exit status."""
 
     def __init__(self, lines: str, status: int = 1) -> None:
         super().__init__(lines)
@@ -59,7 +59,7 @@ class Invocation:
 
     @property
     def resource_id(self) -> str:
-        """The resource named with -r; empty for none."""
+        """The resource named with -r, or an empty string for none."""
         return self.parsed.get("resource")
 
     @property
@@ -69,7 +69,7 @@ class Invocation:
 
     @cached_property
     def cluster(self) -> WorkingSet:
-        """The working set, made from the CIB on first use."""
+        """The working set, unpacked from the CIB on first use."""
         return unpack_working_set(self.cib, int(self.context.now), self.dialect, live=self.context.cluster.live)
 
     def out(self, line: str) -> None:
@@ -102,7 +102,7 @@ class Invocation:
         return resource
 
     def get_node(self) -> Node | None:
-        """Return the node named with -N; None without that option. Raises ToolError for an unknown node."""
+        """Return the node named with -N, or None without that option. Raises ToolError for an unknown node."""
         name = self.parsed.get("node")
         if not name:
             return None
@@ -133,7 +133,7 @@ def list_promoted_instances(resource: Resource) -> list[Resource]:
 COMMANDS_WITH_OPERANDS = (
     *("validate", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),
 )
-"""The commands that accept such operands."""
+"""The commands that accept ``name=value`` operands."""
 
 
 def reject_operands(parsed: ParsedArgs) -> None:
@@ -149,7 +149,8 @@ def parse_overrides(run: Invocation) -> dict[str, str]:
     overrides: dict[str, str] = {}
     for word in run.parsed.words:
         name, _, value = word.partition("=")
-        if not name or not value:  # the real tool names the first word of the line, whichever is wrong
+        # The real tool reports the first word of the line, regardless of which operand is invalid.
+        if not name or not value:
             raise ToolError(f"crm_resource: Error parsing '{run.parsed.typed[0]}' as a name=value pair", USAGE)
         overrides[name] = value
     return dict(sort_in_hash_order(overrides.items(), lambda pair: pair[0]))

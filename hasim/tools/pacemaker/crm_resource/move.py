@@ -24,7 +24,7 @@ _INVALID_CONFIGURATION = 78
 
 
 def move(run: Invocation) -> int:
-    """--move: prefer a node, with --force also ban the current one; without a node, only ban the current one."""
+    """--move: prefer a node, and with --force also ban the current node. Without a node, only add the ban."""
     resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
@@ -53,7 +53,7 @@ def move(run: Invocation) -> int:
 
 
 def ban(run: Invocation) -> int:
-    """--ban: ban a resource from a node, by default from the one where it is active."""
+    """--ban: ban a resource from a node, which defaults to its current node."""
     resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
@@ -90,7 +90,7 @@ def ban_silently(run: Invocation, name: str, node: Node) -> None:
 
 
 def clear_silently(run: Invocation, name: str, node: Node) -> None:
-    """Remove the tool's constraints that tie a resource to a node or ban it from there, without any output."""
+    """Remove a resource's move and ban constraints for a node, without any output."""
     removed = _find_bans(run.cib, name, node.name)
     _remove(run, removed + _find_preferences(run.cib, name, node.name, force=run.force))
 

@@ -13,7 +13,7 @@ _INVALID = 78
 
 
 def _get_set_tag(run: Invocation) -> str:
-    """Return the tag of the attribute set: for the last of --meta and --utilization, by default instance attributes."""
+    """Return the attribute set tag selected by the last --meta or --utilization (default: instance attributes)."""
     kinds = {"meta": "meta_attributes", "utilization": "utilization"}
     return next((kinds[name] for name, _ in reversed(run.parsed.given) if name in kinds), "instance_attributes")
 
@@ -63,8 +63,8 @@ def _find_owner(cib: Cib, resource: Resource) -> Element:
 def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str) -> list[Resource]:
     """Return the resources whose attribute is changed, which may differ from the named one.
 
-    For a clone's child without the attribute it is the clone; for a clone, the child if that has the meta-attribute.
-    For a group, members that have the meta-attribute are included. With --force it is only the named resource.
+    A clone's child that lacks the attribute resolves to the clone. A clone resolves to its child if the child has the
+    meta-attribute. A group includes the members that have it. With --force, only the named resource is changed.
     """
     if run.force:
         return [resource]
@@ -97,7 +97,7 @@ def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str)
 
 
 def _get_inherited_tags(doing: str) -> tuple[str, ...]:
-    """Return the kinds of attributes that are changed in the clone instead of its child, by an update or a deletion."""
+    """Return the attribute set tags for which an update or deletion applies to the clone instead of its child."""
     return ("meta_attributes", "utilization") if doing == "update" else ("meta_attributes",)
 
 
@@ -171,7 +171,7 @@ def delete_parameter(run: Invocation) -> int:
         run.store(delete_pair(run.cib, present[0]))
         if not run.quiet:
             run.out(f"Deleted '{target.configured_id}' option: id={present[0].pair.id} name={name}")
-        break  # in a group only the first member that has it
+        break  # In a group, delete it only from the first member that has it.
     return 0
 
 
@@ -223,7 +223,7 @@ def set_property(run: Invocation) -> int:
     if element is None or element.tag != kind:
         raise ToolError("crm_resource: Error performing operation: No such device or address", 105)
     value = run.parsed.get("parameter-value")
-    if name == "id":  # the real tool looks for the element by its new id
+    if name == "id":  # The real tool looks up the element by its new ID.
         present = run.cib.by_id(value)
         if present is not None and present.tag == kind:
             return 0

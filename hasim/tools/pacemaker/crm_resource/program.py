@@ -138,7 +138,7 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
         query.show_metadata,
     ),
 )
-"""Every command option with the function that carries it out."""
+"""Each command option and the function that implements it."""
 
 _OPTIONS = (
     *(option for option, _ in COMMANDS),
@@ -176,7 +176,7 @@ _HANDLERS = {option.name: function for option, function in COMMANDS}
 
 @tool_program(TOOL)
 def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run the last command on the line; without one, list resources."""
+    """Run the last command given, or list the resources by default."""
     parsed.given = [("node" if name == "host" else name, value) for name, value in parsed.given]
     commands = [name for name, _ in parsed.given if name in _HANDLERS]
     command = commands[-1] if commands else "list"
@@ -214,6 +214,6 @@ def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> 
 
 
 def find_active_nodes(cib: Cib, resource_id: str, now: int, dialect: Dialect = Dialect.V2_1) -> list[str]:
-    """Return the names of the nodes where a resource is active; empty also for an unknown resource."""
+    """Return the names of the nodes where a resource is active. The result is empty for an unknown resource."""
     resource = unpack_working_set(cib, now, dialect).resource(resource_id)
     return [node.name for node in invocation.list_active_nodes(resource)] if resource is not None else []

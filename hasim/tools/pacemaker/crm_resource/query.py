@@ -1,4 +1,4 @@
-"""The commands that show resources (states, places, operations, configuration, why they are stopped) and agents."""
+"""The crm_resource commands that query resources and agents."""
 
 from __future__ import annotations
 
@@ -214,7 +214,7 @@ def _print_reasons(run: Invocation, resource: Resource) -> Element:
 
 
 def print_shutdown_lock(run: Invocation, resource: Resource) -> None:
-    """Print the node to which a shutdown lock holds a resource, if there is one."""
+    """Print the node that a resource is locked to by shutdown-lock, if any."""
     if resource.lock_node is not None:
         run.out(f"'{resource.top.configured_id}' is locked to node {resource.lock_node.name} due to shutdown")
 
@@ -266,7 +266,7 @@ def list_alternatives(run: Invocation) -> int:
 
 
 def show_metadata(run: Invocation) -> int:
-    """--show-metadata: print the metadata of a script. That of packaged agents is not bundled, so is unsupported."""
+    """--show-metadata: print the metadata of a script. This is not simulated for packaged agents."""
     specification = run.parsed.get("show-metadata")
     standard, _, rest = specification.partition(":")
     provider, _, type_ = rest.partition(":") if standard == "ocf" else ("", "", rest)

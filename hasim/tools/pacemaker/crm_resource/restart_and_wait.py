@@ -23,7 +23,7 @@ _TIMEOUT = 3600.0
 def wait_until_stable(run: Invocation) -> int:
     """--wait: return when the scheduler has no actions left.
 
-    On a CIB file no action is ever executed, so the error that the real tool prints after the timeout comes at once.
+    With a CIB file, no action is ever executed, so the timeout error is printed immediately.
     """
     limit, waited = parse_time_limit(run), 0.0
     if limit < 0:
@@ -48,7 +48,7 @@ def _report_pending(run: Invocation, pending: list[Action]) -> ToolError:
 
 
 def _list_pending_actions(run: Invocation) -> list[Action]:
-    """Return the actions that the scheduler would have executed, even if they depend on one that cannot be executed."""
+    """Return the scheduled actions, including those that depend on an unrunnable action."""
     actions = schedule(run.context.cluster.query(), int(run.context.now)).actions
     return [
         action
@@ -166,7 +166,7 @@ def _print_list(run: Invocation, names: list[str]) -> None:
 
 
 def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingSet], list[str]]) -> list[str]:
-    """Repeat `look` until nothing is left; returns what is left if a whole timeout passed without progress."""
+    """Poll `look` until it returns nothing. If a full timeout passes without progress, return the remaining items."""
     timeout = parse_time_limit(run) if "timeout" in run.parsed else 0
     while left:
         number = len(left)
@@ -181,7 +181,7 @@ def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingS
 
 
 def _estimate_timeout(run: Invocation, names: list[str]) -> float:
-    """Return seconds within which at least one of these resources should have stopped or started."""
+    """Return the time in seconds within which at least one of the resources should stop or start."""
     cluster = _query_active(run)
     resources = [cluster.resource(name) for name in names]
     leaves = [leaf for resource in resources if resource is not None for leaf in resource.leaves()]
@@ -200,7 +200,7 @@ def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], u
 
 
 def _stop(run: Invocation, resource: Resource) -> Callable[[], None]:
-    """Set target-role to stopped, for a clone's child on the clone; returns a function that undoes it."""
+    """Set target-role to stopped (on the clone, for a clone's child), and return a function that undoes this."""
     owner = resource.in_clone or resource
     cib, name = run.context.cluster.query(), owner.configured_id
     holder = cib.by_id(name)

@@ -1,7 +1,7 @@
 """The commands --validate and --force-..., which run a resource agent directly, without the cluster.
 
-On a simulated node the agent runs there. On a CIB file no agent can run: the errors of the real tool are reproduced,
-and everything else is refused as not modelled.
+On a simulated node, the agent runs locally. With a CIB file, no agent can run, so only the real tool's errors are
+reproduced and everything else is reported as not simulated.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class _AgentCall:
 
 
 def execute(run: Invocation, command: str) -> int:
-    """Run the agent's action for a command such as ``force-start``; returns the agent's exit status."""
+    """Run the agent action for a command such as ``force-start``, and return the agent's exit status."""
     _parse_check_level(run, command)
     if any(name in run.parsed for name in CONFIGURATION):
         agent = _make_call_from_options(run)
@@ -105,7 +105,7 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
 
 
 def _make_call_from_resource(run: Invocation, resource: Resource, command: str) -> _AgentCall:
-    """Return the agent of a configured resource; for a clone that of its first instance."""
+    """Return the agent call for a configured resource, using the first instance of a clone."""
     if isinstance(resource, Clone):
         if command in ("force-start", "force-demote", "force-promote") and list_locations(resource) and not run.force:
             run.warn(f"It is not safe to {command} {resource.id} here: the cluster claims it is already active")
@@ -127,7 +127,7 @@ def _make_call_from_resource(run: Invocation, resource: Resource, command: str) 
 
 
 def _parse_timeout(run: Invocation) -> int:
-    """Return the value of --timeout in ms; 0 if it is missing or invalid."""
+    """Return the value of --timeout in ms, or 0 if it is missing or invalid."""
     return max(parse_duration(run.parsed.get("timeout")), 0) if "timeout" in run.parsed else 0
 
 

@@ -31,7 +31,7 @@ def _build_synapse(synapse: Synapse, known: Mapping[int, GraphAction]) -> Elemen
 
 
 def _get_identity(action: GraphAction) -> dict[str, str]:
-    """Return the attributes that identify an action, both as itself and as the input of another one."""
+    """Return the XML attributes that identify an action, both in its own synapse and as an input."""
     named = {
         "mode": action.mode,
         "id": str(action.id),
@@ -77,9 +77,9 @@ def _build_primitive(action: GraphAction) -> Element:
 
 
 def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
-    """Return the graph with actions as nodes and orderings as edges; those that are executed are bold, others dashed.
+    """Render the action graph as DOT, with executed actions and orderings in bold and the others dashed.
 
-    With `all_actions` it includes actions that are not necessary.
+    With `all_actions`, optional actions are included.
     """
     inputs = {action.id: set(synapse.inputs) for synapse in decision.graph.synapses for action in synapse.actions}
     lines = [' digraph "g" {']
@@ -95,7 +95,7 @@ def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> s
 
 
 def _get_style(action: Action, *, all_actions: bool) -> str | None:
-    """Return the DOT attributes of an action; None if it is left out."""
+    """Return the DOT attributes of an action, or None if it is left out."""
     font = "orange" if action.flags & PSEUDO else "black"
     if action.flags & IN_GRAPH:
         return _format_attributes("bold", "green", font)

@@ -97,7 +97,7 @@ class SimulateOptions:
         return options
 
     def get_last(self, name: str) -> str | None:
-        """Return the last value of an option; None if it was not given."""
+        """Return the last value of an option, or None if it was not given."""
         given = self.values.get(name)
         return given[-1] if given else None
 

@@ -39,12 +39,17 @@ from hasim.tools.pacemaker.crm_simulate.xml_output import (
 )
 
 _ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NO_SUCH = 1, 3, 64, 66, 78, 105
-_FIRST_SECOND, _LAST_SECOND = -62_135_596_800, 253_402_300_799  # of the years 1 and 9999
+# The Unix times of the start of year 1 and the end of year 9999
+_FIRST_SECOND, _LAST_SECOND = -62_135_596_800, 253_402_300_799
 
 
 @tool_program(TOOL)
 def crm_simulate(context: ProgramContext, parsed: ParsedArgs) -> int:
-    """run it; 1 for an incomplete transition, 66 for a missing input, 78 for a bad one, 105 for a wrong node."""
+    """Run the simulation.
+
+    The exit status is 1 for an incomplete transition, 66 for missing input, 78 for invalid input, and 105 for an
+    unknown node.
+    """
     return _run(context, SimulateOptions.from_parsed(parsed), parsed.content)
 
 
@@ -77,7 +82,7 @@ def _read(context: ProgramContext, options: SimulateOptions) -> Cib:
 
 
 def _profile(context: ProgramContext, options: SimulateOptions, folder: str, content: list[Element]) -> int:
-    """Schedule every XML file of a folder, `--repeat` times, and print how long each took by the context's clock."""
+    """Run the scheduler `--repeat` times on each XML file in a directory, and print the elapsed times."""
     path = context.resolve_path(folder)
     if not context.files.is_dir(path):
         return context.fail(f"crm_simulate: Could not read {folder}", _NO_INPUT)
@@ -93,7 +98,7 @@ def _profile(context: ProgramContext, options: SimulateOptions, folder: str, con
         try:
             for _ in range(repeats):
                 decide(simulation.unpack(simulation.cib))
-        except Unsupported as refusal:  # go on with the other files
+        except Unsupported as refusal:  # Continue with the other files.
             context.out(" not simulated by hasim\n")
             status = context.fail(f"crm_simulate: {name}: {refusal}", _UNIMPLEMENTED)
             continue
@@ -116,7 +121,7 @@ class _Simulation:
 
     @property
     def quiet(self) -> bool:
-        """Whether --quiet was given, with which only explicitly requested parts are printed."""
+        """Whether --quiet was given, which limits the output to explicitly requested sections."""
         return self.options.has("quiet")
 
     def run(self) -> int:
@@ -143,7 +148,7 @@ class _Simulation:
             return 0
         return self._schedule(cluster)
 
-    # time
+    # Time
 
     @property
     def now(self) -> int:
@@ -173,7 +178,7 @@ class _Simulation:
                 f"Using the original execution date of: {datetime.fromtimestamp(recorded, UTC):%Y-%m-%d %H:%M:%S}Z\n"
             )
 
-    # output
+    # Output
 
     def _print(self, lines: Iterable[str]) -> None:
         if not self.quiet:
@@ -206,7 +211,7 @@ class _Simulation:
         name = "cluster_status" if pending else "revised_cluster_status"
         self.content.append(build_status_element(name, cluster, shown, self.context))
 
-    # files
+    # Files
 
     def _save(self, option: str, text: str) -> None:
         path = self.options.get_last(option)
@@ -222,10 +227,10 @@ class _Simulation:
             cluster.replace(cib)  # The real tool simulates on the shadow itself, even without --in-place.
         self._save("save-output", cib.text())
 
-    # the decision
+    # Scheduling
 
     def unpack(self, cib: Cib) -> WorkingSet:
-        """Return the working set at the time `now`. Fail counts with old names are read, except in the dialect 3.0."""
+        """Unpack the CIB at the time `now`. Legacy fail count names are recognized except in dialect 3.0."""
         old_names = self.context.dialect.reads_early_histories and has_legacy_failures(cib)
         policy = VersionPolicy(failures_name_operation=not old_names)
         return unpack_cluster(cib, self.now, policy=policy, zone=self.context.timezone)
@@ -265,7 +270,7 @@ class _Simulation:
             decision.graph,
             known=known,
             failures=[spec for spec in specs if spec is not None],
-            now=max(self.now, int(self.context.now)),  # results are not dated before the current time
+            now=max(self.now, int(self.context.now)),  # Results are never dated before the current time.
             fatal_starts=cluster.options.start_failure_is_fatal,
             feature_set=self.cib.root.get("crm_feature_set") or "",
         )
@@ -284,7 +289,7 @@ class _Simulation:
 
 
 def _count_instances(cluster: WorkingSet) -> tuple[int, int, int]:
-    """Return the numbers of all primitives, of disabled and of blocked ones."""
+    """Return the total, disabled, and blocked counts of primitives."""
     total = disabled = blocked = 0
     for leaf in cluster.leaves():
         if leaf.removed and leaf.role <= Role.STOPPED:

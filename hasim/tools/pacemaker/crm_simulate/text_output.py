@@ -30,10 +30,10 @@ class StatusSections:
     """The optional parts of the status."""
 
     pending: bool = True
-    """Pending operations."""
+    """Whether to show pending operations."""
     attributes: bool = False
     failures: bool = False
-    """Fail counts and failed operations."""
+    """Whether to show fail counts and failed operations."""
 
 
 def format_status(cluster: WorkingSet, shown: StatusSections, calendar: Callable[[float], str]) -> Sequence[str]:
@@ -118,7 +118,7 @@ Row = ScoreRecord | CapacityRow | UtilizationRow
 
 
 def collect_score_rows(decision: Decision, *, scores: bool, utilization: bool) -> Iterator[Row]:
-    """Yield the requested rows in the order in which the scheduler made them."""
+    """Yield the requested rows in the order in which the scheduler recorded them."""
     if not utilization:
         yield from decision.scores
         return

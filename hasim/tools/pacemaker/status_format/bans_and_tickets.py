@@ -78,6 +78,6 @@ def format_tickets(
 
 
 def get_grant_time(attributes: dict[str, str]) -> int:
-    """Return when a ticket was last granted, in epoch seconds; -1 for never, 0 for an invalid value."""
+    """Return when a ticket was last granted, in epoch seconds, or -1 for never, 0 for an invalid value."""
     text = attributes.get("last-granted")
     return -1 if text is None else min(parse_integer(text) or 0, INFINITY**2)

@@ -20,7 +20,7 @@ from hasim.tools.pacemaker.status_format.primitive import (
 
 
 def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
-    """Return the entry of a bundle with its replicas; None if no replica is shown.
+    """Return the entry of a bundle with its replicas, or None if no replica is shown.
 
     Each replica is one line, or with details a line for each of its parts. Unless the bundle itself is `chosen`, only
     chosen parts are shown.
@@ -90,9 +90,9 @@ def _build_replica_entry(replica: Replica, style: DisplayOptions) -> ListEntry:
 
 
 def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:
-    """Return the entry of a resource with everything in it; None if nothing of it is shown.
+    """Return the entry for a resource and its descendants, or None if they are all hidden.
 
-    `chosen` means that a parent was selected by name, so that all its parts are shown.
+    `chosen` means that an ancestor was selected by name, so that all descendants are shown.
     """
     if isinstance(resource, Primitive):
         return build_primitive_entry(resource, style) if chosen or is_selected(resource, style) else None
@@ -170,7 +170,7 @@ def _format_inactive_flag(group: Group, style: DisplayOptions) -> list[str]:
 
 @dataclass
 class _CloneSummary:
-    """The data for the entry of a clone: instances with lines of their own, and the nodes of the others by state."""
+    """The data for a clone's entry: the individually listed instances, and the other instances' nodes by state."""
 
     clone: Clone
     style: DisplayOptions

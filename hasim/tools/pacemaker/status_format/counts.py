@@ -1,4 +1,4 @@
-"""The numbers of configured nodes and resources."""
+"""Count the configured nodes and resources."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from hasim.tools.pacemaker.status_format.primitive import is_disabled
 
 @dataclass(frozen=True, slots=True)
 class ResourceCounts:
-    """The numbers of all resource instances, of disabled ones, and of those blocked by a failure."""
+    """The total, disabled, and blocked counts of resource instances."""
 
     instances: int
     disabled: int

@@ -13,23 +13,23 @@ class DisplayOptions:
 
     dialect: Dialect = Dialect.V2_1
     inactive: bool = False
-    """Also show inactive resources (-r)."""
+    """Whether to show inactive resources (-r)."""
     by_node: bool = False
-    """Group resources by node (-n)."""
+    """Whether to group resources by node (-n)."""
     brief: bool = False
-    """Count resources of the same agent and node (-b)."""
+    """Whether to show only resource counts per agent and node (-b)."""
     detail: bool = False
-    """Show every instance of clones, and node ids (-R)."""
+    """Whether to show every clone instance and the node IDs (-R)."""
     timing: bool = False
-    """Show the times of operations (-t)."""
+    """Whether to show operation timing (-t)."""
     pending: bool = True
-    """Show pending operations; in 1.1 only with -j."""
+    """Whether to show pending operations. Pacemaker 1.1 requires -j for this."""
     node_names: bool = True
-    """Show the nodes where each resource is active."""
+    """Whether to show the nodes where each resource is active."""
     nodes: frozenset[str] | None = None
-    """Show only these nodes; None for all."""
+    """The nodes to show, or None for all."""
     resources: frozenset[str] | None = None
-    """Show only these resources; None for all."""
+    """The resources to show, or None for all."""
 
     def is_node_visible(self, name: str) -> bool:
         """Return whether a node is shown."""

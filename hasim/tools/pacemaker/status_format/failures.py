@@ -17,13 +17,13 @@ _DONE = 0
 
 
 def is_masked_probe(operation: HistoryEntry) -> bool:
-    """Return whether a failure is only a probe on a node where the agent cannot be used; since 2.0 it is not listed."""
+    """Return whether a failure is a probe on a node where the agent is unusable, which 2.0 and later do not list."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     return is_probe and (operation.rc in (2, 5) or operation.status == 7)
 
 
 def get_recorded_value(failure: FailedOperation, name: str) -> str | None:
-    """Return the unparsed value of an attribute in a failure's history entry; None if it is missing."""
+    """Return the unparsed value of an attribute in a failure's history entry, or None if it is missing."""
     return failure.element.get(name) if failure.element is not None else None
 
 
@@ -48,7 +48,7 @@ def _is_listed(failure: FailedOperation, style: DisplayOptions) -> bool:
 
 
 def format_failure(failure: FailedOperation, style: DisplayOptions, calendar: Clock) -> list[str]:
-    """Return the lines for a failure; since 2.0 a single one."""
+    """Format a failure as lines. Pacemaker 2.0 and later use a single line."""
     if style.dialect.has_plain_lists:
         return _format_legacy(failure, style, calendar)
     return [_format_technical(failure, style, calendar) if style.detail else _format_friendly(failure, style, calendar)]

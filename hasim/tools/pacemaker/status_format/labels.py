@@ -1,4 +1,4 @@
-"""The texts for agents, roles, exit statuses, execution statuses and durations in each dialect."""
+"""Labels for agents, roles, exit statuses, execution statuses, and durations in each dialect."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ _UNITS = ((86_400_000, "d"), (3_600_000, "h"), (60_000, "m"))
 
 
 def get_recorded_rc(operation: HistoryEntry) -> int:
-    """Return the exit status for a listing: the originally recorded one, with 0 for a negative one."""
+    """Return the originally recorded exit status for display, replacing a negative value with 0."""
     return max(int(operation.other.get(RECORDED_RC, operation.rc)), 0)
 
 

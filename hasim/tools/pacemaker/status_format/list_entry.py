@@ -10,10 +10,10 @@ from hasim.cib import Dialect
 
 @dataclass(frozen=True, slots=True)
 class ListEntry:
-    """One line of a list without its indentation, and the entries below it.
+    """A list line without its indentation, and its child entries.
 
-    `heading` marks a line that gets a colon at its end since 2.0, even if nothing is below. An entry without a string
-    only indents the entries below it.
+    A `heading` ends with a colon in 2.0 and later, even if it has no children. An entry without text only indents its
+    children.
     """
 
     text: str

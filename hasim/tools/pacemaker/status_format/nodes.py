@@ -181,7 +181,7 @@ def _iter_primitives(node: Node) -> Iterator[Primitive]:
 
 
 def parse_leading_int(text: str) -> int:
-    """Return the integer at the beginning of a string; 0 if there is none."""
+    """Return the integer at the beginning of a string, or 0 if there is none."""
     digits = text.strip()
     end = 1 if digits[:1] in ("-", "+") else 0
     while end < len(digits) and digits[end].isdigit():

@@ -27,7 +27,7 @@ def list_history_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]
 
 
 def has_history(cluster: WorkingSet, style: DisplayOptions) -> bool:
-    """Return whether the section is shown, even if it is empty: if any node is online and has been seen."""
+    """Return whether to show the section even if it is empty, which requires an online node with a status entry."""
     return any(node.online and node.seen and style.is_node_visible(node.name) for node in cluster.nodes)
 
 
@@ -98,14 +98,14 @@ def build_operation_entries(cluster: WorkingSet, style: DisplayOptions, calendar
 
 
 def list_operations(history: ResourceHistory) -> list[tuple[HistoryEntry, Element]]:
-    """List the operations with their XML entries, oldest first, except notifications and uneventful probes."""
+    """List the operations with their XML entries, oldest first, except notifications and routine probes."""
     entries = zip(history.operations, history.element.all("lrm_rsc_op"), strict=True)
     shown = [(operation, entry) for operation, entry in entries if _is_interesting(operation)]
     return merge_sort(shown, _compare)
 
 
 def get_last_change(entry: Element) -> int:
-    """Return the last-rc-change of a history entry in epoch seconds; 0 if it is missing."""
+    """Return the last-rc-change of a history entry in epoch seconds, or 0 if it is missing."""
     return parse_integer(entry.get("last-rc-change")) or 0
 
 

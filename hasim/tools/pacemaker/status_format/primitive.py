@@ -56,7 +56,7 @@ def format_primitive(
     text += _format_probe_note(resource, style, shown) + _list_flags(resource, style, shown)
     description = resource.element.get("description")
     if description and (several or not style.node_names):
-        text += f" {description}"  # only if no single node is named
+        text += f" {description}"  # The description is shown only if no single node is named.
     if several and style.node_names:
         text += f"{'' if style.dialect.has_plain_lists else ' '}[ {' '.join(place.name for place in places)} ]"
     return text
@@ -75,7 +75,7 @@ def _format_state(resource: Primitive, style: DisplayOptions) -> str:
 
 
 def get_displayed_role(resource: Primitive) -> Role:
-    """Return the role to show; for a started instance of a promotable clone that is Unpromoted."""
+    """Return the role to display, which is Unpromoted for a started instance of a promotable clone."""
     if resource.role is Role.STARTED and resource.top.promotable:
         return Role.UNPROMOTED
     return resource.role

@@ -15,7 +15,7 @@ _HEALTH = {1: "green", 0: "yellow", -1: "red"}
 
 
 def build_resource_element(resource: model.Resource, style: DisplayOptions, *, chosen: bool = False) -> Element | None:
-    """Return the element of a resource with everything in it; None if nothing of it is shown."""
+    """Return the XML element for a resource and its descendants, or None if they are all hidden."""
     chosen = chosen or style.is_resource_visible(resource.id, resource.configured_id)
     if isinstance(resource, model.Primitive):
         return build_primitive_element(resource, style) if chosen else None

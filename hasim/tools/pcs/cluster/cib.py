@@ -29,7 +29,7 @@ _OLDER = (
 
 
 def _parse_arguments(words: list[str], names: tuple[str, ...]) -> tuple[str, dict[str, str]]:
-    """Return the file name, and the options among these names, that the words contain."""
+    """Parse the arguments into a file name and the options listed in `names`."""
     if len(words) > 2:
         raise PcsUsageError
     name, options = "", {}
@@ -67,7 +67,7 @@ def _format_scope(cib: Cib, scope: str) -> str:
 
 
 def _get_scope(run: Invocation, options: dict[str, str]) -> str:
-    """Return the section that `scope=` or `--config` asks for; empty for the whole CIB."""
+    """Return the section selected by `scope=` or `--config`, or an empty string for the whole CIB."""
     if "--config" in run.options and "scope" in options:
         raise PcsError("Cannot use both scope and --config")
     if "--config" in run.options:
@@ -106,7 +106,7 @@ def _read(run: Invocation, name: str) -> Cib:
 
 
 def _push(run: Invocation, new: Cib, scope: str) -> None:
-    """Replace the CIB, or only one of its sections; raises PcsError if the new CIB has an older version."""
+    """Replace the CIB, or only one of its sections. Raises PcsError if the new CIB has an older version."""
     now = run.cib
     if not scope:
         if new.version[:2] < now.version[:2]:

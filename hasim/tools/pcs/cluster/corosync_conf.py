@@ -1,4 +1,4 @@
-"""Reads Corosync's configuration file, changes its parsed form, and writes it in pcs's layout."""
+"""Read, modify, and write corosync.conf in the layout that pcs uses."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ LINK_NAMES = {
     "pong_count": "knet_pong_count",
     "transport": "knet_transport",
 }
-"""The name that pcs uses for an option of a knet link -> its key in the file."""
+"""Maps each pcs name of a knet link option to its key in corosync.conf."""
 _LINKS = 8
 
 
@@ -91,7 +91,7 @@ def get_options(tree: ConfSection, name: str, known: Mapping[str, str]) -> dict[
 
 
 def get_transport(tree: ConfSection) -> str:
-    """Return the transport of the cluster; knet if the file names none."""
+    """Return the cluster's transport, which defaults to knet."""
     return next((totem.keys["transport"] for totem in reversed(tree.all("totem")) if "transport" in totem.keys), "knet")
 
 
@@ -152,7 +152,7 @@ def load_corosync_conf(run: Invocation) -> ConfSection | None:
 
 
 def list_corosync_nodes(run: Invocation) -> list[str]:
-    """Return the names of the nodes in the file, in its order; none if it cannot be read."""
+    """Return the node names in corosync.conf in file order, or an empty list if it cannot be read."""
     try:
         conf = load_corosync_conf(run)
     except PcsError:

@@ -1,4 +1,4 @@
-"""Checks of the options for Corosync that a command gives."""
+"""Validate the Corosync options given on the command line."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ KINDS: dict[str, dict[str, Kind]] = {
         "ttl": _BYTE,
     },
 }
-"""Section -> option -> whether a value is valid, and a description of the valid ones."""
+"""The validator and the description of valid values for each option, by section."""
 
 
 def check_options(run: Invocation, kind: str, given: Mapping[str, str], *, empty: bool = False) -> None:

@@ -100,7 +100,7 @@ def start(run: Invocation, words: list[str]) -> None:
 
 
 def wait_for_nodes(run: Invocation, nodes: list[str]) -> None:
-    """Wait until these nodes know a DC; raises PcsError after the time that `--wait` allows."""
+    """Wait until the nodes have a DC. Raises PcsError if the `--wait` timeout expires."""
     context, limit = require_node_context(run.context), run.options["--wait"]
     run.err("Waiting for node(s) to start...")
     for node in nodes:
@@ -116,7 +116,7 @@ def _has_joined(sim: Simulation, node: str) -> bool:
 
 
 def start_nodes(run: Invocation, nodes: list[str]) -> None:
-    """Start the cluster on these nodes; raises PcsError if one does not start."""
+    """Start the cluster on these nodes. Raises PcsError if one does not start."""
     failed: list[str] = []
     for node in nodes:
         code, text = control_services(run, node, "start")
@@ -187,7 +187,7 @@ def _check_quorum(run: Invocation, nodes: list[str], problem: str) -> None:
 
 
 def would_lose_quorum(run: Invocation, nodes: list[str]) -> bool | None:
-    """Return whether stopping these nodes makes the others lose quorum; None if that cannot be determined."""
+    """Return whether stopping these nodes makes the others lose quorum. Return None if that cannot be determined."""
     _, text = run.run_program("corosync-quorumtool", "-p", "-s")
     if _OFF in text or re.search(r"^Quorate:\s+No", text, re.M):
         return False
@@ -199,7 +199,7 @@ def would_lose_quorum(run: Invocation, nodes: list[str]) -> bool | None:
 
 
 def _parse_votes(text: str, node: str, local: str) -> int:
-    """Return the votes of a node in corosync-quorumtool's list of members; 0 if it is not in it."""
+    """Return a node's votes from the corosync-quorumtool member list, or 0 if it is not listed."""
     for line in text.split("\n"):
         fields = line.split()
         if len(fields) >= 3 and fields[0].isdigit() and fields[1].isdigit():

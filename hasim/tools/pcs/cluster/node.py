@@ -32,7 +32,7 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 _CIB = "/var/lib/pacemaker/cib/cib.xml"
 _LEAVE_SECONDS = 1.0
-"""The time allowed for the other nodes to see a node leave. Pacemaker does not forget an active node."""
+"""The time allowed for the other nodes to detect that a node has left. Pacemaker cannot remove an active node."""
 _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
 
 

@@ -1,7 +1,7 @@
 """Requests from pcs to the pcsd daemon of a host.
 
 A request needs a route to the host, an open port 2224/tcp, a running pcsd and a token from `pcs host auth`. The
-prebuilt scenarios do not run pcsd (`World.has_implicit_pcsd`): there, every host that ssh reaches is authenticated.
+prebuilt scenarios do not run pcsd (`World.has_implicit_pcsd`), and treat every host reachable by ssh as authenticated.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _NO_ROUTE_SECONDS = 3.0
 
 
 class PcsdError(PcsError):
-    """A request has failed. `status` is the state that `pcs pcsd status` shows for the host."""
+    """Raised when a pcsd request fails. `status` is the state that `pcs pcsd status` shows for the host."""
 
     def __init__(self, message: str, status: str = "Offline") -> None:
         super().__init__(message)
@@ -124,7 +124,7 @@ def connect_pcsd(run: Invocation, name: str, host: KnownHost) -> str:
 
 
 def log_in(run: Invocation, name: str) -> str:
-    """Return the machine behind a host name once its pcsd has accepted the stored token. Raises PcsdError."""
+    """Authenticate to a host's pcsd with the stored token, and return the machine name. Raises PcsdError."""
     if name == LOCAL:
         return run.context.node
     sim, host = get_simulation(run), get_known_hosts(run).get(name, KnownHost(name))
@@ -172,7 +172,7 @@ def select_reachable(run: Invocation, names: Sequence[str]) -> list[str]:
 
 
 def format_pcsd_status(run: Invocation, names: Iterable[str]) -> list[str]:
-    """Return one line per host that says whether its pcsd is online."""
+    """Return one line per host with the status of its pcsd."""
     lines = []
     for name in sorted(names):
         try:
@@ -185,7 +185,7 @@ def format_pcsd_status(run: Invocation, names: Iterable[str]) -> list[str]:
 
 
 def run_on_node(run: Invocation, name: str, *words: str) -> tuple[int, str]:
-    """Run a command through a host's pcsd; return its exit status and output, or 255 and why the request failed."""
+    """Run a command through a host's pcsd. Return its exit status and output, or 255 and the request error."""
     try:
         target = log_in(run, name)
     except PcsdError as error:
@@ -205,7 +205,7 @@ def write_on_node(run: Invocation, name: str, path: str, text: str, mode: int = 
 
 
 def send_known_hosts(run: Invocation, names: Iterable[str], hosts: Mapping[str, KnownHost | None]) -> None:
-    """Add known hosts, or remove those that are None, on each of these hosts that can be reached."""
+    """Update the known hosts on each reachable host, removing the entries that are None."""
     sim = get_simulation(run)
     targets = []
     for name in names if hosts else ():

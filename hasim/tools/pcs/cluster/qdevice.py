@@ -19,7 +19,7 @@ SERVICE_WORDS = {
     "enable": ("Enabling", "enabled"),
     "disable": ("Disabling", "disabled"),
 }
-"""The words with which pcs announces and confirms each systemctl command."""
+"""The progress and completion messages that pcs prints for each systemctl command."""
 _PROGRAM = f"/usr/bin/{QNETD}"
 
 

@@ -35,7 +35,7 @@ def show_status(run: Invocation, words: list[str]) -> None:
 
 
 def format_quorum(run: Invocation) -> list[str]:
-    """Return the quorum options and the quorum device as lines; raises PcsError if there is no configuration file."""
+    """Return the quorum options and the quorum device as lines. Raises PcsError if there is no configuration file."""
     conf = load_corosync_conf(run)
     if conf is None:
         raise PcsError("Unable to read Corosync configuration '/etc/corosync/corosync.conf': No such file or directory")

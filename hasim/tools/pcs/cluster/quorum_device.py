@@ -24,7 +24,7 @@ from hasim.tools.pcs.invocation import Invocation
 
 _OPTIONS = "--force --skip-offline"
 _INCOMPATIBLE = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window")
-"""Quorum options that a device replaces. Removing one needs a stopped cluster."""
+"""Quorum options that are incompatible with a quorum device. Removing one requires a stopped cluster."""
 
 
 @command(
@@ -47,7 +47,7 @@ def add(run: Invocation, words: list[str]) -> None:
         run.error(format_missing_options(missing, "quorum device model"))
     _check_options(run, tree, generic, net, groups["heuristics"])
     needs_stop = any(tree.first("quorum").keys.get(name, "0") != "0" for name in _INCOMPATIBLE)
-    # The prebuilt scenarios set expected_votes, which leaves no room for the device. Files written by pcs never do.
+    # The prebuilt scenarios set expected_votes, which excludes the device's vote. pcs itself never sets it.
     tree = set_section_options(tree, "quorum", dict.fromkeys((*_INCOMPATIBLE, "allow_downscale", "expected_votes"), ""))
     tree = map_sections(tree, "nodelist", _remove_node_votes)
     device = set_options(set_options(ConfSection("device"), generic), {"model": model})
@@ -169,12 +169,12 @@ def _replace_device(run: Invocation, tree: ConfSection, device: ConfSection) -> 
 
 
 def _list_targets(run: Invocation, tree: ConfSection) -> list[str]:
-    """Return the nodes to act on; none if the command only edits a file."""
+    """Return the nodes to act on, or an empty list if the command only edits a file."""
     return [] if "--corosync_conf" in run.options else select_reachable(run, corosync_conf.list_node_names(tree))
 
 
 def _check_hosts(run: Invocation, nodes: Sequence[str], qnetd_host: str) -> None:
-    """Abort where the exchange of certificates would fail. An external qnetd host needs no preparation."""
+    """Abort if the certificate exchange would fail. An external qnetd host needs no preparation."""
     sim = get_simulation(run)
     if (resolve(sim, run.context.node, qnetd_host) or qnetd_host) in sim.network.hosts:
         return

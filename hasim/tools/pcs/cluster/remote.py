@@ -97,7 +97,7 @@ def add_guest(run: Invocation, words: list[str]) -> None:
 
 
 def _check_reachable(run: Invocation, name: str) -> bool:
-    """Return whether the new node can be reached; without `--skip-offline` it has to be."""
+    """Return whether the new node is reachable, which is required unless `--skip-offline` is given."""
     if run.on_file:
         run.err(f"Unable to check if there is a conflict with nodes set in corosync because {_FILE}")
         return False
@@ -116,7 +116,7 @@ def _get_default_address(run: Invocation, name: str) -> str:
 
 
 def _check_unused(run: Invocation, names: Iterable[str]) -> None:
-    """Report names and addresses that another node has."""
+    """Report names and addresses that are already used by another node."""
     taken = {entry.get("uname") or "" for entry in run.cib.nodes.all("node")} if not run.on_file else set()
     for primitive in list_primitives(run.cib):
         if is_connection(primitive):

@@ -149,7 +149,7 @@ def _parse_spec(run: Invocation, name: str, words: list[str]) -> ClusterSpec:
 
 
 def choose_default_address(run: Invocation, name: str) -> str:
-    """Return and report the address of a node that was given without one: that of `pcs host auth`, or its name."""
+    """Report and return a node's default address, which is the one from `pcs host auth` or else its name."""
     host = None if "--corosync_conf" in run.options else get_known_hosts(run).get(name)
     address = host.addr if host else name
     run.err(f"No addresses specified for host '{name}', using '{address}'")
@@ -195,7 +195,7 @@ def check_hosts(run: Invocation, names: list[str]) -> None:
                 f"If the host is not part of a cluster, stop the {noun} and retry"
             )
         status, conf = run_on_node(run, name, "cat", PATH)[:2]
-        # Tutorials for Ubuntu 22.04 show that the packaged file is no obstacle once the services are stopped.
+        # As tutorials for Ubuntu 22.04 show, the packaged file does not block setup once the services are stopped.
         if status == 0 and conf != DEBIAN_COROSYNC_CONF.replace(HOSTNAME, name):
             run.error_unless_forced(f"{name}: {in_cluster} cluster configuration files have been found on the host")
     run.raise_if_failed()

@@ -94,7 +94,7 @@ def _add_colocation(
 
 
 def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
-    """Return the resources and roles of a colocation; equal for duplicates."""
+    """Return a key of resources and roles that is equal for duplicate colocation constraints."""
     roles = (modernize_role((element.get(name) or "Started").capitalize()) for name in ("rsc-role", "with-rsc-role"))
     return element.get("rsc"), element.get("with-rsc"), *roles
 
@@ -203,7 +203,7 @@ def _parse_order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
 
 
 def _get_order_key(element: Element) -> tuple[str | None, ...]:
-    """Return the resources and actions of an order; equal for duplicates."""
+    """Return a key of resources and actions that is equal for duplicate ordering constraints."""
     actions = ((element.get(name) or "start").lower() for name in ("first-action", "then-action"))
     return element.get("first"), element.get("then"), *actions
 
@@ -228,7 +228,7 @@ def delete_order(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_member(constraint: Element, id: str) -> Element | None:
-    """Return the constraint without a resource in its sets; None if no set is left."""
+    """Return the constraint without a resource in its sets, or None if no set is left."""
     children: list[Element] = []
     for child in constraint.children:
         if child.tag != "resource_set":

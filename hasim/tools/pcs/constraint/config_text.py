@@ -1,4 +1,4 @@
-"""Constraints and rules as the text that pcs prints."""
+"""Format constraints and rules as pcs prints them."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def _format_date_lines(expression: Element, with_ids: bool) -> list[str]:
 
 
 def unparse_rule(part: Element) -> str:
-    """Return a rule, or one of its expressions, in the syntax in which it is typed."""
+    """Format a rule or expression in command-line syntax."""
     return _TYPED[part.tag](part)
 
 
@@ -188,7 +188,7 @@ def format_colocation(element: Element, *, with_ids: bool) -> str:
 
 
 def format_order(element: Element, *, with_ids: bool) -> str:
-    """Return an order of two resources on one line."""
+    """Format an ordering constraint between two resources on one line."""
     given = element.attributes
     kind, score = given.get("kind", ""), given.get("score", "")
     strength = f"(kind:{kind})" if kind else f"(score:{score})" if score else "(kind:Mandatory)"
@@ -264,7 +264,7 @@ class LocationFormatter:
         return f"  Resource pattern: {key[1]}" if key[0] == 0 else f"  Resource: {key[1]}"
 
     def format_by_resource(self, chosen: set[tuple[str, str]]) -> list[str]:
-        """Return the constraints grouped by resource; only those of the resources in `chosen`, unless it is empty."""
+        """Format the constraints grouped by resource. A non-empty `chosen` restricts the resources."""
         lines: list[str] = []
         for key in sorted({self.get_sort_key(constraint) for constraint in self.constraints}):
             kind = "regexp" if key[0] == 0 else "resource"

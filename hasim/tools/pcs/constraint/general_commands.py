@@ -1,4 +1,4 @@
-"""The commands of `pcs constraint` that concern constraints of all kinds."""
+"""The `pcs constraint` commands that apply to all types of constraints."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def delete(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_by_id(cib: Cib, id: str) -> Cib | None:
-    """Return the CIB without the constraint or rule with this id; None if there is none."""
+    """Return the CIB without the constraint or rule with this id, or None if there is none."""
     match = next(
         (constraint for constraint in cib.constraints.children if constraint.id == id and constraint.tag != "#comment"),
         None,

@@ -165,7 +165,7 @@ register_deprecated("constraint location show", "constraint location config")
 
 
 def _split_rule_options(words: list[str], more: tuple[str, ...] = ()) -> tuple[dict[str, str], list[str]]:
-    """Split the words into the options before a rule, and the words of the rule."""
+    """Split the arguments into the leading options and the rule expression."""
     options: dict[str, str] = {}
     rest = list(words)
     while rest:
@@ -219,7 +219,7 @@ def _check_schema(cib: Cib, words: list[str]) -> None:
 
 
 def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, str], words: list[str]) -> Element:
-    """Make the rule that the words describe, with its options; raises PcsError if an option is invalid."""
+    """Build a rule element from its expression and options. Raises PcsError if an option is invalid."""
     if options.get("score") and options.get("score-attribute"):
         raise PcsError("can not specify both score and score-attribute")
     if options.get("score") and not is_score(options["score"]):

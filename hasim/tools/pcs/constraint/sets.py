@@ -1,4 +1,4 @@
-"""`pcs constraint ... set`: constraints about sets of resources."""
+"""`pcs constraint ... set`: constraints on resource sets."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def parse_sets(words: list[str]) -> tuple[list[Set], dict[str, str]]:
 
 
 def find_resource_error(run: Invocation, cib: Cib, id: str) -> str:
-    """Return why a constraint cannot refer to this resource; empty if it can.
+    """Return why a constraint cannot refer to a resource, or an empty string if it can.
 
     Either it does not exist, or it is inside a clone or bundle, whose id should be used; `--force` allows the latter.
     """

@@ -77,7 +77,7 @@ def _add(run: Invocation, ticket: str, role: str, resource: str, options: dict[s
 
 
 def _get_ticket_key(element: Element) -> tuple[str | None, ...]:
-    """Return the ticket, resource and role of a constraint; equal for duplicates."""
+    """Return a key of ticket, resource, and role that is equal for duplicate ticket constraints."""
     return element.get("ticket"), element.get("rsc"), modernize_role(element.get("rsc-role") or "")
 
 

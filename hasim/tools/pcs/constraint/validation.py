@@ -1,4 +1,4 @@
-"""Checks that the commands of `pcs constraint` share: resources, scores, ids and duplicates."""
+"""Shared validation of resources, scores, IDs, and duplicates for `pcs constraint`."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:
 
 
 def parse_options(words: list[str]) -> list[tuple[str, str]]:
-    """Split words `name=value` into pairs; PcsUsageError if a value is empty."""
+    """Split `name=value` arguments into pairs. Raises PcsUsageError if a value is empty."""
     return [split_option(word, allow_empty=False) for word in words]
 
 

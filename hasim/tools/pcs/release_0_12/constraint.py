@@ -74,7 +74,7 @@ def _format_section(title: str, lines: Iterable[str]) -> list[str]:
 
 
 class ConstraintListing:
-    """The constraints of the current CIB as text; those whose rules have expired need `expired`."""
+    """Formats the constraints of the current CIB. Expired constraints are included only if `expired` is true."""
 
     def __init__(self, run: Invocation, *, with_ids: bool, expired: bool) -> None:
         self._now, self._with_ids = run.context.now, with_ids

@@ -60,12 +60,12 @@ class ResolvedAgent:
 
     @property
     def actions(self) -> tuple[AgentAction, ...]:
-        """Its actions."""
+        """The agent's actions."""
         return self.agent.actions if self.agent is not None else ()
 
 
 def split_name(text: str) -> AgentName:
-    """Parse the full name of an agent; PcsUsageError if it is not one."""
+    """Parse a full agent name. Raises PcsUsageError if it is invalid."""
     parts = text.split(":")
     if parts[0] == "ocf" and len(parts) == 3 and all(parts):
         return AgentName(*parts)
@@ -123,7 +123,7 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
 
 
 def find_agent(run: Invocation, text: str) -> ResolvedAgent:
-    """Return the agent that the text stands for; abort if it is not installed, unless forced."""
+    """Resolve an agent name, and abort if the agent is not installed, unless forced."""
     resolved = resolve_agent(resolve_agent_name(run, text))
     if resolved.agent is None:
         run.report_unknown(format_missing_agent(resolved.name))
@@ -153,7 +153,7 @@ def check_changed(
     now = {pair.get("name") or "": pair.get("value") or "" for pair in (present.all("nvpair") if present else [])}
     if resolved.agent is not None:
         _check_names(run, resolved, [name for name in given if name not in now], kind)
-        # only required parameters that are being changed are checked; all of them if none is being changed
+        # Check only the required parameters that are being changed, or all of them if none is being changed.
         required = [name for name in resolved.required if name in given or not given]
         lacking = [name for name in required if not given.get(name, now.get(name, ""))]
         if lacking:

@@ -30,7 +30,7 @@ Options = dict[str, str]
 
 @dataclass(slots=True)
 class _BundleOptions:
-    """The options that a command gives for a bundle, by section.
+    """The bundle options given on the command line, by section.
 
     `ports` and `storage` are mappings to add, `removed_ports` and `removed_storage` the ids of mappings to remove.
     """
@@ -45,7 +45,7 @@ class _BundleOptions:
 
 
 def _group_arguments(words: list[str]) -> dict[str, list[list[str]]]:
-    """Return the words by keyword; PcsUsageError if a word has no keyword, or a keyword no words."""
+    """Group the arguments by keyword. Raises PcsUsageError for arguments without a keyword, or vice versa."""
     groups = group_by_keyword(words, _KEYWORDS)
     if "" in groups:
         raise PcsUsageError
@@ -109,7 +109,7 @@ def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
 
 
 def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> Element:
-    """Return the bundle with the wanted network options and mappings."""
+    """Return the bundle with the requested network options and mappings applied."""
     used -= {*wanted.removed_ports, *wanted.removed_storage}
     network = bundle.first("network") or Element("network")
     ports = [mapping for mapping in network.all("port-mapping") if mapping.id not in wanted.removed_ports]
@@ -134,7 +134,7 @@ def _build_mapping(tag: str, options: Options, wish: str, used: set[str]) -> Ele
 
 
 def _replace_part(bundle: Element, part: Element) -> Element:
-    """Return the bundle with this element in the place of its present one; a new one is added unless it is empty."""
+    """Return the bundle with `part` replacing the existing element of its type. A new part is added unless empty."""
     present = bundle.first(part.tag)
     if present is not None:
         return bundle.with_children(part if child is present else child for child in bundle.children)
@@ -187,7 +187,7 @@ def reset(run: Invocation, words: list[str]) -> None:
 
 
 def _strip_options(part: Element) -> Element:
-    """Return a part of the bundle without its options, as `reset` starts from it; the container keeps its image."""
+    """Return a bundle part without its options, for `reset`. The container keeps its image."""
     kept = {"meta_attributes": ("id",), "network": (), "storage": (), **dict.fromkeys(_TYPES, ("image",))}
     if part.tag not in kept:
         return part
@@ -195,7 +195,7 @@ def _strip_options(part: Element) -> Element:
 
 
 def _replace(run: Invocation, bundle: Element, base: Element, wanted: _BundleOptions, used: set[str]) -> None:
-    """Store the bundle with the wanted options, based on `base`."""
+    """Apply the requested options to `base`, and store the result in place of the bundle."""
     container = find_container(base)
     if container is not None:
         base = _replace_part(base, container.with_attributes(_to_attribute_changes(wanted.container)))

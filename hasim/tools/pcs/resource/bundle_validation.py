@@ -1,4 +1,4 @@
-"""Checks of the options that are given for a bundle."""
+"""Validate bundle options."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def check_container(run: Invocation, given: Options) -> None:
 
 
 def _check_numbers_in_order(run: Invocation, given: Options) -> None:
-    """Report invalid numbers of the container in the same order as the real pcs."""
+    """Report invalid numeric container options in the same order as the real pcs."""
     promoted = {name: value for name, value in given.items() if name in ("masters", "promoted-max")}
     _check_numbers(run, promoted, empty=False)
     _check_one_of(run, given, ("masters", "promoted-max"), "container")
@@ -103,7 +103,7 @@ def check_container_change(run: Invocation, bundle: Element, given: Options) -> 
 
 
 def check_network(run: Invocation, given: Options, bundle: Element | None = None) -> None:
-    """Validate network options; `bundle` is the existing one that they are for, if any."""
+    """Validate network options. `bundle` is the bundle being updated, if any."""
     network = bundle.first("network") if bundle is not None else None
     known = given
     if bundle is not None and network is not None:

@@ -73,7 +73,7 @@ def clone_resource(run: Invocation, words: list[str], *, promotable: bool = Fals
 
 
 def format_stonith_clone_message(device: str) -> str:
-    """Return the message that a fence device needs no clone."""
+    """Return the message that a fence device does not need to be cloned."""
     return (
         f"No need to clone stonith resource '{device}', any node can use a stonith resource (unless specifically "
         "banned) regardless of whether the stonith resource is running on that node or not"
@@ -112,7 +112,7 @@ def _choose_clone_id(cib: Cib, default: str, wanted: str) -> str:
 
 
 def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
-    """Return the CIB in which the element has left its group, if it was the only member, and the group is deleted."""
+    """Return the CIB with the element's group removed if the element was its only member."""
     group = find_parent(cib, element)
     if group is None or group.tag != "group" or len(list_members(group)) > 1:
         return cib
@@ -121,7 +121,7 @@ def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
 
 
 def _redirect_constraints(cib: Cib, name: str, clone_id: str) -> Cib:
-    """Return the CIB in which constraints that referred to the resource refer to its clone."""
+    """Return the CIB with the resource's constraints redirected to its clone."""
     for constraint in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
         changes: dict[str, str | None] = {end: clone_id for end in _ENDS if constraint.get(end) == name}
         if changes:
@@ -136,7 +136,7 @@ def check_promotable(run: Invocation, child: Element, meta: Mapping[str, str]) -
     inside = [child] if child.tag == "primitive" else list_members(child)
 
     def report(text: str) -> None:
-        """For a single resource pcs ignores `--force`, although its message mentions it."""
+        """Report an error. For a single resource, pcs ignores `--force` even though its message suggests it."""
         if child.tag == "primitive" and not run.is_tolerant:
             run.error(text + FORCE)
         else:
@@ -160,10 +160,10 @@ def check_promotable(run: Invocation, child: Element, meta: Mapping[str, str]) -
 
 
 def is_promotable_agent(agent: ResolvedAgent) -> bool:
-    """Return whether an agent can be promoted, as far as its metadata says so.
+    """Return whether an agent supports promotion according to its metadata.
 
-    Only agents that follow OCF 1.1 declare it, here those of the provider `pacemaker`. All others, and agents that are
-    not installed, count as promotable.
+    Only OCF 1.1 agents, which here are those of the `pacemaker` provider, declare this. All other agents, including
+    those that are not installed, count as promotable.
     """
     names = {action.name for action in agent.actions}
     return agent.name.provider != "pacemaker" or agent.agent is None or {"promote", "demote"} <= names

@@ -41,7 +41,7 @@ def create(run: Invocation, words: list[str]) -> None:
         run, words = _translate_future_syntax(run, words)
     elif run.release is PcsRelease.V0_12:
         _warn_about_future_syntax(run, words[2:])
-    elif run.release is PcsRelease.V0_9 and words[2:3] == ["params"]:  # Many guides for EL 7.0 to 7.3 have it.
+    elif run.release is PcsRelease.V0_9 and words[2:3] == ["params"]:  # Many guides for EL 7.0 to 7.3 use this syntax.
         run.err("hasim: ignoring 'params', as early releases of pcs 0.9 do; later ones reject it")
         words = [*words[:2], *words[3:]]
     groups = group_by_keyword(words[2:], ("op", "meta", *containers))
@@ -136,7 +136,7 @@ def _parse_clone_arguments(words: list[str]) -> tuple[str, dict[str, str]]:
 
 
 def _check_placement_options(run: Invocation, containers: set[str], bundle: list[str] | None) -> None:
-    """Raise PcsError if the options contradict each other about what the new resource goes into."""
+    """Raise PcsError if the options specify conflicting containers for the new resource."""
     group = "--group" in run.options
     before, after = "--before" in run.options, "--after" in run.options
     if len(containers) + group > 1:
@@ -193,7 +193,7 @@ def _format_not_in_group(cib: Cib, id: str, group: str) -> str:
 
 
 def insert_members(run: Invocation, cib: Cib, group: Element, new: list[Element]) -> Element:
-    """Return the group with new members after or before the one that `--after` or `--before` names, else at the end."""
+    """Return the group with new members inserted at the `--after` or `--before` position, or at the end."""
     after, before = run.options.get("--after"), run.options.get("--before")
     neighbour = after or before
     if not neighbour:

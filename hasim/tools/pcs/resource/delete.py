@@ -179,7 +179,7 @@ def _delete_bundle(run: Invocation, bundle: Element) -> None:
 
 
 def _stop(run: Invocation, id: str) -> bool:
-    """Stop a running resource before it is deleted, unless forced; raises PcsError if it does not stop.
+    """Stop a running resource before it is deleted, unless forced. Raises PcsError if it does not stop.
 
     Returns whether it was running: in that case pcs prints nothing about the deletion that follows.
     """

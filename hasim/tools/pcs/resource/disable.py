@@ -1,4 +1,4 @@
-"""`pcs resource disable` and `safe-disable`: stop resources, if wanted only after a simulation of the effects."""
+"""`pcs resource disable` and `safe-disable`, which stop resources, optionally after simulating the effects."""
 
 from __future__ import annotations
 

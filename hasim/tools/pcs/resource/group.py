@@ -71,7 +71,7 @@ def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
 
 
 def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[Element], neighbour: str) -> None:
-    """Report resources that cannot be put into the group, and an invalid neighbour."""
+    """Report resources that cannot join the group, and an invalid adjacent resource."""
     for resource in resources:
         if resource.tag not in ("primitive", "group", "clone", "master", "bundle"):
             run.error(f"'{resource.id}' is not a resource")
@@ -114,7 +114,7 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
 
 
 def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbour: str, *, after: bool) -> Cib:
-    """Return the CIB with the resources moved into the group, next to `neighbour` or at the end."""
+    """Return the CIB with the resources moved into the group, next to the adjacent resource or at the end."""
     if lookup.find_any_resource(cib, group.id) is None:
         cib = cib.with_section(cib.resources.with_child(group))
     for resource in resources:

@@ -67,7 +67,7 @@ def _list_role_options(run: Invocation) -> list[str]:
 
 
 def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
-    """Return the resource, the node and the lifetime that the words name; empty if not given."""
+    """Parse the resource, node, and lifetime arguments. Missing values are empty strings."""
     if not words:
         raise PcsUsageError(f"must specify a resource to {verb}")
     if len(words) > 3:
@@ -97,7 +97,7 @@ def _require_resource(run: Invocation, id: str) -> Element | None:
 
 
 def _find_promotable(run: Invocation, element: Element) -> Element | None:
-    """Return the promotable clone that the element is or that contains it; None if there is none."""
+    """Return the promotable clone that the element is or that contains it, or None if there is none."""
     clone = element if element.tag in ("clone", "master") else find_parent_clone(run.cib, element)
     if clone is None:
         return None
@@ -122,7 +122,7 @@ def _check_move(run: Invocation, element: Element | None, node: str = "") -> Non
 
 
 def _check_promoted(run: Invocation, element: Element | None, node: str = "") -> None:
-    """Abort if an error was reported, if `--promoted` does not fit the resource, or if there is no such node."""
+    """Abort if an error was reported, `--promoted` does not apply to the resource, or the node does not exist."""
     promotable = _find_promotable(run, element) if element is not None else None
     if element is not None and "--promoted" in run.options and promotable is not element:
         more = f" ({promotable.id})" if promotable is not None else ""
@@ -230,7 +230,7 @@ def _dry_run(run: Invocation, cib: Cib, action: str, id: str, node: str) -> Cib:
 
 
 def _report_location(run: Invocation, id: str, node: str, before: list[str]) -> None:
-    """Print where the resource runs; raises PcsError if it has not moved."""
+    """Print where the resource runs. Raises PcsError if it has not moved."""
     now = find_running_nodes(run, id)
     if not now:
         raise PcsError(f"resource '{id}' is not running on any node")

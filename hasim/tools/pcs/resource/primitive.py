@@ -1,4 +1,4 @@
-"""Creates primitives, with the operations that their agent's metadata recommends."""
+"""Create primitives with the operations that their agents recommend."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def make_primitive(
     default_operations: bool,
     kind: str = "resource",
 ) -> Element:
-    """Make a new primitive; abort if anything about it is wrong."""
+    """Validate and create a new primitive, aborting on any error."""
     used = collect_used_ids(run.cib)
     if id in used:
         run.abort(f"'{id}' already exists")
@@ -191,7 +191,7 @@ def _deduplicate_intervals(run: Invocation, operations: Sequence[Operation]) -> 
 
 
 def build_operation_element(run: Invocation, primitive: Element, operation: Operation, used: set[str]) -> Element:
-    """Make the element of an operation; its ids are added to `used`."""
+    """Build an operation element, and add its IDs to `used`."""
     attributes = {name: value for name, value in operation.items() if name != CHECK_LEVEL}
     id = attributes.get("id")
     if id is None:

@@ -1,4 +1,4 @@
-"""`pcs resource relations`: a resource's order constraints and containers, followed to other resources, as a tree."""
+"""`pcs resource relations`, which shows a resource's transitive orderings and containers as a tree."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _OF_SETS = ("sequential", "require-all", "ordering", "action", "role", "kind", "
 class _RelationEntity:
     """A resource (with an empty `kind`), or a relation between resources: an order, a container or its members.
 
-    `leads_to` has the ids of the neighbours.
+    `leads_to` lists the IDs of the adjacent entities.
     """
 
     id: str

@@ -115,7 +115,7 @@ def _zero_stickiness(element: Element, used: set[str]) -> Element:
 
 
 def _find_locations(run: Invocation, ids: Sequence[str]) -> list[_PreferredLocation]:
-    """Return the places of all resources that a simulation without stickiness starts, migrates or promotes."""
+    """Return the location of each resource that a simulation without stickiness starts, migrates, or promotes."""
     cib, changed = _clear_stickiness(run, ids)
     played = simulate_transition(run, cib)
     locations: dict[str, _PreferredLocation] = {}
@@ -136,7 +136,7 @@ def _find_locations(run: Invocation, ids: Sequence[str]) -> list[_PreferredLocat
 
 
 def _make_location(cib: Cib, operation: SimulatedOperation) -> _PreferredLocation | None:
-    """Return the place for the resource of an operation, still without a node."""
+    """Create the preferred location for an operation's resource, without a node yet."""
     element = find_any_resource(cib, operation.resource.partition(":")[0])
     if element is None:
         return None

@@ -27,7 +27,7 @@ def format_config(run: Invocation, *, stonith: bool) -> list[str]:
 
 
 def _format_selection(run: Invocation, chosen: ResourceSelection, is_included: Callable[[Element], bool]) -> list[str]:
-    """Return the lines for those of the chosen resources for which `is_included` is true."""
+    """Format the chosen resources for which `is_included` is true."""
     everything = (*chosen.primitives, *chosen.groups, *chosen.clones, *chosen.bundles)
     dense = run.release is PcsRelease.V0_12
     return [line for element in everything if is_included(element) for line in format_resource(element, dense=dense)]
@@ -49,7 +49,7 @@ def _select_all(cib: Cib, stonith: bool) -> ResourceSelection:
 
 
 def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str], label: str) -> ResourceSelection:
-    """Return those with these ids and their members, sorted by id; warns of unknown ids."""
+    """Return the resources with the given IDs and their members, sorted by ID. Warn about unknown IDs."""
     everything = {
         element.id: element
         for kind in (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles)
@@ -135,7 +135,7 @@ def show_status(run: Invocation, words: list[str], *, stonith: bool) -> None:
 
 
 def _print_status(run: Invocation, lines: list[str], id: str, node: str, stonith: bool) -> None:
-    """Print the part of crm_mon's output that is about resources, or about fence devices."""
+    """Print the resources or fence devices from crm_mon's output."""
     nothing = "NO stonith devices configured" if stonith else "NO resources configured"
     header = inside = printed = False
     for line in lines:
@@ -160,7 +160,7 @@ def _print_status(run: Invocation, lines: list[str], id: str, node: str, stonith
 
 
 def _register_removed_show(noun: str) -> None:
-    """Define the command `<noun> show`, which only says what has replaced it."""
+    """Register the `<noun> show` command, which only prints the name of its replacement."""
 
     def run_it(run: Invocation, words: list[str]) -> None:
         replacement = "config" if words or "--full" in run.options else "status"

@@ -106,7 +106,7 @@ _RERUN = "Re-run with '--monitor' to enable them."
 
 
 def resolve_resources(run: Invocation, ids: list[str]) -> list[Element]:
-    """Return the resources with these ids, and those in tags with these ids; reports ids that do not exist."""
+    """Resolve resource and tag IDs to resources, and report the IDs that do not exist."""
     cib, resources = run.cib, []
     for id in ids:
         element = find_any_resource(cib, id)

@@ -125,7 +125,7 @@ def _update_clone(run: Invocation, clone: Element, words: list[str]) -> None:
 
 
 def _ensure_operations(cib: Cib, id: str) -> Cib:
-    """Return the CIB in which the primitive has an element `operations`."""
+    """Return the CIB with an `operations` element added to the primitive if it is missing."""
     primitive = _require_primitive(cib, id)
     return cib if primitive.first("operations") else cib.edit(primitive, primitive.with_child(Element("operations")))
 
@@ -239,7 +239,7 @@ def _check_not_duplicate(run: Invocation, id: str, holder: Element, operation: E
 
 
 def _get_operation_key(operation: Element) -> tuple[str | None, ...]:
-    """Return what must differ between two operations: the name; for monitors the name, the role and the check level."""
+    """Return an operation's uniqueness key, which is its name and, for a monitor, its role and check level."""
     name = operation.get("name")
     if name != "monitor":
         return (name,)

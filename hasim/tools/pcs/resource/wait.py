@@ -1,4 +1,4 @@
-"""The option `--wait`: waits until the cluster has applied a change."""
+"""The `--wait` option, which waits until the cluster has applied a change."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from hasim.tools.pcs.invocation import Invocation
 
 
 def wait_until_idle(run: Invocation) -> None:
-    """With `--wait`, wait until the cluster has nothing left to do; raises PcsError after the given time."""
+    """With `--wait`, wait until the cluster is idle. Raises PcsError on timeout."""
     if "--wait" not in run.options:
         return
     if run.on_file:

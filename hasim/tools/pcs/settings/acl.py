@@ -81,7 +81,7 @@ def _require_element(run: Invocation, tag: str, id: str) -> Element:
 
 
 def _require_by_name(run: Invocation, id: str) -> Element:
-    """Return the user with this name; abort if there is none. Groups have to be named as such."""
+    """Return the user with the given name, or abort. A group must be specified with its keyword."""
     users = [user for user in run.cib.section("acls").all(_USER) if user.id == id]
     if not users:
         taken = has_other_type(run.cib, id, ())
@@ -169,7 +169,7 @@ def delete_role(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_role(holder: Element, role: str, autodelete: bool) -> Element | None:
-    """Return the user or group without a role; None if it has no role left and `autodelete` is set."""
+    """Return the user or group without a role, or None if it has no role left and `autodelete` is set."""
     kept = [child for child in holder.children if child.tag != "role" or child.id != role]
     removed = len(kept) < len(holder.children)
     if autodelete and removed and not any(child.tag == "role" for child in kept):

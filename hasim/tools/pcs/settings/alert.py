@@ -1,4 +1,4 @@
-"""`pcs alert`: alert agents, which Pacemaker runs on events. Here they are configured but never run."""
+"""`pcs alert`: alert agents, which Pacemaker runs on cluster events."""
 
 from __future__ import annotations
 

@@ -22,10 +22,10 @@ from hasim.tools.pcs.settings.defaults_rule_parser import RuleNode
 OVERRIDDEN = "Defaults do not apply to resources which override them with their own defined values"
 _OPTIONS = ("id", "score")
 _ALLOWED = {"rsc_defaults": ("resource",), "op_defaults": ("resource", "op", "attribute")}
-"""Section -> the kinds of expression that its rules may contain, besides dates."""
+"""The expression types, other than dates, that rules may contain in each section."""
 _EXPIRED = "expired"
 _STATES = {110: _EXPIRED, 111: "not yet in effect"}
-"""Exit status of crm_rule -> the note on a rule."""
+"""Maps each crm_rule exit status to the note that is shown on a rule."""
 _PATHS = (
     ("resource defaults", "rsc_defaults"),
     ("resource op defaults", "op_defaults"),
@@ -38,7 +38,7 @@ Handler = Callable[[Invocation, list[str], str], None]
 def _register_for_all_kinds(
     name: str, arguments: str, options: str, *, default: bool = False
 ) -> Callable[[Handler], Handler]:
-    """Decorator: register a function as a command for each kind of defaults; its third argument is the section."""
+    """Return a decorator that registers a command for each kind of defaults, passing the section as third argument."""
 
     def register(handler: Handler) -> Handler:
         for path, section in _PATHS:
@@ -71,7 +71,7 @@ def show_config(run: Invocation, words: list[str], section: str) -> None:
 def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: bool, check: bool) -> list[str]:
     """Return the sets of defaults in a section, as lines.
 
-    Sets whose rule has expired are included only if `expired`. Without `check`, it is not examined whether rules apply.
+    Sets whose rule has expired are included only if `expired`. Rules are evaluated only if `check` is true.
     """
 
     def state(rule: Element) -> str:

@@ -40,7 +40,7 @@ def list_known_properties() -> list[str]:
 
 
 def _find_value_error(name: str, value: str) -> str:
-    """Return a description of the values that a property accepts, if this is none of them; empty if it is valid.
+    """Return a description of a property's valid values if `value` is invalid, or else an empty string.
 
     Properties without a list of values are checked for the type of their default.
     """

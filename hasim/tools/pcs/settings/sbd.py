@@ -1,4 +1,4 @@
-"""`pcs stonith sbd`: nodes that reset themselves, by a message on a shared disk or when they lose quorum."""
+"""`pcs stonith sbd`: SBD, which resets a node on a shared disk message or on loss of quorum."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def _list_cluster_nodes(run: Invocation) -> list[str]:
 
 
 def _list_reachable(run: Invocation, nodes: Sequence[str]) -> list[str]:
-    """Return the nodes that answer; a warning names each of the others, which are left out."""
+    """Return the reachable nodes, and print a warning for each unreachable node."""
     reachable = []
     for node in nodes:
         code, text = run_on_node(run, node, "true")
@@ -62,7 +62,7 @@ def _list_reachable(run: Invocation, nodes: Sequence[str]) -> list[str]:
 
 
 def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, list[str]], dict[str, str]]:
-    """Divide ``name=value`` words into those that may be repeated and all others."""
+    """Split ``name=value`` arguments into repeatable and non-repeatable options."""
     several: dict[str, list[str]] = {name: [] for name in repeated}
     single: dict[str, str] = {}
     for word in words:
@@ -79,7 +79,7 @@ def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, lis
 
 
 def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]]:
-    """Return the values for each node: those with ``@NODE``, else those without."""
+    """Return each node's values, preferring those with an ``@NODE`` suffix over those without."""
     common = [value for value in values if "@" not in value]
     by_node: dict[str, list[str]] = {}
     for value in values:
@@ -198,7 +198,7 @@ def _write(run: Invocation, node: str, settings: Mapping[str, str], devices: Seq
 
 
 def _set_timeout(run: Invocation, value: str) -> None:
-    """Set or remove stonith-watchdog-timeout where the cluster runs."""
+    """Set or remove stonith-watchdog-timeout if the cluster is running."""
     if run.run_program("crm_mon", "-1")[0]:
         return
     cib = run.cib
@@ -360,7 +360,7 @@ def trigger_watchdog(run: Invocation, words: list[str]) -> None:
 
 
 def check_timeout(run: Invocation, value: str) -> None:
-    """Report an error if the stonith-watchdog-timeout is one that sbd cannot guarantee."""
+    """Report an error if sbd cannot guarantee the given stonith-watchdog-timeout."""
     if run.is_tolerant:
         return
     seconds = parse_duration(value) // 1000

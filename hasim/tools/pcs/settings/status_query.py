@@ -1,4 +1,4 @@
-"""`pcs status query resource`: answers one question about a resource, for use in scripts."""
+"""`pcs status query resource`: queries the status of a resource, for use in scripts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`pcs stonith level`: fencing levels, which say with which devices a node is fenced, and in which order."""
+"""`pcs stonith level`: fencing levels, which define the devices that fence a node and their order."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def _list_levels(cib: Cib) -> list[Element]:
 
 
 def _is_match(level: Element, index: str, target: FencingTarget | None, devices: list[str]) -> bool:
-    """Return whether a level has this index, target and devices; empty ones match all."""
+    """Return whether a level matches an index, target, and devices. Empty criteria match everything."""
     if index and level.get("index") != index:
         return False
     if target is not None and any(level.get(name) != value for name, value in target.attributes.items()):
@@ -130,7 +130,7 @@ def delete_level(run: Invocation, words: list[str]) -> None:
 
 
 def _parse_keywords(run: Invocation, words: list[str]) -> tuple[FencingTarget | None, list[str]]:
-    """Return the target and the devices that the words name."""
+    """Parse the target and device arguments."""
     if not words:
         return None, []
     if words[0] not in ("target", "stonith"):

@@ -1,1 +1,1 @@
-"""Writing XML elements as statements of `crm configure`, and a configuration as a graph."""
+"""Format XML elements as `crm configure` statements."""

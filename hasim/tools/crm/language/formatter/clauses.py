@@ -1,4 +1,4 @@
-"""Writes parts of statements: names and values, rules, attribute sets, resources with roles."""
+"""Format the clauses of statements, such as name=value pairs, rules, attribute sets, and resource references."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ _RANGE = ("start", "end")
 
 @dataclass(frozen=True)
 class FormatContext:
-    """The information outside an object that formatting it depends on."""
+    """The information about the rest of the configuration that is needed to format an object."""
 
     referenced: Mapping[str, str] = field(default_factory=dict)
-    """Ids that others refer to, with the word before the reference. If it equals the element's tag, the id is shown."""
+    """Maps each referenced ID to the keyword before the reference. An ID is shown if this matches its tag."""
     node_count: int = 0
     hidden: tuple[str, ...] = ()
     """Patterns for the names of values that are replaced by asterisks."""
@@ -63,7 +63,7 @@ def format_nvpair(element: Element, setting: FormatContext) -> str:
 
 
 def format_score(element: Element) -> str:
-    """Return the score, or the node attribute that has it; empty if there is none."""
+    """Return the score or score-attribute of an element, or an empty string."""
     number = element.get("score")
     if number:
         return number.replace("INFINITY", "inf")
@@ -71,7 +71,7 @@ def format_score(element: Element) -> str:
 
 
 def format_rule(element: Element, setting: FormatContext) -> str:
-    """Return the text of a rule without its keyword; its id is shown only if another one refers to it."""
+    """Format a rule without its keyword. The ID is included only if another rule refers to it."""
     parts: list[str] = []
     if setting.should_show_id(element):
         parts.append(format_assignment("$id", element.id))
@@ -115,7 +115,7 @@ def _format_date(element: Element) -> str:
 
 
 def format_attribute_set(element: Element, words: Mapping[str, str], setting: FormatContext) -> str:
-    """Return the text of an attribute set; `words` has the introducing word for each tag."""
+    """Format an attribute set. `words` maps each XML tag to its keyword."""
     parts = [words[element.tag]]
     if setting.should_show_id(element):
         parts.append(format_assignment("$id", element.id))
@@ -178,7 +178,7 @@ def _get_flag(element: Element, name: str) -> bool | None:
 
 
 def format_agent(element: Element) -> str:
-    """Return the agent of a primitive; class and provider are left out if these are ocf and heartbeat."""
+    """Format a primitive's agent, omitting the class and provider if they are ocf and heartbeat."""
     class_, provider, type_ = (element.get(name) for name in ("class", "provider", "type"))
     if (class_ is None and provider is None) or (class_ == "ocf" and provider is None) or provider == "heartbeat":
         return type_ or ""

@@ -1,6 +1,6 @@
-"""Shows a configuration as statements.
+"""Format a configuration as statements.
 
-An object is shown as XML if its statement, parsed again, would not give the same element.
+An object is shown as XML if its statement would not parse back to the same element.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class ConfigFormatter:
             exists=self.inventory.has_id,
         )
         self.fault = ""
-        """The error if a statement has an unclosed quote, where crm stops and shows nothing; else empty."""
+        """The error for a statement with an unclosed quote, which makes crm print nothing, or an empty string."""
         self.in_words: dict[int, bool] = {}
         try:
             for item in self.inventory.items:
@@ -81,7 +81,7 @@ class ConfigFormatter:
         text = format_statement(item.kind, item.id, element, self._make_context(), broken=False)
         if not text:
             return False
-        in_ascii = text.encode("ascii", errors="xmlcharrefreplace").decode()  # as crm does before parsing
+        in_ascii = text.encode("ascii", errors="xmlcharrefreplace").decode()  # crm does the same before parsing.
         read = self._reparse(in_ascii, item)
         return read is not None and is_equivalent(element, read)
 

@@ -1,4 +1,4 @@
-"""Writes objects of a configuration as statements."""
+"""Format configuration objects as statements."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from hasim.tools.crm.language.object_kinds import CHILD_TAGS, COMMENT_TAG, Objec
 from hasim.tools.crm.language.parser.acl import SHORTCUTS
 
 BREAK = " \\\n\t"
-"""The separator between parts of a statement that are on lines of their own."""
+"""The line continuation between the clauses of a statement."""
 
 
 _SETS = {"instance_attributes": "params", "meta_attributes": "meta"}
@@ -32,9 +32,9 @@ _WORDS: Mapping[str, Mapping[str, str]] = {
 def format_statement(
     kind: ObjectKind, id_: str, element: Element, setting: FormatContext, *, broken: bool = True
 ) -> str | None:
-    """Return the statement for an object; None if it can only be shown as XML.
+    """Return the statement for an object, or None if it can be shown only as XML.
 
-    With `broken` every part is on its own line, else all are on one. Comments are on lines before it in both cases.
+    With `broken`, each clause is on its own line. Comments always precede the statement on separate lines.
     """
     head = _HEADS[kind.keyword](kind, id_, element, setting, broken)
     if head is None:
@@ -115,7 +115,7 @@ def _format_acl(element: Element) -> str:
         parts = [element.tag]
         words = {name: name for name in ("xpath", "ref", "tag", "attribute")}
     values = {name: element.get(name) for name in words}
-    empty = element.tag == "acl_permission"  # an empty part of a permission is shown as its word alone
+    empty = element.tag == "acl_permission"  # An empty permission field is shown as just its keyword.
     return " ".join(
         parts
         + [_format_acl_part(words[name], value) for name, value in values.items() if value or (empty and value == "")]

@@ -1,1 +1,1 @@
-"""Parsing statements of `crm configure` into XML elements."""
+"""Parse `crm configure` statements into XML elements."""

@@ -1,4 +1,4 @@
-"""Parses statements about access control: user, role, acl_target, acl_group."""
+"""Parse the access control statements ``user``, ``role``, ``acl_target``, and ``acl_group``."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ SHORTCUTS = {
     "status": ("/cib/status",),
     "cib": ("/cib",),
 }
-"""Abbreviations for XPaths. Each is a list of pieces, in which ``@@`` stands for an argument after the colon."""
+"""XPath shortcuts. Each is a list of fragments in which ``@@`` is a placeholder for an argument after the colon."""
 
 
 def parse_user(cursor: TokenCursor) -> Element:

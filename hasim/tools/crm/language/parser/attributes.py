@@ -27,9 +27,9 @@ def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
 def parse_pairs(
     cursor: TokenCursor, ends: Collection[str] = TERMINATORS, *, names: bool = True, empty: bool = True
 ) -> list[Element]:
-    """Parse pairs up to a word in `ends` or a word that is not a pair.
+    """Parse name=value pairs up to a word in `ends` or a word that is not a pair.
 
-    `names` allows a name alone, which gives a pair without a value; `empty` allows an empty value after the equals
+    `names` allows a bare name, which produces a pair without a value. `empty` allows an empty value after the equals
     sign.
     """
     nvpairs: list[Element] = []
@@ -65,7 +65,7 @@ def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collecti
 
 
 def parse_implicit_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> list[Element]:
-    """Parse a set whose introducing word was left out; an empty list if there is none."""
+    """Parse an attribute set whose keyword is omitted. Return an empty list if there is none."""
     nvset = parse_attribute_set(cursor, word, tag, ends)
     return [nvset] if nvset.attributes or nvset.children else []
 
@@ -73,7 +73,7 @@ def parse_implicit_set(cursor: TokenCursor, word: str, tag: str, ends: Collectio
 def parse_attribute_sets(
     cursor: TokenCursor, tags: Mapping[str, str], implicit: str | None = None, ends: Collection[str] = TERMINATORS
 ) -> list[Element]:
-    """Parse all following sets. `tags` has the XML tag for each word; the set of `implicit` may lack its word."""
+    """Parse consecutive attribute sets. `tags` maps keywords to XML tags, and the `implicit` keyword is optional."""
     nvsets: list[Element] = []
     if implicit is not None and cursor.keyword not in tags:
         nvsets += parse_implicit_set(cursor, implicit, tags[implicit], ends)

@@ -107,9 +107,9 @@ def parse_tag(cursor: TokenCursor) -> Element:
 def parse_raw_xml(cursor: TokenCursor) -> Element:
     """``xml <element .../>``: any object as XML.
 
-    A bare set of meta-attributes does not say whether it belongs to rsc_defaults or op_defaults (crm shows them so, but
-    cannot read them back). An existing set keeps its place; a new one is for operations if it has only their
-    attributes or a rule about operations, else for resources.
+    A bare meta-attribute set could belong to rsc_defaults or op_defaults (crm prints this form but cannot parse it).
+    An existing set stays in its section. A new set goes into op_defaults if it has only operation attributes or an
+    operation rule, and into rsc_defaults otherwise.
     """
     if not cursor.remaining:
         raise cursor.make_error("Expected XML data")
@@ -141,7 +141,7 @@ _SELECTIONS = ("nodes", "fencing", "resources", "attributes")
 
 
 def parse_alert(cursor: TokenCursor) -> Element:
-    """Parse an alert; its recipients get ids with numbers from 1."""
+    """Parse an alert, and generate recipient IDs numbered from 1."""
     attributes = {"id": cursor.take_identifier()}
     attributes["path"] = cursor.expect(_PATH, "Expected path")[0]
     attributes |= cursor.take_description()

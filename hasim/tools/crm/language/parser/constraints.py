@@ -17,16 +17,16 @@ _FLAGS = ("sequential", "require-all")
 _TRUE = ("yes", "true", "on", "1")
 _FALSE = ("no", "false", "off", "0")
 EMPTY_MARK = "_rsc_set_"
-"""Marks the following one or two resources as a set; without it they would be read as a constraint without sets."""
+"""A marker that forces the next one or two resources to be parsed as a set rather than a simple constraint."""
 
 
 def parse_resource_sets(cursor: TokenCursor, words: Sequence[Token], suffix: str) -> list[Element]:
-    """Parse the sets in `words`. `suffix` says what may follow a resource after a colon: "role" or "action"."""
+    """Parse the resource sets in `words`. `suffix` is "role" or "action", whichever may follow a resource's colon."""
     return _ResourceSetParser(cursor, suffix).read(_split_brackets(words))
 
 
 def _split_brackets(words: Sequence[Token]) -> list[Token]:
-    """Return the words with brackets that touch a resource split off."""
+    """Split brackets from the resource names that they are attached to."""
     tokens: list[Token] = []
     for word in words:
         text = word.text
@@ -42,7 +42,7 @@ def _split_brackets(words: Sequence[Token]) -> list[Token]:
 
 
 class _ResourceSetParser:
-    """Collects resources into sets; another role or action, or a bracket, begins a new set."""
+    """Groups resources into sets. A bracket or a different role or action starts a new set."""
 
     def __init__(self, cursor: TokenCursor, suffix: str) -> None:
         self.cursor = cursor

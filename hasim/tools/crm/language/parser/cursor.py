@@ -20,7 +20,7 @@ _DESCRIPTION = re.compile(r"description=(.+)", re.I)
 
 
 class StatementSyntaxError(Exception):
-    """A syntax error in a statement. `word` is where it is, None at the end of the line."""
+    """A syntax error in a statement. `word` is the offending word, or None at the end of the line."""
 
     def __init__(self, message: str, words: Sequence[Token], word: Token | None, context: str) -> None:
         self.word = word
@@ -40,23 +40,23 @@ def _return_none(_: str) -> Element | None:
 
 @dataclass
 class ParseContext:
-    """The information outside a statement that parsing it depends on."""
+    """The information about the rest of the configuration that is needed to parse a statement."""
 
     schema: CibSchema = field(default_factory=CibSchema)
     messages: DiagnosticList = field(default_factory=DiagnosticList)
     node_names: tuple[str, ...] = ()
     find: Callable[[str], Element | None] = _return_none
-    """The resource, constraint, set or tag with an id."""
+    """A function that looks up a resource, constraint, set, or tag by ID."""
     tag_of: Callable[[str], str] = _return_false
-    """The XML tag of the kind of the object with an id, empty for an unknown one."""
+    """A function that returns the XML tag of the object with an ID, or an empty string if it is unknown."""
     exists: Callable[[str], bool] = bool
-    """Whether any element has this id."""
+    """A function that returns whether any element has an ID."""
     referenced: dict[str, str] = field(default_factory=dict)
-    """The ids that an id-ref names, each with the word before the reference."""
+    """Maps each ID used in an id-ref to the keyword before the reference."""
     dialect: Dialect = Dialect.V2_1
-    """The release whose crmsh reads the statement; in 1.1 an order constraint keeps its score."""
+    """The dialect, which selects the crmsh version. In 1.1, an order constraint keeps its score."""
     strict: bool = False
-    """Whether the statement was typed as a command; then properties and defaults must have values."""
+    """Whether the statement was entered as a command, in which case properties and defaults must have values."""
 
     def normalize_role(self, role: str) -> str:
         """Normalize a role. Before schema 3.7, Promoted and Unpromoted become Master and Slave, with a warning."""
@@ -75,7 +75,7 @@ class ParseContext:
         return self.resolve_set(tag, id_ref)
 
     def resolve_set(self, tag: str, id_ref: str) -> str:
-        """Like `resolve`, without recording the reference."""
+        """Resolve an id-ref like `resolve`, but without recording the reference."""
         target = self.find(id_ref)
         sets = (
             [descendant for descendant in target.walk() if descendant is not target and descendant.tag == tag]
@@ -101,12 +101,12 @@ class TokenCursor:
 
     @property
     def next(self) -> str | None:
-        """The next word; None at the end."""
+        """The next word, or None at the end."""
         return self.words[self.position].text if self.position < len(self.words) else None
 
     @property
     def keyword(self) -> str:
-        """The next word in lower case; empty at the end."""
+        """The next word in lowercase, or an empty string at the end."""
         return (self.next or "").lower()
 
     @property
@@ -120,70 +120,70 @@ class TokenCursor:
         return StatementSyntaxError(message, self.words, word, self.words[0].text if context is None else context)
 
     def expect_words(self, least: int) -> None:
-        """Raise StatementSyntaxError if the statement has fewer words after its keyword."""
+        """Raise StatementSyntaxError if fewer than `least` words follow the keyword."""
         if len(self.words) < least + 1:
             raise self.make_error(f"Expected at least {least} arguments")
 
     def take(self) -> str:
-        """Take the next word, whatever it is."""
+        """Consume and return the next word."""
         if not self.remaining:
             raise self.make_error("Unexpected end of line")
         self.position += 1
         return self.words[self.position - 1].text
 
     def accept(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
-        """Take the next word if the whole word matches, else return None."""
+        """Consume the next word if it fully matches `pattern`. Otherwise, return None."""
         match = pattern.fullmatch(self.next) if self.next else None
         if match is not None:
             self.position += 1
         return match
 
     def accept_word(self, *words: str) -> str | None:
-        """Take the next word if it is one of these, ignoring case; returns it in lower case."""
+        """Consume the next word if it is one of `words`, ignoring case, and return it in lowercase."""
         if self.next is not None and self.keyword in words:
             self.position += 1
             return self.words[self.position - 1].text.lower()
         return None
 
     def expect(self, pattern: re.Pattern[str], otherwise: str) -> re.Match[str]:
-        """Take the next word. Raises StatementSyntaxError with the text `otherwise` if it does not match."""
+        """Consume the next word, or raise StatementSyntaxError with the message `otherwise` if it does not match."""
         match = self.accept(pattern)
         if match is None:
             raise self.make_error(otherwise)
         return match
 
     def take_identifier(self) -> str:
-        """Take an id."""
+        """Consume an identifier."""
         return self.expect(_IDENTIFIER, "Expected identifier")[0]
 
     def take_resource(self) -> str:
-        """Take the id of a resource."""
+        """Consume a resource ID."""
         return self.expect(_RESOURCE, "Expected resource")[0]
 
     def take_id_spec(self) -> tuple[str, str] | None:
-        """Take ``$id=X`` or ``$id-ref=X`` as ("id" or "id-ref", X)."""
+        """Consume ``$id=X`` or ``$id-ref=X``, and return ("id" or "id-ref", X)."""
         match = self.accept(_ID_SPEC)
         return (match[1][1:].lower(), match[2]) if match else None
 
     def take_initial_id(self) -> str | None:
-        """Take ``$id=X`` or ``X:`` in front of a node's name or of a set, and return X."""
+        """Consume ``$id=X`` or ``X:`` before a node name or a set, and return X."""
         match = self.accept(_INITIAL_ID) or self.accept(_INITIAL_ID_COLON)
         return match[1] if match else None
 
     def take_description(self) -> dict[str, str]:
-        """Take ``description=...`` as an attribute; an empty dictionary if it is not there."""
+        """Consume an optional ``description=...``, and return it as a dictionary of attributes."""
         match = self.accept(_DESCRIPTION)
         return {"description": match[1]} if match else {}
 
     def take_last(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
-        """Take the last word of the statement if it matches, else return None."""
+        """Consume the last word of the statement if it matches. Otherwise, return None."""
         match = pattern.fullmatch(self.words[-1].text)
         if match is not None:
             self.words.pop()
         return match
 
     def take_rest(self) -> list[Token]:
-        """Take all remaining words."""
+        """Consume all remaining words."""
         words = self.words[self.position :]
         self.position = len(self.words)
         return words

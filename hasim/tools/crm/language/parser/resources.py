@@ -30,7 +30,7 @@ def parse_primitive(cursor: TokenCursor) -> Element:
 
 
 def parse_template(cursor: TokenCursor) -> Element:
-    """``rsc_template ID AGENT ...``: like a primitive."""
+    """Parse ``rsc_template ID AGENT ...``, which takes the same clauses as a primitive."""
     return _parse_with_agent(cursor, "template")
 
 
@@ -121,7 +121,7 @@ def parse_clone(cursor: TokenCursor) -> Element:
 
 
 def parse_master(cursor: TokenCursor) -> Element:
-    """``ms ID CHILD ...``: the older promotable clone."""
+    """Parse ``ms ID CHILD ...``, the legacy form of a promotable clone."""
     return _parse_clone_like(cursor, "master")
 
 
@@ -185,7 +185,7 @@ def _parse_bundle_part(cursor: TokenCursor, tag: str) -> Element:
 
 
 def _merge_part(children: list[Element], part: Element) -> None:
-    """Add a part of a bundle; if it was already there, both are merged into one at the later place."""
+    """Add a clause to a bundle. A repeated clause is merged with the earlier one, at the later position."""
     for index, present in enumerate(children):
         if present.tag == part.tag:
             del children[index]
@@ -195,7 +195,7 @@ def _merge_part(children: list[Element], part: Element) -> None:
 
 
 def parse_monitor(cursor: TokenCursor) -> Element:
-    """``monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]``: an operation whose attribute ``rsc`` names the resource."""
+    """Parse ``monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`` into an operation whose ``rsc`` names the resource."""
     attributes = {"name": "monitor"}
     resource, role = parse_value_and_suffix(cursor)
     if role:

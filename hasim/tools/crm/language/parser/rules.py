@@ -19,7 +19,7 @@ _RANGE = ("start", "end")
 
 
 def parse_rules(cursor: TokenCursor) -> list[Element]:
-    """Parse all following rules."""
+    """Parse consecutive rules."""
     rules: list[Element] = []
     while cursor.accept_word("rule"):
         rules.append(_parse_rule(cursor))

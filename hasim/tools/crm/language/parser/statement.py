@@ -1,4 +1,4 @@
-"""Parsing a statement into the XML element that it describes.
+"""Parse a statement into the XML element that it describes.
 
 There is no separate lexer, because the language has no reserved words: a resource may be called ``op``, and the meaning
 of a word depends on the words before it. So a small function for each clause reads the words from left to right.

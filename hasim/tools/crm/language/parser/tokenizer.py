@@ -1,8 +1,8 @@
-"""Splitting a string into lines and words; each word has its position in the line.
+"""Split text into logical lines and tokens.
 
-A line that ends with a backslash continues in the next one. Words are separated by white space and quoted as in a POSIX
-shell: single quotes keep everything, double quotes let a backslash protect a quote or a backslash, and outside of
-quotes a backslash protects any character. There are no comments inside a line.
+A line that ends with a backslash continues in the next one. Words are separated by whitespace and quoted as in a POSIX
+shell: single quotes are literal, a backslash escapes a quote or a backslash within double quotes, and an unquoted
+backslash escapes any character. There are no comments inside a line.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ _PLAIN_IN_QUOTES = re.compile(r"""[^'"\\]+""")
 
 
 class QuoteError(ValueError):
-    """An unclosed quote, or a backslash at the end of the line."""
+    """Raised for an unclosed quote or a trailing backslash."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +28,7 @@ class Token:
 
 
 def split_logical_lines(text: str) -> list[str]:
-    """Return the lines of a string, with continued lines joined, and outer white space and empty lines removed."""
+    """Return the lines of a string, with continued lines joined, and outer whitespace and empty lines removed."""
     lines: list[str] = []
     begun = ""
     for physical in text.split("\n"):
