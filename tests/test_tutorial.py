@@ -3,6 +3,7 @@
 from hasim import Session
 from hasim.cib import Dialect
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
+from tests.support.commands import run_until_settled
 
 ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"
@@ -27,36 +28,33 @@ STEPS = [
 ]
 
 
-def run(session: Session, node: str, command: str) -> str:
-    result = session.run(node, command)
-    assert result.exit == 0, (command, result.stderr)
-    session.settle()
-    return result.stdout
-
-
 def test_tutorial_runs_from_bare_servers_to_unmove() -> None:
     session = Session("bare", dialect="1.1")
     assert session.run("node1", "crm_mon -1").exit == 127
     for node in ADDRESSES:
-        run(session, node, rf"sed -i -E '/^\[(base|updates)\]/a {EXCLUDE}' /etc/yum.repos.d/CentOS-Base.repo")
-        run(session, node, "yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm && yum -y install pacemaker-all")
+        run_until_settled(
+            session, rf"sed -i -E '/^\[(base|updates)\]/a {EXCLUDE}' /etc/yum.repos.d/CentOS-Base.repo", node
+        )
+        run_until_settled(
+            session, "yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm && yum -y install pacemaker-all", node
+        )
         session.write(node, "/etc/corosync/corosync.conf", format_corosync_conf(Dialect.V1_1, ADDRESSES))
         session.write(node, "/etc/httpd/conf.d/server-status.conf", SERVER_STATUS)
-        run(session, node, "echo PidFile /var/run/httpd/httpd.pid >> /etc/httpd/conf/httpd.conf")
-        run(session, node, "systemctl restart httpd")
-    run(session, "node1", "corosync-keygen -l && scp /etc/corosync/authkey node2:/etc/corosync/authkey")
+        run_until_settled(session, "echo PidFile /var/run/httpd/httpd.pid >> /etc/httpd/conf/httpd.conf", node)
+        run_until_settled(session, "systemctl restart httpd", node)
+    run_until_settled(session, "corosync-keygen -l && scp /etc/corosync/authkey node2:/etc/corosync/authkey")
     for node in ADDRESSES:
-        run(session, node, "systemctl start pacemaker")
-    assert "Online: [ node1 node2 ]" in run(session, "node1", "crm_mon -1")
+        run_until_settled(session, "systemctl start pacemaker", node)
+    assert "Online: [ node1 node2 ]" in run_until_settled(session, "crm_mon -1")
 
     for statement in TUTORIAL_CONFIG.replace("\\\n", "").splitlines():
-        run(session, "node1", f"crm configure {statement}")
+        run_until_settled(session, f"crm configure {statement}")
     assert session.running()["ping"] == ["node1", "node2"]
 
     for node, command, vip, httpd, counts in STEPS:
-        run(session, node, command)
+        run_until_settled(session, command, node)
         running, failures = session.running(), session.view().failcounts.get("httpd", {})
         assert (running["vip"], running["httpd"]) == ([vip], [httpd] if httpd else []), command
         assert tuple(failures.get(name, 0) for name in ADDRESSES) == counts, command
         assert (session.run("node1", "curl -s http://192.168.0.203/").exit == 0) == bool(httpd), command
-    assert "cli-" not in run(session, "node1", "crm configure show")
+    assert "cli-" not in run_until_settled(session, "crm configure show")

@@ -12,7 +12,7 @@ from hasim.cib import Cib
 from hasim.cib.schema.enumerations import ENUMERATIONS, list_allowed_values, parse_schema_version
 from hasim.tools.crm.language.schema import SCHEMAS
 from tests.support import require_program
-from tests.tools.pacemaker.harness import run
+from tests.tools.pacemaker.harness import run_tool
 
 FOLDER = Path("/usr/share/pacemaker")
 RNG = "{http://relaxng.org/ns/structure/1.0}"
@@ -85,10 +85,10 @@ def make_cib(schema: str) -> str:
     ],
 )
 def test_cibadmin_checks_values_against_the_schema(schema: str, change: str, status: int) -> None:
-    assert run(f"cibadmin -M -X '{change}'", make_cib(schema)).status == status
+    assert run_tool(f"cibadmin -M -X '{change}'", make_cib(schema)).status == status
 
 
 def test_crm_simulate_rejects_an_invalid_value() -> None:
     cib = make_cib("pacemaker-1.2")
-    assert run("crm_simulate -L", cib).status == 0
-    assert run("crm_simulate -L", cib.replace('then="b"', 'then="b" first-action="break"')).status == 78
+    assert run_tool("crm_simulate -L", cib).status == 0
+    assert run_tool("crm_simulate -L", cib.replace('then="b"', 'then="b" first-action="break"')).status == 78

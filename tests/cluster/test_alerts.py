@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hasim import Session
+from tests.support.commands import run_command
 
 SCRIPT = """\
 #!/bin/sh
@@ -12,12 +13,7 @@ echo "$CRM_alert_kind $CRM_alert_node $what $CRM_alert_desc $extra" >> /var/log/
 DUMMY = "crm configure primitive d ocf:pacemaker:Dummy op monitor interval=10s"
 
 
-def said(session: Session, node: str, line: str) -> str:
-    result = session.run(node, line)
-    return result.stdout + result.stderr
-
-
-def cluster(*commands: str) -> Session:
+def create_alert_cluster(*commands: str) -> Session:
     session = Session("two-servers", configure="property stonith-enabled=false")
     for node in session.nodes:
         session.write(node, "/usr/local/bin/tell", SCRIPT)
@@ -29,25 +25,24 @@ def cluster(*commands: str) -> Session:
 
 
 def test_alerts_report_local_operations_and_lost_nodes() -> None:
-    session = cluster("pcs alert create path=/usr/local/bin/tell id=tell options extra=more", DUMMY)
+    session = create_alert_cluster("pcs alert create path=/usr/local/bin/tell id=tell options extra=more", DUMMY)
     assert (
-        said(session, "node1", "cat /var/log/events")
-        == "resource node1 start ok more\nresource node1 monitor ok more\n"
+        run_command(session, "cat /var/log/events") == "resource node1 start ok more\nresource node1 monitor ok more\n"
     )
-    assert "No such file" in said(session, "node2", "cat /var/log/events")
+    assert "No such file" in run_command(session, "cat /var/log/events", "node2")
     session.fault("power-off", node="node1")
     session.settle()
-    assert said(session, "node2", "cat /var/log/events").startswith(
+    assert run_command(session, "cat /var/log/events", "node2").startswith(
         "node node1  lost more\nresource node2 start ok more\n"
     )
 
 
 def test_select_filters_alerts() -> None:
     select = "select attributes { color }"
-    session = cluster(f'crm configure alert a "/usr/local/bin/tell" {select}', DUMMY)
+    session = create_alert_cluster(f'crm configure alert a "/usr/local/bin/tell" {select}', DUMMY)
     session.run("node1", "attrd_updater -n color -U red && attrd_updater -n size -U big")
     session.settle()
-    told = said(session, "node1", "cat /var/log/events") + said(session, "node2", "cat /var/log/events")
+    told = run_command(session, "cat /var/log/events") + run_command(session, "cat /var/log/events", "node2")
     assert "attribute node1 color" in told
     assert "size" not in told
     assert "resource" not in told
@@ -55,7 +50,7 @@ def test_select_filters_alerts() -> None:
 
 def test_sample_agent_writes_to_recipient() -> None:
     """The commands follow Red Hat's manual ("Using the sample alert agents")."""
-    session = cluster()
+    session = create_alert_cluster()
     for node in session.nodes:
         source = "/usr/share/pacemaker/alerts/alert_file.sh.sample"
         session.run(node, f"install --mode=0755 {source} /var/lib/pacemaker/alert_file.sh")
@@ -64,12 +59,12 @@ def test_sample_agent_writes_to_recipient() -> None:
     session.run("node1", "pcs alert recipient add alert_file id=my-alert_logfile value=/var/log/pcmk_alert_file.log")
     session.run("node1", DUMMY)
     session.settle()
-    assert "Resource operation 'start' for 'd' on 'node1': ok" in said(
-        session, "node1", "cat /var/log/pcmk_alert_file.log"
+    assert "Resource operation 'start' for 'd' on 'node1': ok" in run_command(
+        session, "cat /var/log/pcmk_alert_file.log"
     )
 
 
 def test_missing_alert_agent_is_only_logged() -> None:
-    session = cluster("pcs alert create path=/nosuch id=a", DUMMY)
+    session = create_alert_cluster("pcs alert create path=/nosuch id=a", DUMMY)
     assert session.running() == {"d": ["node1"]}
-    assert "could not run /nosuch" in said(session, "node1", "cat /var/log/pacemaker/pacemaker.log")
+    assert "could not run /nosuch" in run_command(session, "cat /var/log/pacemaker/pacemaker.log")

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from hasim import Session
 from hasim.engine import EventRecord
-from tests.support.sbd import cluster, run
+from tests.support.commands import run_command
+from tests.support.sbd import create_sbd_cluster
 
 DUMMY = "primitive d ocf:pacemaker:Dummy op monitor interval=10s"
 ON_3 = f"crm configure {DUMMY}; crm configure location l d 100: node3"
@@ -15,9 +16,9 @@ def records(session: Session, *kinds: str) -> list[EventRecord]:
 
 
 def test_diskless_node_resets_on_quorum_loss_before_fencing_ends() -> None:
-    session = cluster(properties="stonith-watchdog-timeout=10")
-    assert "have-watchdog=true" in run(session, "node1", "crm configure show")
-    run(session, "node1", ON_3)
+    session = create_sbd_cluster(properties="stonith-watchdog-timeout=10")
+    assert "have-watchdog=true" in run_command(session, "crm configure show")
+    run_command(session, ON_3)
     session.settle()
     session.fault("unplug", node="node3")
     session.settle()
@@ -36,37 +37,37 @@ ALL = "/dev/sde;/dev/sdf;/dev/sdg"
 
 
 def test_reset_message_on_disk_resets_node() -> None:
-    session = cluster(2, DISK)
-    assert run(session, "node1", f"sbd -d {DISK} list") == "0\tnode1\tclear\t\n1\tnode2\tclear\t\n"
+    session = create_sbd_cluster(2, DISK)
+    assert run_command(session, f"sbd -d {DISK} list") == "0\tnode1\tclear\t\n1\tnode2\tclear\t\n"
     begun = session.world.time
-    run(session, "node1", f"sbd -d {DISK} message node2 reset")
+    run_command(session, f"sbd -d {DISK} message node2 reset")
     assert session.world.time - begun >= 10_000
     [panic] = records(session, "panic")
     assert panic.node == "node2"
     assert panic.time - begun <= 1100
-    assert run(session, "node1", f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\treset\tnode1"
+    assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\treset\tnode1"
     session.settle()
-    assert run(session, "node1", f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\tclear\t"
+    assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\tclear\t"
 
 
 def test_node_survives_loss_of_disk_majority_only_with_quorum() -> None:
-    session = cluster(3, ALL, properties="stonith-enabled=false")
+    session = create_sbd_cluster(3, ALL, properties="stonith-enabled=false")
     for host in ("192.168.0.241", "192.168.0.242"):
         session.fault("host-down", host=host)
         session.settle()
         assert records(session, "watchdog") == []
-    assert "surviving on pacemaker" in run(session, "node3", "journalctl -u sbd")
+    assert "surviving on pacemaker" in run_command(session, "journalctl -u sbd", "node3")
     session.fault("unplug", node="node3")
     session.settle()
     assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "disks")]
 
 
 def test_frozen_corosync_resets_diskless_node() -> None:
-    session = cluster(3, properties="stonith-watchdog-timeout=10")
-    run(session, "node1", ON_3)
+    session = create_sbd_cluster(3, properties="stonith-watchdog-timeout=10")
+    run_command(session, ON_3)
     session.settle()
     assert session.run("node3", "kill -STOP $(pidof pacemaker-based)").exit == 3
-    run(session, "node3", "pkill -STOP corosync")
+    run_command(session, "pkill -STOP corosync", "node3")
     session.settle()
     [reset], [fenced] = records(session, "watchdog"), records(session, "fenced")
     assert (reset.node, reset.details["why"]) == ("node3", "corosync")
@@ -74,7 +75,7 @@ def test_frozen_corosync_resets_diskless_node() -> None:
 
 
 def test_suicide_policy_resets_inquorate_node_despite_disk_access() -> None:
-    session = cluster(3, DISK, properties="stonith-watchdog-timeout=10 no-quorum-policy=suicide")
+    session = create_sbd_cluster(3, DISK, properties="stonith-watchdog-timeout=10 no-quorum-policy=suicide")
     session.fault("cut", between=["node3", "node1"])
     session.fault("cut", between=["node3", "node2"])
     session.wait(6)
@@ -82,64 +83,64 @@ def test_suicide_policy_resets_inquorate_node_despite_disk_access() -> None:
 
 
 def test_frozen_or_killed_sbd_triggers_watchdog() -> None:
-    session = cluster(3, properties="stonith-watchdog-timeout=10")
-    run(session, "node3", "pkill -STOP sbd")
+    session = create_sbd_cluster(3, properties="stonith-watchdog-timeout=10")
+    run_command(session, "pkill -STOP sbd", "node3")
     begun = session.world.time
     session.settle()
     [reset] = records(session, "watchdog")
     assert reset.time - begun <= 6000
-    run(session, "node2", "pkill -9 sbd")
+    run_command(session, "pkill -9 sbd", "node2")
     session.settle()
     assert len(records(session, "watchdog")) == 1, "systemd has started it again in time"
-    disks = cluster(2, DISK, properties="stonith-enabled=false")
-    run(disks, "node2", "kill -9 $(cat /run/sbd.pid)")
+    disks = create_sbd_cluster(2, DISK, properties="stonith-enabled=false")
+    run_command(disks, "kill -9 $(cat /run/sbd.pid)", "node2")
     disks.settle()
     assert [one.node for one in records(disks, "watchdog")] == ["node2"]
 
 
 def test_pacemaker_exits_on_invalid_stonith_watchdog_timeout() -> None:
     session = Session("two-servers")
-    run(session, "node1", "crm configure property stonith-watchdog-timeout=10")
+    run_command(session, "crm configure property stonith-watchdog-timeout=10")
     session.settle()
     assert [one.node for one in records(session, "fatal")] == ["node1", "node2"]
     assert session.view("node1") is None
-    short = cluster(3, settings="SBD_WATCHDOG_TIMEOUT=15", properties="stonith-watchdog-timeout=10")
+    short = create_sbd_cluster(3, settings="SBD_WATCHDOG_TIMEOUT=15", properties="stonith-watchdog-timeout=10")
     assert "too short (must be >15000ms)" in records(short, "fatal")[0].text
 
 
 def test_startmode_clean_prevents_start_after_fencing() -> None:
-    session = cluster(2, DISK, "SBD_STARTMODE=clean", "stonith-enabled=false")
-    run(session, "node1", f"sbd -d {DISK} message node2 reset")
+    session = create_sbd_cluster(2, DISK, "SBD_STARTMODE=clean", "stonith-enabled=false")
+    run_command(session, f"sbd -d {DISK} message node2 reset")
     session.settle()
-    assert run(session, "node2", "systemctl is-active sbd pacemaker", 3) == "failed\ninactive\n"
-    run(session, "node1", f"sbd -d {DISK} message node2 clear")
-    run(session, "node2", "systemctl start pacemaker")
+    assert run_command(session, "systemctl is-active sbd pacemaker", "node2", status=3) == "failed\ninactive\n"
+    run_command(session, f"sbd -d {DISK} message node2 clear")
+    run_command(session, "systemctl start pacemaker", "node2")
     session.settle()
-    assert run(session, "node2", "systemctl is-active sbd pacemaker") == "active\nactive\n"
+    assert run_command(session, "systemctl is-active sbd pacemaker", "node2") == "active\nactive\n"
 
 
 def test_external_sbd_increases_short_stonith_timeout_and_fences() -> None:
-    session = cluster(2, DISK, properties="stonith-timeout=5")
-    run(session, "node1", "crm configure primitive s stonith:external/sbd")
+    session = create_sbd_cluster(2, DISK, properties="stonith-timeout=5")
+    run_command(session, "crm configure primitive s stonith:external/sbd")
     session.settle()
-    assert "stonith-timeout=24" in run(session, "node1", "crm configure show")
-    run(session, "node1", "stonith_admin -B node2")
+    assert "stonith-timeout=24" in run_command(session, "crm configure show")
+    run_command(session, "stonith_admin -B node2")
     assert [one.node for one in records(session, "panic")] == ["node2"]
 
 
 def test_sbd_starts_and_stops_only_with_cluster() -> None:
-    session = cluster(2, DISK, properties="stonith-enabled=false")
-    assert "may be requested by dependency only" in run(session, "node1", "systemctl stop sbd", 4)
-    run(session, "node1", "crm cluster stop")
-    assert run(session, "node1", "systemctl is-active sbd", 3) == "inactive\n"
+    session = create_sbd_cluster(2, DISK, properties="stonith-enabled=false")
+    assert "may be requested by dependency only" in run_command(session, "systemctl stop sbd", status=4)
+    run_command(session, "crm cluster stop")
+    assert run_command(session, "systemctl is-active sbd", status=3) == "inactive\n"
     session.settle()
     assert records(session, "watchdog") == []
 
 
 def test_crm_cluster_init_enables_sbd() -> None:
     session = Session("two-servers")
-    assert "should specify sbd device" in run(session, "node1", "crm cluster init sbd", 1)
-    run(session, "node1", "crm cluster init sbd -s /dev/sde -y")
+    assert "should specify sbd device" in run_command(session, "crm cluster init sbd", status=1)
+    run_command(session, "crm cluster init sbd -s /dev/sde -y")
     session.settle()
     assert session.running()["stonith-sbd"] != []
     assert all(stack.sbd is not None for stack in session.world.stacks.values())
@@ -147,18 +148,18 @@ def test_crm_cluster_init_enables_sbd() -> None:
 
 def test_pcs_enables_sbd_with_tie_breaker() -> None:
     session = Session("two-servers")
-    run(session, "node1", "pcs cluster stop --all")
-    assert "does not exist on node 'node2'" in run(session, "node1", "pcs stonith sbd enable", 1)
+    run_command(session, "pcs cluster stop --all")
+    assert "does not exist on node 'node2'" in run_command(session, "pcs stonith sbd enable", status=1)
     for node in session.nodes:
-        run(session, node, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog")
-    run(session, "node1", "pcs stonith sbd enable; pcs cluster start --all")
+        run_command(session, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog", node)
+    run_command(session, "pcs stonith sbd enable; pcs cluster start --all")
     session.settle()
-    assert run(session, "node2", "pcs stonith sbd status").splitlines()[2:] == [
+    assert run_command(session, "pcs stonith sbd status", "node2").splitlines()[2:] == [
         "node1: YES | YES | YES",
         "node2: YES | YES | YES",
     ]
-    run(session, "node1", "pcs property set stonith-watchdog-timeout=5", 1)
-    run(session, "node1", "pcs property set stonith-watchdog-timeout=10")
+    run_command(session, "pcs property set stonith-watchdog-timeout=5", status=1)
+    run_command(session, "pcs property set stonith-watchdog-timeout=10")
     session.fault("cut", between=["node1", "node2"])
     session.settle()
     assert [one.node for one in records(session, "watchdog")] == ["node2"]

@@ -195,7 +195,9 @@ def _watched_in_part(cluster: WorkingSet) -> set[str]:
 def real(command: list[str]) -> None:
     """Run a real program and assert that it succeeds."""
     files = [Path(each) for each in command if each.startswith("/")]
-    done = oracle_cache.run([require_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
+    done = oracle_cache.run_cached_program(
+        [require_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]}
+    )
     assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
 
 

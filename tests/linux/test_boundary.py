@@ -11,7 +11,7 @@ from hasim.linux.programs.real_names import REAL_COMMANDS, REAL_OPTIONS
 from hasim.linux.programs.registry import lookup
 from hasim.replay.terminal.shell_input import split_commands
 from tests.support import require_program
-from tests.support.machines import create_simulation, in_folder, run
+from tests.support.machines import create_simulation, in_folder, run_shell
 
 
 @pytest.mark.parametrize(
@@ -45,18 +45,18 @@ from tests.support.machines import create_simulation, in_folder, run
     ],
 )
 def test_unsupported_command_or_option_is_reported(line: str, subject: str) -> None:
-    result = run(create_simulation(), line)
+    result = run_shell(create_simulation(), line)
     assert (result.stdout, result.stderr, result.exit) == ("", f"not simulated by hasim: {subject}\n", 3)
 
 
 @pytest.mark.parametrize("name", ["pcs", "crm_report", "corosync", "sytemctl", "systemclt", "grepp", "Ls", "psc"])
 def test_uninstalled_or_mistyped_command_is_not_found(name: str) -> None:
-    result = run(create_simulation("2.1"), name)
+    result = run_shell(create_simulation("2.1"), name)
     assert (result.stderr, result.exit) == (f"-bash: {name}: command not found\n", 127)
 
 
 def test_unknown_command_suggests_typo_or_missing_support() -> None:
-    result = run(create_simulation(), "frobnicate")
+    result = run_shell(create_simulation(), "frobnicate")
     assert result.exit == 127
     assert result.stderr.splitlines() == [
         "-bash: frobnicate: command not found",
@@ -65,11 +65,13 @@ def test_unknown_command_suggests_typo_or_missing_support() -> None:
 
 
 def test_missing_relative_program_is_not_reported_as_unsupported() -> None:
-    assert run(create_simulation(), "./tcpdump").stderr == "-bash: ./tcpdump: No such file or directory\n"
+    assert run_shell(create_simulation(), "./tcpdump").stderr == "-bash: ./tcpdump: No such file or directory\n"
 
 
 def test_nonexistent_option_is_usage_error() -> None:
-    assert run(create_simulation(), "mkdir --parnets a").stderr.startswith("mkdir: unrecognized option '--parnets'\n")
+    assert run_shell(create_simulation(), "mkdir --parnets a").stderr.startswith(
+        "mkdir: unrecognized option '--parnets'\n"
+    )
 
 
 def test_real_options_are_listed_for_simulated_programs() -> None:
@@ -82,7 +84,7 @@ def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
     text = subprocess.run([require_program(name), "--help"], capture_output=True, text=True, check=True).stdout
     options = set(re.findall(r"(?m)(?:^ +|, )(--[a-z][\w-]*\w|-[A-Za-z])(?![\w-])", text))
     assert len(options) > 1
-    errors = {option: run(create_simulation(), f"{name} {option}").stderr for option in options}
+    errors = {option: run_shell(create_simulation(), f"{name} {option}").stderr for option in options}
     assert [option for option, error in errors.items() if re.search("(invalid|unrecognized) option", error)] == []
 
 
@@ -104,7 +106,7 @@ def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
 )
 def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     assert split_commands(f"# a comment\n{line}\n") == [line]
-    assert hint in run(create_simulation(), line).stderr.splitlines()[-1]
+    assert hint in run_shell(create_simulation(), line).stderr.splitlines()[-1]
 
 
 @pytest.mark.parametrize(
@@ -112,15 +114,15 @@ def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     ["echo '\u201ca\u201d' # \u2013", "cat <<E\n\u201ca\u201d\nE", "# install it", "test 1 = 2 # x", "[ a = b ]"],
 )
 def test_ordinary_line_gets_no_hint(line: str) -> None:
-    assert run(create_simulation(), line).stderr == ""
+    assert run_shell(create_simulation(), line).stderr == ""
 
 
 def test_history_expansion_substitutes_previous_command() -> None:
     sim = create_simulation()
-    run(sim, "echo a b")
-    again = run(sim, "sudo !!")
+    run_shell(sim, "echo a b")
+    again = run_shell(sim, "sudo !!")
     assert (again.stderr, again.stdout) == ("sudo echo a b\n", "a b\n")
-    assert run(sim, "echo !$ '!!' \"!!\" pass!!").stdout == "b !! !! pass!!\n"
+    assert run_shell(sim, "echo !$ '!!' \"!!\" pass!!").stdout == "b !! !! pass!!\n"
 
 
 @pytest.mark.parametrize("opening", ["<<END", "<<-END", "<< 'END'", '<<"END"', "<< \\END"])
@@ -135,12 +137,15 @@ def test_cell_with_unsupported_syntax_is_still_split() -> None:
 
 def test_editor_in_cell_suggests_write_magic() -> None:
     sim = in_folder({"old": "text\n"})
-    new, old = run(sim, "sudo nano -w new"), run(sim, "vi +3 old")
+    new, old = run_shell(sim, "sudo nano -w new"), run_shell(sim, "vi +3 old")
     assert (new.exit, new.stderr.splitlines()[-1]) == (3, "    %%write node1 /root/work/new")
     assert "That replaces the file. To see it, run: cat /root/work/old" in old.stderr
 
 
 def test_seconds_counts_simulated_time_across_lines() -> None:
     sim = create_simulation()
-    run(sim, "sleep 50; SECONDS=0; nodes=(a 'b c')")
-    assert run(sim, 'sleep 7; echo $SECONDS "${nodes[1]}"; bash -c "sleep 2; echo \\$SECONDS"').stdout == "7 b c\n2\n"
+    run_shell(sim, "sleep 50; SECONDS=0; nodes=(a 'b c')")
+    assert (
+        run_shell(sim, 'sleep 7; echo $SECONDS "${nodes[1]}"; bash -c "sleep 2; echo \\$SECONDS"').stdout
+        == "7 b c\n2\n"
+    )

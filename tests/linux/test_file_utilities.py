@@ -9,7 +9,7 @@ import pytest
 
 from hasim import Session
 from tests.support import require_program
-from tests.support.machines import create_simulation, output, run
+from tests.support.machines import create_simulation, output, run_shell
 
 SETUP = "umask 022; mkdir -p d/e; echo one > d/a.txt; echo two > d/e/b.log; "
 CASES = {
@@ -64,18 +64,18 @@ def test_confirmation_prompt_defaults_to_yes_in_cell() -> None:
 
 def test_random_data_is_repeatable_and_differs_between_nodes() -> None:
     first, again, other = (
-        run(create_simulation(), "head -c 16 /dev/urandom", node).stdout for node in ("node1", "node1", "node2")
+        run_shell(create_simulation(), "head -c 16 /dev/urandom", node).stdout for node in ("node1", "node1", "node2")
     )
     assert first == again != other
 
 
 def test_dd_erases_a_shared_device() -> None:
     sim = create_simulation()
-    run(sim, "mkfs.xfs /dev/sdb1")
-    assert "xfs" in run(sim, "blkid /dev/sdb1", "node2").stdout
-    assert run(sim, "dd if=/dev/zero of=/dev/sdb1 bs=1M count=100 oflag=direct").exit == 0
-    assert run(sim, "blkid /dev/sdb1", "node2").stdout == ""
-    whole = run(sim, "dd if=/dev/zero of=/dev/sdb1 bs=1M")
+    run_shell(sim, "mkfs.xfs /dev/sdb1")
+    assert "xfs" in run_shell(sim, "blkid /dev/sdb1", "node2").stdout
+    assert run_shell(sim, "dd if=/dev/zero of=/dev/sdb1 bs=1M count=100 oflag=direct").exit == 0
+    assert run_shell(sim, "blkid /dev/sdb1", "node2").stdout == ""
+    whole = run_shell(sim, "dd if=/dev/zero of=/dev/sdb1 bs=1M")
     assert (whole.exit, "No space left on device" in whole.stderr) == (1, True)
 
 
@@ -95,5 +95,5 @@ def test_dd_does_not_overwrite_a_device_in_use(use: str, device: str) -> None:
 
 
 def test_large_file_is_truncated_with_notice() -> None:
-    result = run(create_simulation(), "dd if=/dev/zero of=/tmp/f bs=1M count=500")
+    result = run_shell(create_simulation(), "dd if=/dev/zero of=/tmp/f bs=1M count=500")
     assert (result.exit, result.stderr.splitlines()[0]) == (0, "hasim: only the first 65536 bytes of /tmp/f are stored")

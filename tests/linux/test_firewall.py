@@ -10,7 +10,7 @@ from hasim import Session
 from hasim.cluster import Simulation, World, settle
 from hasim.cluster.corosync.totem import find_partitions
 from hasim.linux.network.reachability import connect
-from tests.support.machines import run
+from tests.support.machines import run_shell
 
 FIREWALLD = "systemctl start firewalld; firewall-cmd"
 UFW = "ufw --force enable; ufw"
@@ -66,7 +66,7 @@ def is_open(sim: Simulation, port: int = 7789) -> bool:
 )
 def test_rules_allow_or_block_connection(line: str, expected: bool) -> None:
     sim = Simulation(build_world())
-    assert run(sim, f"set -e; systemctl stop firewalld; {line}").exit == 0
+    assert run_shell(sim, f"set -e; systemctl stop firewalld; {line}").exit == 0
     assert is_open(sim) == expected
 
 
@@ -88,9 +88,9 @@ def test_rules_allow_or_block_connection(line: str, expected: bool) -> None:
 )
 def test_ufw_rules_survive_a_reboot(line: str, expected: bool) -> None:
     sim = Simulation(build_world("ubuntu"))
-    assert run(sim, f"set -e; {line}").exit == 0
+    assert run_shell(sim, f"set -e; {line}").exit == 0
     assert is_open(sim) == expected
-    run(sim, "reboot")
+    run_shell(sim, "reboot")
     settle(sim)
     assert is_open(sim) == expected
 
@@ -98,8 +98,8 @@ def test_ufw_rules_survive_a_reboot(line: str, expected: bool) -> None:
 @pytest.mark.parametrize(("save", "expected"), [("true", True), ("service iptables save", False)])
 def test_iptables_rules_survive_a_reboot_only_if_saved(save: str, expected: bool) -> None:
     sim = Simulation(build_world())
-    run(sim, "dnf install -y iptables-services; systemctl disable firewalld; systemctl enable iptables")
-    run(sim, f"iptables -A INPUT -p tcp --dport 7789 -j DROP; {save}; reboot")
+    run_shell(sim, "dnf install -y iptables-services; systemctl disable firewalld; systemctl enable iptables")
+    run_shell(sim, f"iptables -A INPUT -p tcp --dport 7789 -j DROP; {save}; reboot")
     settle(sim)
     assert is_open(sim) == expected
 
@@ -110,10 +110,10 @@ def test_iptables_rules_survive_a_reboot_only_if_saved(save: str, expected: bool
 )
 def test_drop_rule_partitions_cluster(rule: str, answers_ping: bool) -> None:
     sim = Simulation(build_world(scenario="two-servers"))
-    run(sim, f"iptables -A {rule} -j DROP")
+    run_shell(sim, f"iptables -A {rule} -j DROP")
     assert find_partitions(sim) == [("node1",), ("node2",)]
-    assert (run(sim, "ping -c1 -W1 node2").exit == 0) == answers_ping
-    run(sim, "iptables -F")
+    assert (run_shell(sim, "ping -c1 -W1 node2").exit == 0) == answers_ping
+    run_shell(sim, "iptables -F")
     assert find_partitions(sim) == [("node1", "node2")]
 
 
@@ -136,12 +136,12 @@ def test_drop_rule_partitions_cluster(rule: str, answers_ping: bool) -> None:
 )
 def test_rejected_rules_change_nothing(line: str, status: int) -> None:
     sim = Simulation(build_world())
-    assert run(sim, line).exit == status
+    assert run_shell(sim, line).exit == status
     assert sim.machines["node1"].chains == build_world().machines["node1"].chains
 
 
 def test_list_all_shows_the_runtime_configuration() -> None:
     sim = Simulation(build_world())
-    run(sim, "firewall-cmd --add-service=http --add-port=7789/tcp; firewall-cmd --permanent --add-service=nfs")
-    lines = run(sim, "firewall-cmd --list-all").stdout.splitlines()
+    run_shell(sim, "firewall-cmd --add-service=http --add-port=7789/tcp; firewall-cmd --permanent --add-service=nfs")
+    lines = run_shell(sim, "firewall-cmd --list-all").stdout.splitlines()
     assert {"public (active)", "  services: dhcpv6-client http ssh", "  ports: 7789/tcp"} <= set(lines)

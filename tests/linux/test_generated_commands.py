@@ -15,7 +15,7 @@ import pytest
 from tests import support
 from tests.linux.command_generator import FILES, CommandLineGenerator
 from tests.support import require_program
-from tests.support.machines import in_folder, run
+from tests.support.machines import in_folder, run_shell
 
 COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
 REFUSED = 3
@@ -53,7 +53,7 @@ def test_generated_lines_match_bash(tmp_path: Path) -> None:
     draw, wrong, refused = CommandLineGenerator(support.SEED), [], 0
     for number in range(COUNT):
         line = draw.line()
-        mine = run(in_folder(FILES), line)
+        mine = run_shell(in_folder(FILES), line)
         if mine.exit == REFUSED and "not simulated by hasim" in mine.stderr:
             refused += 1
             continue
@@ -75,4 +75,4 @@ def test_error_messages_match_bash(tmp_path: Path) -> None:
         ("echo $((1 + ))", "[ a b ]", "[ a b c ]", "printf %d x", "sort none", "echo $((08))")
     ):
         _, err, _ = real_bash(line, tmp_path / str(number))
-        assert run(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)
+        assert run_shell(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)

@@ -11,7 +11,7 @@ from hasim.cluster import Simulation, World, settle
 from hasim.linux.accounts import check_password
 from hasim.linux.machine import PowerState
 from hasim.linux.packages.executables import NO_EFFECT_PROGRAMS
-from tests.support.machines import create_simulation, run
+from tests.support.machines import create_simulation, run_shell
 
 
 @cache
@@ -51,7 +51,7 @@ def build_world() -> World:
     ],
 )
 def test_admin_command_prints_expected_output(line: str, stdout: str) -> None:
-    result = run(Simulation(build_world()), line)
+    result = run_shell(Simulation(build_world()), line)
     assert (result.stdout, result.exit) == (stdout, 0), result.stderr
 
 
@@ -75,7 +75,7 @@ def test_admin_command_prints_expected_output(line: str, stdout: str) -> None:
     ],
 )
 def test_unsupported_or_invalid_command_prints_message(line: str, status: int, message: str) -> None:
-    result = run(Simulation(build_world()), line)
+    result = run_shell(Simulation(build_world()), line)
     assert (result.exit, message in result.stderr) == (status, True), result.stderr
 
 
@@ -83,7 +83,7 @@ def test_no_op_programs_print_notice() -> None:
     benches = [Simulation(Session("bare", os=os).world) for os in ("el9", "ubuntu", "sles15")]
     for package, path in ((package, path) for package, paths in NO_EFFECT_PROGRAMS.items() for path in paths):
         name = path.rpartition("/")[2]
-        result = run(next(sim for sim in benches if package in sim.machines["node1"].packages), f"{name} -a x")
+        result = run_shell(next(sim for sim in benches if package in sim.machines["node1"].packages), f"{name} -a x")
         assert (result.exit, result.stderr) == (0, f"hasim: {name} has no effect in this simulation\n")
 
 
@@ -100,15 +100,15 @@ def test_no_op_programs_print_notice() -> None:
 )
 def test_passwords_are_stored(line: str, accepted: list[str]) -> None:
     sim = create_simulation()
-    run(sim, f"useradd hacluster; {line}")
+    run_shell(sim, f"useradd hacluster; {line}")
     assert [text for text in "ab" if check_password(sim.machines["node1"], "hacluster", text)] == accepted
 
 
 def test_only_configured_kernel_parameters_survive_a_reboot() -> None:
     sim = create_simulation()
-    run(sim, "sysctl -w vm.swappiness=1; echo net.ipv4.ip_forward=1 > /etc/sysctl.d/a.conf; reboot")
+    run_shell(sim, "sysctl -w vm.swappiness=1; echo net.ipv4.ip_forward=1 > /etc/sysctl.d/a.conf; reboot")
     settle(sim)
-    assert run(sim, "sysctl -n vm.swappiness net.ipv4.ip_forward").stdout == "60\n1\n"
+    assert run_shell(sim, "sysctl -n vm.swappiness net.ipv4.ip_forward").stdout == "60\n1\n"
 
 
 @pytest.mark.parametrize(
@@ -121,7 +121,7 @@ def test_only_configured_kernel_parameters_survive_a_reboot() -> None:
 )
 def test_sysrq_stops_the_machine(line: str, power: PowerState) -> None:
     sim = create_simulation()
-    assert run(sim, line).exit == 255
+    assert run_shell(sim, line).exit == 255
     assert sim.machines["node1"].power is power
 
 

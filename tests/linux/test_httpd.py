@@ -7,7 +7,7 @@ import pytest
 from hasim import Session
 from hasim.cluster import Simulation
 from hasim.linux.process import find_pids
-from tests.support.machines import create_simulation, run
+from tests.support.machines import create_simulation, run_shell
 
 STATUS = (
     "ExtendedStatus On\n\n<Location /server-status>\nSetHandler server-status\n\n"
@@ -20,14 +20,14 @@ def started(*, status: bool = True) -> Simulation:
     sim = create_simulation()
     if status:
         sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
-    run(sim, "echo hello > /var/www/html/index.html; systemctl start httpd")
+    run_shell(sim, "echo hello > /var/www/html/index.html; systemctl start httpd")
     return sim
 
 
 def test_pid_file_contains_parent_pid() -> None:
     """/etc/httpd/run is a link to /run/httpd. The parent runs as root, and the workers run as apache."""
     sim = started()
-    pid = int(run(sim, "cat /etc/httpd/run/httpd.pid").stdout)
+    pid = int(run_shell(sim, "cat /etc/httpd/run/httpd.pid").stdout)
     table = sim.machines["node1"].processes
     assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.list_children(pid)})
 
@@ -36,48 +36,48 @@ def test_server_returns_document_or_error_status() -> None:
     """Request an existing document, a missing document, and a directory without an index."""
     sim = started()
     form = "curl -s -o /dev/null -w '%{http_code} ' http://192.168.0.201"
-    result = run(sim, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
+    result = run_shell(sim, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
     assert "hello\n404 403 " == result.stdout
 
 
 @pytest.mark.parametrize(("node", "address", "status"), [("node1", "127.0.0.1", 200), ("node2", "192.168.0.201", 403)])
 def test_status_page_is_restricted_to_localhost(node: str, address: str, status: int) -> None:
-    result = run(started(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
+    result = run_shell(started(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
     assert str(status) == result.stdout
 
 
 def test_status_page_is_404_without_handler() -> None:
-    result = run(started(status=False), "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1/server-status")
+    result = run_shell(started(status=False), "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1/server-status")
     assert "404" == result.stdout
 
 
 def test_workers_of_a_killed_parent_keep_the_port() -> None:
     """Without systemd, the orphaned workers keep serving, so a second server cannot bind to the port."""
     sim = create_simulation()
-    run(sim, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
+    run_shell(sim, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
     assert find_pids(sim, "node1", "httpd")
-    assert 0 == run(sim, "curl -s http://127.0.0.1/").exit
-    again = run(sim, "httpd")
+    assert 0 == run_shell(sim, "curl -s http://127.0.0.1/").exit
+    again = run_shell(sim, "httpd")
     assert 1 == again.exit
     assert "(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80" in again.stderr
-    run(sim, "pkill -f httpd")
+    run_shell(sim, "pkill -f httpd")
     sim.wait(3000)
     assert [] == find_pids(sim, "node1", "httpd")
-    assert 7 == run(sim, "curl -s http://127.0.0.1/").exit
+    assert 7 == run_shell(sim, "curl -s http://127.0.0.1/").exit
 
 
 def test_systemd_kills_orphaned_workers() -> None:
     """With KillMode=mixed, systemd kills all remaining processes in the control group."""
     sim = started()
-    run(sim, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
+    run_shell(sim, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     assert [] == find_pids(sim, "node1", "httpd")
-    assert "failed" in run(sim, "systemctl is-active httpd; systemctl status httpd").stdout
+    assert "failed" in run_shell(sim, "systemctl is-active httpd; systemctl status httpd").stdout
 
 
 def test_killed_worker_is_respawned() -> None:
     sim = started()
     before = len(find_pids(sim, "node1", "httpd"))
-    run(sim, "kill -9 $(pgrep -u apache httpd | head -1)")
+    run_shell(sim, "kill -9 $(pgrep -u apache httpd | head -1)")
     assert before - 1 == len(find_pids(sim, "node1", "httpd"))
     sim.wait(2000)
     assert before == len(find_pids(sim, "node1", "httpd"))
@@ -97,8 +97,8 @@ def test_killed_worker_is_respawned() -> None:
 )
 def test_config_test_reports_syntax_errors(line: str, complaint: str) -> None:
     sim = create_simulation()
-    run(sim, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
-    result = run(sim, "httpd -t")
+    run_shell(sim, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
+    result = run_shell(sim, "httpd -t")
     assert 1 == result.exit
     assert complaint in result.stderr
     assert "AH00526: Syntax error on line " in result.stderr
@@ -107,21 +107,21 @@ def test_config_test_reports_syntax_errors(line: str, complaint: str) -> None:
 def test_directive_is_invalid_without_its_module() -> None:
     """As in Apache 2.4, the Order directive requires mod_access_compat."""
     sim = create_simulation()
-    run(sim, "sed -i /access_compat/d /etc/httpd/conf.modules.d/00-base.conf")
+    run_shell(sim, "sed -i /access_compat/d /etc/httpd/conf.modules.d/00-base.conf")
     sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
-    assert "Invalid command 'Order'" in run(sim, "httpd -t").stderr
+    assert "Invalid command 'Order'" in run_shell(sim, "httpd -t").stderr
 
 
 def test_reload_applies_new_configuration() -> None:
     """A graceful restart keeps the parent process."""
     sim = started()
-    pid = run(sim, "cat /run/httpd/httpd.pid").stdout
-    run(sim, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")
-    run(sim, "echo 'DocumentRoot /var/www/html/other' >> /etc/httpd/conf/httpd.conf; systemctl reload httpd")
+    pid = run_shell(sim, "cat /run/httpd/httpd.pid").stdout
+    run_shell(sim, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")
+    run_shell(sim, "echo 'DocumentRoot /var/www/html/other' >> /etc/httpd/conf/httpd.conf; systemctl reload httpd")
     sim.wait(2000)
     assert ("two\n", pid) == (
-        run(sim, "curl -s http://127.0.0.1/").stdout,
-        run(sim, "cat /run/httpd/httpd.pid").stdout,
+        run_shell(sim, "curl -s http://127.0.0.1/").stdout,
+        run_shell(sim, "cat /run/httpd/httpd.pid").stdout,
     )
 
 

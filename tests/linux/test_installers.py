@@ -8,15 +8,9 @@ from hasim import Session
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.linux.packages.catalog import get_catalog
 from hasim.replay.terminal import PromptMode, Terminal
+from tests.support.commands import run_for_stdout
 
 INSTALL = {"el7": "yum install", "el9": "dnf install", "sles15": "zypper in", "ubuntu": "apt install"}
-
-
-def run(session: Session, line: str, node: str = "node1") -> str:
-    """Return the output of a command line that must succeed."""
-    result = session.run(node, line)
-    assert result.exit == 0, result.stdout + result.stderr
-    return result.stdout
 
 
 @pytest.mark.parametrize("os", [DEFAULT_PROFILE, *PROFILES.values()], ids=lambda os: os.name)
@@ -40,13 +34,13 @@ def test_profile_has_only_native_package_managers(os: str, managers: str, releas
     session = Session("bare", os=os)
     found = session.run("node1", "which apt dnf dpkg rpm yum zypper httpd apache2 crm_mon").stdout
     assert found.replace("/usr/bin/", "").split() == managers.split()
-    assert run(session, ". /etc/os-release; echo $ID $VERSION_ID; ls /root") == f"{release}\n"
+    assert run_for_stdout(session, ". /etc/os-release; echo $ID $VERSION_ID; ls /root") == f"{release}\n"
 
 
 def test_enterprise_linux_starts_with_firewalld_and_selinux() -> None:
     line = "systemctl is-active firewalld; getenforce"
-    assert run(Session("bare", os="el9"), line) == "active\nEnforcing\n"
-    assert run(Session("two-servers", os="el9"), line) == "inactive\nEnforcing\n"
+    assert run_for_stdout(Session("bare", os="el9"), line) == "active\nEnforcing\n"
+    assert run_for_stdout(Session("two-servers", os="el9"), line) == "inactive\nEnforcing\n"
 
 
 @pytest.mark.parametrize(
@@ -65,7 +59,7 @@ def test_installation_in_cell_provides_programs(os: str, line: str, programs: st
     assert session.run("node1", f"which {programs}").stdout == ""
     result = session.run("node1", line)
     assert (result.exit, result.stderr) == (0, "")
-    run(session, f"which {programs}")
+    run_for_stdout(session, f"which {programs}")
 
 
 @pytest.mark.parametrize(
@@ -144,39 +138,41 @@ def test_repository_commands_print_one_notice(os: str, line: str) -> None:
 )
 def test_queries_follow_installation_and_removal(os: str, query: str, removal: str) -> None:
     session = Session("bare", os=os)
-    run(session, f"{INSTALL[os]} sbd && {query} && {removal}")
+    run_for_stdout(session, f"{INSTALL[os]} sbd && {query} && {removal}")
     assert session.run("node1", query).exit != 0
 
 
 def test_rpm_prints_the_major_release() -> None:
-    assert run(Session("bare", os="el10"), "rpm -E %rhel; rpm --eval '%{rhel}'") == "10\n10\n"
+    assert run_for_stdout(Session("bare", os="el10"), "rpm -E %rhel; rpm --eval '%{rhel}'") == "10\n10\n"
 
 
 def test_repository_options_apply_without_a_profile() -> None:
     session = Session("bare")
     assert session.run("node1", "yum -y --disablerepo='*' install sbd").exit == 1
     assert session.run("node1", "yum -y --exclude='sb*' list sbd available").exit == 1
-    run(session, "yum -y --disablerepo='*' --enablerepo=base,extras install sbd drbd84-utils && which sbd drbdadm")
+    run_for_stdout(
+        session, "yum -y --disablerepo='*' --enablerepo=base,extras install sbd drbd84-utils && which sbd drbdadm"
+    )
 
 
 def install_on_ubuntu() -> Session:
     """Return two servers on each of which apt has started a cluster of one node."""
     session = Session("bare", os="ubuntu")
     for node in ("node1", "node2"):
-        run(session, "apt install pcs; echo hacluster:secret | chpasswd", node)
+        run_for_stdout(session, "apt install pcs; echo hacluster:secret | chpasswd", node)
     assert session.settle()
     return session
 
 
 def test_pcs_setup_requires_stopping_default_apt_cluster() -> None:
     session = install_on_ubuntu()
-    assert "Online: [ node2 ]" in run(session, "crm_mon -1", "node2")
-    assert "Started Corosync" in run(session, "cat /var/log/syslog")
-    run(session, "pcs host auth node1 node2 -u hacluster -p secret")
+    assert "Online: [ node2 ]" in run_for_stdout(session, "crm_mon -1", "node2")
+    assert "Started Corosync" in run_for_stdout(session, "cat /var/log/syslog")
+    run_for_stdout(session, "pcs host auth node1 node2 -u hacluster -p secret")
     assert "use --force" in session.run("node1", "pcs cluster setup web node1 node2").stderr
     for node in ("node1", "node2"):
-        run(session, "systemctl stop pacemaker corosync", node)
-    run(session, "pcs cluster setup web node1 node2")
+        run_for_stdout(session, "systemctl stop pacemaker corosync", node)
+    run_for_stdout(session, "pcs cluster setup web node1 node2")
 
 
 @pytest.mark.parametrize("ids", [(1, 2), (2, 1), (11, 12)])
@@ -186,7 +182,7 @@ def test_default_cluster_node_ids_follow_new_nodelist(ids: tuple[int, int]) -> N
     conf = f"totem {{\nversion: 2\n}}\nquorum {{\nprovider: corosync_votequorum\n}}\nnodelist {{\n{entries}}}\n"
     for node in ("node2", "node1"):
         session.write(node, "/etc/corosync/corosync.conf", conf)
-        run(session, "systemctl restart corosync pacemaker", node)
+        run_for_stdout(session, "systemctl restart corosync pacemaker", node)
     assert session.settle()
     found = sorted((entry.get("uname"), int(entry.id)) for entry in session.cib().nodes.children)
     assert found == [("node1", ids[0]), ("node2", ids[1])]
@@ -195,23 +191,27 @@ def test_default_cluster_node_ids_follow_new_nodelist(ids: tuple[int, int]) -> N
 @pytest.mark.parametrize(("os", "process"), [("el7", "httpd"), ("sles15", "httpd"), ("ubuntu", "apache2")])
 def test_apache_agent_works_on_each_distribution(os: str, process: str) -> None:
     session = Session("two-servers", os=os)
-    run(
+    run_for_stdout(
         session,
         "crm configure property stonith-enabled=false; crm configure primitive web apache op monitor interval=5",
     )
     assert session.settle()
-    assert "node1" in run(session, f"pgrep {process} > /dev/null && curl -s localhost")
+    assert "node1" in run_for_stdout(session, f"pgrep {process} > /dev/null && curl -s localhost")
     session.kill("web")
     assert (session.view().failcounts, session.running()["web"]) == ({"web": {"node1": 1}}, ["node1"])
 
 
 def test_a2ensite_and_a2dismod_change_configuration() -> None:
     session = Session("bare", os="ubuntu")
-    assert "It works" in run(session, "apt install apache2 > /dev/null; curl -sf localhost/server-status localhost")
+    assert "It works" in run_for_stdout(
+        session, "apt install apache2 > /dev/null; curl -sf localhost/server-status localhost"
+    )
     site = "<VirtualHost *:80>\nDocumentRoot /var/www/shop\n</VirtualHost>\n"
     session.write("node1", "/etc/apache2/sites-available/shop.conf", site)
-    run(session, "mkdir /var/www/shop; echo shop > /var/www/shop/index.html")
-    run(session, "a2dissite 000-default && a2ensite shop.conf && a2dismod status && systemctl restart apache2")
-    assert run(session, "curl -s localhost") == "shop\n"
+    run_for_stdout(session, "mkdir /var/www/shop; echo shop > /var/www/shop/index.html")
+    run_for_stdout(
+        session, "a2dissite 000-default && a2ensite shop.conf && a2dismod status && systemctl restart apache2"
+    )
+    assert run_for_stdout(session, "curl -s localhost") == "shop\n"
     assert session.run("node1", "curl -sf localhost/server-status").exit == 22
     assert session.run("node1", "a2ensite typo").stderr == "ERROR: Site typo does not exist!\n"

@@ -10,7 +10,7 @@ import pytest
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
 from tests.support import require_program
-from tests.support.machines import create_simulation, output, run
+from tests.support.machines import create_simulation, output, run_shell
 
 FILES = {
     "hosts": "127.0.0.1 localhost\n192.168.0.201 node1\n192.168.0.202 node2\n",
@@ -167,33 +167,33 @@ def test_syntax_error_message_matches_bash(line: str, message: str) -> None:
 
 
 def test_unknown_command_exits_with_127() -> None:
-    result = run(create_simulation(), "nosuchthing --help")
+    result = run_shell(create_simulation(), "nosuchthing --help")
     assert ("-bash: nosuchthing: command not found", 127) == (result.stderr.splitlines()[0], result.exit)
 
 
 def test_shell_state_persists_between_lines() -> None:
     """Each node has a separate login shell."""
     sim = create_simulation()
-    run(sim, "cd /etc; greeting=hello; export greeting; f() { echo f-$1; }; alias la='ls -a'")
-    result = run(sim, "pwd; echo $greeting; sh -c 'echo $greeting'; f 1; alias la")
+    run_shell(sim, "cd /etc; greeting=hello; export greeting; f() { echo f-$1; }; alias la='ls -a'")
+    result = run_shell(sim, "pwd; echo $greeting; sh -c 'echo $greeting'; f 1; alias la")
     assert "/etc\nhello\nhello\nf-1\nalias la='ls -a'\n" == result.stdout
-    assert "/root\n\n" == run(sim, "pwd; echo $greeting", "node2").stdout
+    assert "/root\n\n" == run_shell(sim, "pwd; echo $greeting", "node2").stdout
 
 
 def test_exit_status_persists_to_next_line() -> None:
     sim = create_simulation()
-    run(sim, "false")
-    assert "1\n" == run(sim, "echo $?").stdout
+    run_shell(sim, "false")
+    assert "1\n" == run_shell(sim, "echo $?").stdout
 
 
 def test_background_command_is_reported_as_unsupported() -> None:
-    result = run(create_simulation(), "sleep 10 &")
+    result = run_shell(create_simulation(), "sleep 10 &")
     assert 3 == result.exit
     assert "background" in result.stderr
 
 
 def test_infinite_loop_is_interrupted() -> None:
-    assert 130 == run(create_simulation(), "while true; do :; done").exit
+    assert 130 == run_shell(create_simulation(), "while true; do :; done").exit
 
 
 def test_command_on_powered_off_node_fails_like_ssh() -> None:
@@ -201,15 +201,15 @@ def test_command_on_powered_off_node_fails_like_ssh() -> None:
 
     sim = create_simulation()
     power_off(sim, "node1")
-    result = run(sim, "ls")
+    result = run_shell(sim, "ls")
     assert ("ssh: connect to host node1 port 22: No route to host\n", 255) == (result.stderr, result.exit)
 
 
 def test_script_with_shebang_requires_execute_permission() -> None:
     """The script runs in a separate shell, so it does not change the caller's working directory."""
     sim = create_simulation()
-    run(sim, "cat > s.sh <<'EOF'\n#!/bin/bash\necho $0 got $1 of $#; cd /\nexit 5\nEOF")
-    assert 126 == run(sim, "./s.sh a b").exit
-    run(sim, "chmod +x s.sh")
-    result = run(sim, "./s.sh a b; echo $? $PWD")
+    run_shell(sim, "cat > s.sh <<'EOF'\n#!/bin/bash\necho $0 got $1 of $#; cd /\nexit 5\nEOF")
+    assert 126 == run_shell(sim, "./s.sh a b").exit
+    run_shell(sim, "chmod +x s.sh")
+    result = run_shell(sim, "./s.sh a b; echo $? $PWD")
     assert "./s.sh got a of 2\n5 /root\n" == result.stdout

@@ -6,7 +6,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.linux.programs import registry
-from tests.support.machines import in_folder, run
+from tests.support.machines import in_folder, run_shell
 
 WORDS = st.sampled_from(
     [
@@ -96,7 +96,7 @@ WORDS = st.sampled_from(
 @settings(max_examples=400, deadline=None)
 @given(st.lists(WORDS, max_size=10), st.sampled_from(["", " "]))
 def test_random_line_does_not_crash_shell(words: list[str], gap: str) -> None:
-    result = run(in_folder({"a.conf": "one\ntwo\n"}), gap.join(words))
+    result = run_shell(in_folder({"a.conf": "one\ntwo\n"}), gap.join(words))
     assert 0 <= result.exit <= 255
 
 
@@ -129,5 +129,5 @@ def test_random_line_does_not_crash_shell(words: list[str], gap: str) -> None:
     ),
 )
 def test_random_arguments_do_not_crash_programs(name: str, arguments: list[str]) -> None:
-    result = run(in_folder({"a.conf": "one\ntwo\n"}), " ".join([name, *arguments]))
+    result = run_shell(in_folder({"a.conf": "one\ntwo\n"}), " ".join([name, *arguments]))
     assert 0 <= result.exit <= 255

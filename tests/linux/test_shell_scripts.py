@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import require_program
-from tests.support.machines import in_folder, run
+from tests.support.machines import in_folder, run_shell
 
 SCRIPTS = [
     # Exit statuses
@@ -58,7 +58,7 @@ CASES = [f"#!/bin/{shell}\n{script}\n" for script in SCRIPTS for shell in ("bash
 
 
 def simulate(script: str) -> tuple[str, int]:
-    result = run(in_folder({"script": script}), "chmod +x script; ./script")
+    result = run_shell(in_folder({"script": script}), "chmod +x script; ./script")
     return result.stdout, result.exit
 
 
@@ -98,13 +98,13 @@ def test_script_matches_bash(script: str, tmp_path: Path) -> None:
     ],
 )
 def test_unsupported_feature_is_reported(script: str, named: str) -> None:
-    result = run(in_folder({"script": f"{script}\necho after\n"}), "chmod +x script; ./script")
+    result = run_shell(in_folder({"script": f"{script}\necho after\n"}), "chmod +x script; ./script")
     assert (result.stdout, result.exit) == ("", 3)
     assert result.stderr.startswith("not simulated by hasim")
     assert named in result.stderr
 
 
 def test_carriage_return_in_shebang_is_a_bad_interpreter() -> None:
-    result = run(in_folder({"script": "#!/bin/sh\r\necho hello\r\n"}), "chmod +x script; ./script")
+    result = run_shell(in_folder({"script": "#!/bin/sh\r\necho hello\r\n"}), "chmod +x script; ./script")
     assert result.exit == 126
     assert "/bin/sh^M: bad interpreter" in result.stderr

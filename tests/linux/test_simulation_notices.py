@@ -7,40 +7,38 @@ import re
 import pytest
 
 from hasim import Session
+from tests.support.commands import run_for_stderr
 
 AUTH = "pcs host auth node1 node2 -u hacluster -p secret"
 ALLOW = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
 INSTALL = "dnf --enablerepo=highavailability install -y"
 
 
-def run(session: Session, line: str, node: str = "node1") -> str:
-    """Run a command that must succeed, and return its standard error."""
-    result = session.run(node, line)
-    assert result.exit == 0, result.stderr
-    return result.stderr
-
-
 @pytest.fixture
 def servers() -> Session:
     session = Session("bare", os="el9")
     for node in ("node1", "node2"):
-        run(session, f"{INSTALL} pcs pacemaker crmsh; systemctl start pcsd; chpasswd <<< hacluster:secret", node)
+        run_for_stderr(
+            session, f"{INSTALL} pcs pacemaker crmsh; systemctl start pcsd; chpasswd <<< hacluster:secret", node
+        )
     return session
 
 
 @pytest.fixture
-def cluster(servers: Session) -> Session:
-    run(servers, f"{AUTH} && pcs cluster setup demo node1 node2 --start")
+def pcs_cluster(servers: Session) -> Session:
+    run_for_stderr(servers, f"{AUTH} && pcs cluster setup demo node1 node2 --start")
     servers.settle()
     return servers
 
 
 def test_host_auth_warns_about_unconfigured_firewall(servers: Session) -> None:
-    (notice,) = (line for line in run(servers, AUTH).splitlines() if line.startswith("hasim:"))
+    (notice,) = (line for line in run_for_stderr(servers, AUTH).splitlines() if line.startswith("hasim:"))
     assert re.search(f"node2.*real server would block 2224/tcp.*{ALLOW}", notice)
-    assert "filters nothing" in run(servers, "firewall-cmd --list-services", "node2")
-    assert run(servers, ALLOW, "node2").endswith("has started to enforce its rules\n")
-    assert "hasim" not in run(servers, AUTH) + run(servers, "firewall-cmd --state; firewall-cmd --reload", "node2")
+    assert "filters nothing" in run_for_stderr(servers, "firewall-cmd --list-services", "node2")
+    assert run_for_stderr(servers, ALLOW, "node2").endswith("has started to enforce its rules\n")
+    assert "hasim" not in run_for_stderr(servers, AUTH) + run_for_stderr(
+        servers, "firewall-cmd --state; firewall-cmd --reload", "node2"
+    )
 
 
 @pytest.mark.parametrize(
@@ -51,60 +49,62 @@ def test_host_auth_warns_about_unconfigured_firewall(servers: Session) -> None:
         ("firewall-cmd --add-service=high-availability", False),
     ],
 )
-def test_firewall_enforcement_is_announced_and_explained(cluster: Session, line: str, is_blocked: bool) -> None:
-    notice = run(cluster, line, "node2")
+def test_firewall_enforcement_is_announced_and_explained(pcs_cluster: Session, line: str, is_blocked: bool) -> None:
+    notice = run_for_stderr(pcs_cluster, line, "node2")
     assert ("enforce its rules" in notice, ALLOW in notice) == (True, is_blocked)
-    run(cluster, "sleep 30")
-    text = str(cluster.why("node2"))
+    run_for_stderr(pcs_cluster, "sleep 30")
+    text = str(pcs_cluster.why("node2"))
     assert ("firewall on node2 blocks corosync (5405/udp) and pcsd (2224/tcp)" in text) == is_blocked
     assert "firewall on node1" not in text
 
 
 def test_why_reports_peer_firewall_in_japanese() -> None:
     session = Session("tutorial", lang="ja")
-    run(session, "iptables -A INPUT -p udp -j DROP")
+    run_for_stderr(session, "iptables -A INPUT -p udp -j DROP")
     assert "node1 のファイアウォールが corosync (5405/udp) を遮断" in str(session.why("node2"))
 
 
 def test_crm_cluster_init_reports_unconfigured_firewall(servers: Session) -> None:
-    assert "firewalld on node1 was not filtering traffic" in run(servers, "crm cluster init -y")
-    assert "would block" not in run(servers, "crm cluster join -y -c node1", "node2")
+    assert "firewalld on node1 was not filtering traffic" in run_for_stderr(servers, "crm cluster init -y")
+    assert "would block" not in run_for_stderr(servers, "crm cluster join -y -c node1", "node2")
 
 
 def test_crm_cluster_join_warns_about_blocked_port(servers: Session) -> None:
-    run(servers, f"{AUTH} && pcs cluster setup demo node1 --start && sleep 30")
-    assert re.search("node1.*would block 5405/udp", run(servers, "crm cluster join -y -c node1", "node2"))
+    run_for_stderr(servers, f"{AUTH} && pcs cluster setup demo node1 --start && sleep 30")
+    assert re.search("node1.*would block 5405/udp", run_for_stderr(servers, "crm cluster join -y -c node1", "node2"))
 
 
-def test_placeholder_daemon_is_announced(cluster: Session) -> None:
-    run(cluster, "dnf install -y squid nginx")
-    assert "squid.service is a placeholder that listens on port 3128" in run(cluster, "systemctl start squid")
-    assert "placeholder" not in run(cluster, "systemctl stop squid; systemctl start nginx")
-    assert "squid is a placeholder in hasim" in run(cluster, "pcs resource create proxy systemd:squid")
+def test_placeholder_daemon_is_announced(pcs_cluster: Session) -> None:
+    run_for_stderr(pcs_cluster, "dnf install -y squid nginx")
+    assert "squid.service is a placeholder that listens on port 3128" in run_for_stderr(
+        pcs_cluster, "systemctl start squid"
+    )
+    assert "placeholder" not in run_for_stderr(pcs_cluster, "systemctl stop squid; systemctl start nginx")
+    assert "squid is a placeholder in hasim" in run_for_stderr(pcs_cluster, "pcs resource create proxy systemd:squid")
 
 
 def test_placeholder_daemon_that_starts_on_installation_is_announced() -> None:
-    assert "squid.service is a placeholder" in run(Session("bare", os="ubuntu"), "apt install -y squid")
+    assert "squid.service is a placeholder" in run_for_stderr(Session("bare", os="ubuntu"), "apt install -y squid")
 
 
 def test_configuration_check_states_its_limits() -> None:
     session = Session("bare", os="el9")
-    run(session, "dnf install -y nginx haproxy")
+    run_for_stderr(session, "dnf install -y nginx haproxy")
     for line in ("nginx -t", "haproxy -c -f /etc/haproxy/haproxy.cfg"):
-        assert "only the syntax and the directives that hasim simulates" in run(session, line)
+        assert "only the syntax and the directives that hasim simulates" in run_for_stderr(session, line)
 
 
-def test_pcs_deduplicates_default_nginx_monitor_intervals(cluster: Session) -> None:
+def test_pcs_deduplicates_default_nginx_monitor_intervals(pcs_cluster: Session) -> None:
     # pcs 0.11.5 prints the same warning, because the agent declares two monitors with an interval of 60s.
     warning = "Warning: changing a monitor operation interval from 60s to 61 to make the operation unique\n"
-    assert warning in run(cluster, "pcs resource create proxy ocf:heartbeat:nginx")
+    assert warning in run_for_stderr(pcs_cluster, "pcs resource create proxy ocf:heartbeat:nginx")
 
 
 @pytest.mark.parametrize("os", ["el7", "el9", "el10"])
 def test_program_reports_the_version_of_its_package(os: str) -> None:
     session = Session("bare", os=os)
     programs = {"pcs": "pcs", "pacemaker": "pacemakerd", "crmsh": "crm", "drbd-utils": "drbdadm", "lvm2": "lvm"}
-    run(session, f"{'yum install -y' if os == 'el7' else INSTALL} {' '.join(programs)}")
+    run_for_stderr(session, f"{'yum install -y' if os == 'el7' else INSTALL} {' '.join(programs)}")
     for package, program in programs.items():
         version = session.run("node1", f"rpm -q {package}").stdout.split("-")[-2]
         assert version in session.run("node1", f"{program} {'' if program == 'lvm' else '--'}version").stdout

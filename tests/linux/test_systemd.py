@@ -12,7 +12,7 @@ from hasim.linux.power import BOOT_MS, power_off, power_on
 from hasim.linux.process import find_pids, kill, spawn
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import parse_time_span
-from tests.support.machines import create_simulation, run
+from tests.support.machines import create_simulation, run_shell
 
 
 def write_unit(sim: Simulation, name: str, service: str, head: str = "") -> None:
@@ -52,10 +52,10 @@ def test_requires_propagates_start_and_stop() -> None:
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(sim, "systemctl start high")
+    run_shell(sim, "systemctl start high")
     low, high = (find_pids(sim, "node1", name)[0] for name in ("low", "high"))
     assert low < high
-    run(sim, "systemctl stop low")
+    run_shell(sim, "systemctl stop low")
     assert ["inactive", "inactive"] == get_states(sim, "low", "high")
 
 
@@ -65,7 +65,7 @@ def test_crash_propagates_through_binds_to_but_not_requires() -> None:
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
     write_unit(sim, "bound", "ExecStart=/usr/sbin/bound", "BindsTo=low.service\nAfter=low.service")
-    run(sim, "systemctl start loose bound; pkill -9 -x low")
+    run_shell(sim, "systemctl start loose bound; pkill -9 -x low")
     assert ["failed", "active", "inactive"] == get_states(sim, "low", "loose", "bound")
 
 
@@ -73,7 +73,7 @@ def test_starting_active_unit_restarts_failed_dependency() -> None:
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(sim, "systemctl start high; pkill -9 -x low; systemctl start high")
+    run_shell(sim, "systemctl start high; pkill -9 -x low; systemctl start high")
     assert ["active", "active"] == get_states(sim, "low", "high")
 
 
@@ -82,7 +82,7 @@ def test_restart_on_failure_waits_for_restart_sec() -> None:
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
     write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(sim, "systemctl start high")
+    run_shell(sim, "systemctl start high")
     first = find_pids(sim, "node1", "high")
     kill(sim, "node1", find_pids(sim, "node1", "low")[0], 9)
     assert "auto-restart" == systemd.get_state(sim.machines["node1"], "low.service").sub
@@ -92,7 +92,7 @@ def test_restart_on_failure_waits_for_restart_sec() -> None:
     sim.wait(200)
     assert ["active", "active"] == get_states(sim, "low", "high")
     assert first != find_pids(sim, "node1", "high")
-    run(sim, "systemctl stop low")
+    run_shell(sim, "systemctl stop low")
     sim.wait(200_000)
     assert ["inactive"] == get_states(sim, "low")
 
@@ -101,7 +101,7 @@ def test_restart_sec_zero_restarts_immediately() -> None:
     """An explicit zero overrides the default of 100 ms."""
     sim = create_simulation()
     write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
-    run(sim, "systemctl start low")
+    run_shell(sim, "systemctl start low")
     first = find_pids(sim, "node1", "low")
     kill(sim, "node1", first[0], 9)
     sim.wait(0)
@@ -126,10 +126,10 @@ def test_kill_mode_determines_survivors_of_stop_timeout(
     monkeypatch.setattr("hasim.linux.process.GRACEFUL", {"low", "child"})
     sim = create_simulation()
     write_unit(sim, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
-    run(sim, "systemctl start low")
+    run_shell(sim, "systemctl start low")
     main = find_pids(sim, "node1", "low")[0]
     spawn(sim, "node1", "child", parent=main)
-    run(sim, "systemctl stop low")
+    run_shell(sim, "systemctl stop low")
     assert left == [name for name in ("low", "child") if find_pids(sim, "node1", name)]
     assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(sim, "low")
 
@@ -142,8 +142,8 @@ def test_exec_hooks_run_on_start_and_stop() -> None:
     )
     write_unit(sim, "low", f"ExecStart=/usr/sbin/low\n{log}")
     write_unit(sim, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
-    assert "ExecStartPost\nExecStopPost\n" == run(sim, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
-    told = run(sim, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
+    assert "ExecStartPost\nExecStopPost\n" == run_shell(sim, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
+    told = run_shell(sim, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
     assert "ExecStartPost\nExecStop\nExecStopPost\n" == told
 
 
@@ -151,7 +151,7 @@ def test_failing_unit_hits_start_limit() -> None:
     """The default limit is five starts in ten seconds."""
     sim = create_simulation()
     write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
-    run(sim, "systemctl start broken")
+    run_shell(sim, "systemctl start broken")
     sim.wait(30_000)
     state = systemd.get_state(sim.machines["node1"], "broken.service")
     assert ("failed", "start-limit-hit") == (state.active, state.result)
@@ -161,28 +161,30 @@ def test_failing_unit_hits_start_limit() -> None:
 def test_start_limit_is_configurable(settings: str, starts: int) -> None:
     sim = create_simulation()
     write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
-    run(sim, "systemctl start broken")
+    run_shell(sim, "systemctl start broken")
     sim.wait(30_000)
-    assert f"{starts}\n" == run(sim, "journalctl -u broken | grep -c Starting").stdout
+    assert f"{starts}\n" == run_shell(sim, "journalctl -u broken | grep -c Starting").stdout
 
 
 def test_unit_edit_takes_effect_after_daemon_reload() -> None:
     sim = create_simulation()
     write_unit(sim, "svc", "ExecStart=/usr/sbin/svc")
-    run(sim, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service")
-    assert "changed on disk" in run(sim, "systemctl restart svc").stderr
-    assert "The svc service" in run(sim, "systemctl status svc").stdout
-    run(sim, "systemctl daemon-reload")
-    assert "Edited" in run(sim, "systemctl status svc").stdout
+    run_shell(
+        sim, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service"
+    )
+    assert "changed on disk" in run_shell(sim, "systemctl restart svc").stderr
+    assert "The svc service" in run_shell(sim, "systemctl status svc").stdout
+    run_shell(sim, "systemctl daemon-reload")
+    assert "Edited" in run_shell(sim, "systemctl status svc").stdout
 
 
 def test_etc_unit_overrides_vendor_unit_and_loads_drop_ins() -> None:
     sim = create_simulation()
-    run(
+    run_shell(
         sim,
         "cp -p /usr/lib/systemd/system/httpd.service /etc/systemd/system/; mkdir /etc/systemd/system/httpd.service.d",
     )
-    run(sim, "echo '[Service]' > /etc/systemd/system/httpd.service.d/x.conf; systemctl daemon-reload")
+    run_shell(sim, "echo '[Service]' > /etc/systemd/system/httpd.service.d/x.conf; systemctl daemon-reload")
     loaded = systemd.get_unit_file(sim.machines["node1"], "httpd.service")
     assert loaded is not None
     assert ("/etc/systemd/system/httpd.service", 1) == (loaded.path, len(loaded.drop_ins))
@@ -191,9 +193,9 @@ def test_etc_unit_overrides_vendor_unit_and_loads_drop_ins() -> None:
 def test_enable_prints_symlinks_unless_quiet() -> None:
     sim = create_simulation()
     write_unit(sim, "my_svc", "ExecStart=/usr/sbin/my_svc")
-    assert "symlink" in run(sim, "systemctl enable my_svc").stderr
-    assert not run(sim, "systemctl disable -q my_svc; systemctl enable --quiet my_svc").stderr
-    assert "enabled\n" == run(sim, "systemctl is-enabled my_svc").stdout
+    assert "symlink" in run_shell(sim, "systemctl enable my_svc").stderr
+    assert not run_shell(sim, "systemctl disable -q my_svc; systemctl enable --quiet my_svc").stderr
+    assert "enabled\n" == run_shell(sim, "systemctl is-enabled my_svc").stdout
 
 
 def test_only_enabled_units_start_at_boot() -> None:
@@ -201,12 +203,12 @@ def test_only_enabled_units_start_at_boot() -> None:
     sim = create_simulation()
     write_unit(sim, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
     write_unit(sim, "no_svc", "ExecStart=/usr/sbin/no_svc")
-    run(sim, "systemctl start yes_svc no_svc; systemctl enable yes_svc; touch /run/left; modprobe softdog")
+    run_shell(sim, "systemctl start yes_svc no_svc; systemctl enable yes_svc; touch /run/left; modprobe softdog")
     power_off(sim, "node1")
     assert PowerState.OFF is sim.machines["node1"].power
     power_on(sim, "node1")
     sim.wait(BOOT_MS - 1)
-    assert 255 == run(sim, "true").exit
+    assert 255 == run_shell(sim, "true").exit
     sim.wait(2000)
     assert ["active", "inactive", "active"] == get_states(sim, "yes_svc", "no_svc", "sshd")
     machine = sim.machines["node1"]
@@ -219,7 +221,7 @@ def test_only_enabled_units_start_at_boot() -> None:
 
 def test_reboot_restarts_enabled_units() -> None:
     sim = create_simulation()
-    result = run(sim, "reboot")
+    result = run_shell(sim, "reboot")
     sim.wait(60_000)
     assert "reboot" in result.stderr or result.exit in (0, 255)
     assert sim.machines["node1"].on
@@ -243,13 +245,13 @@ def test_reboot_restarts_enabled_units() -> None:
 )
 def test_unknown_unit_or_verb_prints_error(dialect: str, line: str, stderr: str, status: int) -> None:
     """The pacemaker unit does not exist until its package is installed."""
-    result = run(create_simulation(dialect), line)
+    result = run_shell(create_simulation(dialect), line)
     assert (stderr, status) == (result.stderr, result.exit)
 
 
 def test_is_active_and_is_enabled_report_state() -> None:
     sim = create_simulation()
-    result = run(
+    result = run_shell(
         sim,
         "systemctl is-active sshd; echo $?; systemctl is-active httpd; echo $?; systemctl is-enabled httpd; echo $?",
     )
@@ -259,21 +261,21 @@ def test_is_active_and_is_enabled_report_state() -> None:
 def test_failed_httpd_start_is_reported() -> None:
     """The start job fails, and the journal contains Apache's error message."""
     sim = create_simulation()
-    run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
-    result = run(sim, "systemctl start httpd")
+    run_shell(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
+    result = run_shell(sim, "systemctl start httpd")
     assert 1 == result.exit
     assert "Job for httpd.service failed because the control process exited with error code." in result.stderr
-    assert "Invalid command 'Nonsense'" in run(sim, "systemctl status httpd; journalctl -u httpd").stdout
+    assert "Invalid command 'Nonsense'" in run_shell(sim, "systemctl status httpd; journalctl -u httpd").stdout
 
 
 def test_immediate_exit_is_logged_once() -> None:
     """The unit also records the exit status of the process."""
     sim = create_simulation()
-    run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
+    run_shell(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
     unit_text = "[Service]\nType=notify\nRestart=on-failure\nRestartSec=70\nExecStart=/usr/sbin/httpd -DFOREGROUND\n"
     sim.machines["node1"] = sim.machines["node1"].with_file("/etc/systemd/system/web.service", unit_text)
-    assert 1 == run(sim, "systemctl start web").exit
-    told = run(sim, "journalctl -u web | grep -c 'Main process exited'").stdout
+    assert 1 == run_shell(sim, "systemctl start web").exit
+    told = run_shell(sim, "journalctl -u web | grep -c 'Main process exited'").stdout
     assert ("1\n", "auto-restart", 1) == (
         told,
         systemd.get_state(sim.machines["node1"], "web.service").sub,

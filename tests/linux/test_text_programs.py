@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import require_program
-from tests.support.machines import in_folder, output, run
+from tests.support.machines import in_folder, output, run_shell
 
 FILES = {
     "repo": "[base]\nname=CentOS-$releasever - Base\nenabled=1\n"
@@ -168,11 +168,11 @@ def test_stdout_and_exit_status_match_real_programs(line: str, tmp_path: Path) -
 
 
 def test_vi_without_terminal_suggests_alternatives() -> None:
-    result = run(in_folder({}), "vi /etc/hosts")
+    result = run_shell(in_folder({}), "vi /etc/hosts")
     assert 3 == result.exit
     assert "sed -i" in result.stderr
     assert "%%write node1 /etc/hosts" in result.stderr
 
 
 def test_tail_f_prints_existing_content_and_exits() -> None:
-    assert "x\ny\n" == run(in_folder({"log": "x\ny\n"}), "tail -f log").stdout
+    assert "x\ny\n" == run_shell(in_folder({"log": "x\ny\n"}), "tail -f log").stdout

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from hasim import Session
+from tests.support.commands import run_command
 
 SECOND_LINK = ["10.0.0.11", "10.0.0.12", "172.16.5.1/30", "172.16.5.2/30"]
 IFCFG = "/etc/sysconfig/network-scripts/ifcfg"
@@ -17,12 +18,6 @@ CREATE = "pcs resource create r"
 @cache
 def build(os: str, scenario: str = "bare") -> Session:
     return Session(scenario, os=os)
-
-
-def run(session: Session, line: str, status: int = 0) -> str:
-    result = session.run("node1", line)
-    assert result.exit == status, result.stdout + result.stderr
-    return result.stdout + result.stderr
 
 
 @pytest.mark.parametrize(
@@ -55,18 +50,18 @@ def run(session: Session, line: str, status: int = 0) -> str:
     ],
 )
 def test_tutorial_command_returns_expected_status_and_text(os: str, line: str, status: int, text: str) -> None:
-    assert text in run(build(os).fork(), line, status)
+    assert text in run_command(build(os).fork(), line, status=status)
 
 
 @pytest.mark.parametrize("host", ["8.8.8.8", "www.example.org"])
 def test_internet_hosts_respond_only_while_gateway_is_reachable(host: str) -> None:
     session = build("el9", "two-servers").fork()
-    assert "internet is not simulated" in run(session, f"ping -c1 {host}")
-    run(session, f"pcs property set stonith-enabled=false; {CREATE} ocf:pacemaker:ping host_list={host} clone")
-    assert 'value="1"' in run(session, "sleep 30; attrd_updater -Q -n pingd")
+    assert "internet is not simulated" in run_command(session, f"ping -c1 {host}")
+    run_command(session, f"pcs property set stonith-enabled=false; {CREATE} ocf:pacemaker:ping host_list={host} clone")
+    assert 'value="1"' in run_command(session, "sleep 30; attrd_updater -Q -n pingd")
     session.fault("unplug", node="node1")
-    run(session, f"ping -c1 {host}", 1)
-    assert 'value="0"' in run(session, "sleep 90; attrd_updater -Q -n pingd")
+    run_command(session, f"ping -c1 {host}", status=1)
+    assert 'value="0"' in run_command(session, "sleep 90; attrd_updater -Q -n pingd")
 
 
 @pytest.mark.parametrize(
@@ -80,7 +75,7 @@ def test_internet_hosts_respond_only_while_gateway_is_reachable(host: str) -> No
     ],
 )
 def test_resource_for_missing_network_gets_hint(agent: str, hint: str) -> None:
-    text = run(build("el9", "two-servers").fork(), f"{CREATE} {agent}")
+    text = run_command(build("el9", "two-servers").fork(), f"{CREATE} {agent}")
     assert hint in text
     assert ("hasim: warning" in text) == bool(hint)
 
@@ -88,8 +83,8 @@ def test_resource_for_missing_network_gets_hint(agent: str, hint: str) -> None:
 @pytest.mark.parametrize("interface", [["eth0", "eth1"], "eth0,eth1"])
 def test_session_arguments_configure_second_link(interface: str | list[str]) -> None:
     session = Session("bare", os="el9", interface=interface, addresses=SECOND_LINK)
-    assert "172.16.5.1/30" in run(session, "ip -br addr show eth1")
-    run(session, "ping -c1 172.16.5.2 && nmcli con mod eth1 ipv4.addresses 172.16.5.1/30 && nmcli con reload")
+    assert "172.16.5.1/30" in run_command(session, "ip -br addr show eth1")
+    run_command(session, "ping -c1 172.16.5.2 && nmcli con mod eth1 ipv4.addresses 172.16.5.1/30 && nmcli con reload")
 
 
 @pytest.mark.parametrize(
@@ -115,13 +110,15 @@ def test_invalid_second_link_is_rejected(arguments: dict[str, Any], message: str
 )
 def test_mismatched_nodelist_suggests_session_argument(edit: str, hint: str) -> None:
     line = f"systemctl stop corosync; sed -i '{edit}' /etc/corosync/corosync.conf; systemctl start corosync"
-    assert hint in run(build("el9", "two-servers").fork(), line, 3)
+    assert hint in run_command(build("el9", "two-servers").fork(), line, status=3)
 
 
 def test_galera_starts_without_a_cluster_size() -> None:
     session = build("el9").fork()
-    run(session, "dnf -y install mariadb-server-galera; printf '[galera]\\nwsrep_on=ON\\n' > /etc/my.cnf.d/g.cnf")
-    assert "replication is not simulated" in run(session, "galera_new_cluster && systemctl is-active mariadb")
+    run_command(
+        session, "dnf -y install mariadb-server-galera; printf '[galera]\\nwsrep_on=ON\\n' > /etc/my.cnf.d/g.cnf"
+    )
+    assert "replication is not simulated" in run_command(session, "galera_new_cluster && systemctl is-active mariadb")
     result = session.run("node1", "mysql -e \"SHOW STATUS LIKE 'wsrep_cluster_size'\"")
     assert (result.exit, result.stdout, "no wsrep status" in result.stderr) == (0, "", True)
 
@@ -140,18 +137,20 @@ def test_galera_starts_without_a_cluster_size() -> None:
 )
 def test_ignored_routing_is_reported(server: str, check: str, edit: str, directive: str) -> None:
     session = build("el9").fork()
-    assert "not simulated" not in run(session, f"dnf -y install {server}; {check}")
-    assert directive in run(session, f"{edit}; {check}")
-    assert directive in run(session, f"systemctl start {server}")
+    assert "not simulated" not in run_command(session, f"dnf -y install {server}; {check}")
+    assert directive in run_command(session, f"{edit}; {check}")
+    assert directive in run_command(session, f"systemctl start {server}")
 
 
 def test_crm_cluster_health_reports_problems() -> None:
     session = build("sles15", "two-servers").fork()
-    assert "All nodes are reachable" in (text := run(session, "crm cluster health"))
+    assert "All nodes are reachable" in (text := run_command(session, "crm cluster health"))
     assert "left out" in text
-    text = run(session, "echo >> /etc/corosync/corosync.conf; ssh node2 systemctl stop pacemaker; crm cluster health")
+    text = run_command(
+        session, "echo >> /etc/corosync/corosync.conf; ssh node2 systemctl stop pacemaker; crm cluster health"
+    )
     assert "corosync.conf differs" in text
     assert "node2: pacemaker is not running" in text
     assert "All nodes" not in text
     session.fault("power-off", node="node2")
-    assert "unreachable" in run(session, "crm cluster health", 1)
+    assert "unreachable" in run_command(session, "crm cluster health", status=1)

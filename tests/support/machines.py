@@ -23,7 +23,7 @@ def create_simulation(dialect: str = "1.1") -> Simulation:
     return Simulation(bare_world(dialect))
 
 
-def run(sim: Simulation, line: str, node: str = "node1") -> CommandResult:
+def run_shell(sim: Simulation, line: str, node: str = "node1") -> CommandResult:
     """Run a line on a node."""
     return run_line(sim, node, line)
 
@@ -41,5 +41,5 @@ def in_folder(files: dict[str, str]) -> Simulation:
 
 def output(line: str, files: dict[str, str] | None = None) -> tuple[str, int]:
     """Run a command line in a directory with the given files and return its standard output and exit status."""
-    result = run(in_folder(files or {}), line)
+    result = run_shell(in_folder(files or {}), line)
     return result.stdout, result.exit

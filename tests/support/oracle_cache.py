@@ -136,7 +136,7 @@ def _write(file: Path, text: str | None) -> None:
     file.write_bytes(text.encode(errors="surrogateescape"))
 
 
-def run(
+def run_cached_program(
     words: Sequence[str],
     places: Sequence[Path],
     environment: Mapping[str, str],

@@ -31,7 +31,7 @@ def cache_queries(folder: str) -> None:
     utils.run, CommandRunner.run = run_function, run_method
 
 
-def run(words: list[str]) -> dict[str, object]:
+def run_pcs(words: list[str]) -> dict[str, object]:
     """Run a command in a child process."""
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
         child = os.fork()
@@ -61,4 +61,4 @@ with tempfile.TemporaryDirectory() as cache:
     cache_queries(cache)
     gc.freeze()  # Garbage collection in a child would copy every page.
     for line in sys.stdin:
-        print(json.dumps(run(json.loads(line))), flush=True)
+        print(json.dumps(run_pcs(json.loads(line))), flush=True)

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 from hasim import Session
+from tests.support.commands import run_command
 
 
-def run(session: Session, node: str, line: str, status: int = 0) -> str:
-    result = session.run(node, line)
-    assert result.exit == status, (line, result.stdout, result.stderr)
-    return result.stdout + result.stderr
-
-
-def cluster(nodes: int = 3, devices: str = "", settings: str = "", properties: str = "") -> Session:
+def create_sbd_cluster(nodes: int = 3, devices: str = "", settings: str = "", properties: str = "") -> Session:
     """Return a running cluster with sbd on every node."""
     session = Session("two-servers", nodes=[f"node{number}" for number in range(1, nodes + 1)])
-    run(session, "node1", "pcs cluster stop --all")
+    run_command(session, "pcs cluster stop --all")
     for path in devices.split(";") if devices else ():
-        run(session, "node1", f"sbd -d {path} create")
+        run_command(session, f"sbd -d {path} create")
     for node in session.world.nodes:
-        run(session, node, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog; systemctl enable sbd")
+        run_command(
+            session, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog; systemctl enable sbd", node
+        )
         for line in (f"SBD_DEVICE='{devices}'", *settings.split()):
-            run(session, node, f'echo "{line}" >> /etc/sysconfig/sbd')
-    run(session, "node1", "pcs cluster start --all")
+            run_command(session, f'echo "{line}" >> /etc/sysconfig/sbd', node)
+    run_command(session, "pcs cluster start --all")
     session.settle()
     if properties:
-        run(session, "node1", f"crm configure property {properties}")
+        run_command(session, f"crm configure property {properties}")
     session.settle()
     return session

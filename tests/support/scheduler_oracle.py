@@ -16,7 +16,7 @@ from functools import cache
 from pathlib import Path
 
 from hasim.cli import main
-from tests.support.oracle_cache import HUNG, run
+from tests.support.oracle_cache import HUNG, run_cached_program
 
 _TITLES = {
     "Transition Summary:": "summary",
@@ -68,7 +68,7 @@ def run_real(program: str, arguments: Sequence[str], **environment: str) -> Proc
     """Run the real `program` with absolute file paths; fail if it takes more than a minute."""
     kept = {name: value for name, value in os.environ.items() if name in ("PATH", "HOME")}
     files = [Path(argument) for argument in (*arguments, *environment.values()) if argument.startswith("/")]
-    done = run([program, *arguments], files, {**kept, "LC_ALL": "C", "TZ": "UTC", **environment})
+    done = run_cached_program([program, *arguments], files, {**kept, "LC_ALL": "C", "TZ": "UTC", **environment})
     assert done.returncode != HUNG, done.stderr
     return ProcessResult(done.returncode, done.stdout, done.stderr)
 

@@ -19,7 +19,7 @@ from hasim.tools.equivalents import (
 )
 from tests.support import generate_seeds, oracle_cache, require_program
 from tests.tools.pacemaker.config_change_fuzzer import BASE, drawn_change
-from tests.tools.pacemaker.harness import run
+from tests.tools.pacemaker.harness import run_tool
 
 OURS = tuple(CommandLanguage)
 
@@ -38,7 +38,7 @@ def played(before: Cib, lines: list[str], dialect: Dialect = Dialect.V2_1) -> Ci
     """Return the document after running the simulated programs on it."""
     cluster = CibFile(before.text())
     for line in lines:
-        done = run(_on_a_file(line), cluster, dialect=dialect)
+        done = run_tool(_on_a_file(line), cluster, dialect=dialect)
         assert done.status == 0, (line, done.out, done.err)
     return cluster.query()
 
@@ -52,7 +52,7 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "CIB_file": str(path)}
         if words[0] == "pcs":
             words = ["pcs", "-f", str(path), *words[1:]]
-        done = oracle_cache.run(words, [folder], environment, folder=folder)
+        done = oracle_cache.run_cached_program(words, [folder], environment, folder=folder)
         assert done.returncode == 0, (line, done.stdout, done.stderr)
     return Cib.parse(path.read_text(encoding="utf-8"))
 

@@ -55,7 +55,7 @@ for module in pkgutil.iter_modules(routing.__path__):
 """
 
 
-def run(line: str, dialect: str = "2.1") -> CommandResult:
+def run_in_tutorial(line: str, dialect: str = "2.1") -> CommandResult:
     return run_line(Simulation(tutorial(dialect=dialect)), "node1", line)
 
 
@@ -88,7 +88,7 @@ def test_real_options_are_recognized(name: str, help_option: str) -> None:
     options = {option for line in lists for option in re.findall(r"(?:^|\s)(--?[\w$?-]+)", line)}
     options |= set(re.findall(r"\[(-\w)", text)) if help_option == "-h" else set()
     assert len(options) > 1
-    errors = {option: run(f"{name} '{option}' 1").stderr for option in options}
+    errors = {option: run_in_tutorial(f"{name} '{option}' 1").stderr for option in options}
     assert [option for option, error in errors.items() if UNKNOWN_OPTION.search(error)] == []
 
 
@@ -114,7 +114,7 @@ def test_real_pcs_commands_and_their_options_are_recognized() -> None:
         if list_next_words(path, PcsRelease.V0_11):  # The real pcs dispatches these subcommands itself.
             continue
         if command is None:
-            if run(f"pcs {' '.join(path)}").exit not in (0, 3):
+            if run_in_tutorial(f"pcs {' '.join(path)}").exit not in (0, 3):
                 missing.append(path)
         elif set(options) - {*command.options, "--corosync_conf", "--debug", "--request-timeout"}:
             missing.append([*path, *options])
@@ -135,4 +135,4 @@ def test_real_pcs_commands_and_their_options_are_recognized() -> None:
     ],
 )
 def test_exit_status_depends_on_release(dialect: str, line: str, status: int) -> None:
-    assert run(line, dialect).exit == status
+    assert run_in_tutorial(line, dialect).exit == status

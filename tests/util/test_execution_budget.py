@@ -7,7 +7,7 @@ import pytest
 from hasim.replay.inputs import SessionError
 from hasim.replay.share_link import encode_link
 from hasim.session import Session
-from tests.support.machines import in_folder, run
+from tests.support.machines import in_folder, run_shell
 
 ENDLESS = [
     "while true; do :; done",
@@ -59,37 +59,37 @@ SLOW_PATTERNS = [
 @pytest.mark.parametrize("line", ENDLESS)
 def test_runaway_command_is_interrupted(line: str) -> None:
     sim = in_folder({})
-    result = run(sim, line)
+    result = run_shell(sim, line)
     assert (result.exit, result.stderr[-3:]) == (130, "^C\n")
-    assert run(sim, "echo $?; echo on").stdout == "130\non\n"
+    assert run_shell(sim, "echo $?; echo on").stdout == "130\non\n"
 
 
 @pytest.mark.parametrize("line", DEEP)
 def test_excessive_nesting_is_rejected(line: str) -> None:
-    result = run(in_folder({}), line)
+    result = run_shell(in_folder({}), line)
     assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")
 
 
 @pytest.mark.parametrize("line", SLOW_PATTERNS)
 def test_pathological_pattern_stays_within_budget(line: str) -> None:
-    assert run(in_folder({}), line.format("a" * 1000)).exit != 130
+    assert run_shell(in_folder({}), line.format("a" * 1000)).exit != 130
 
 
 def test_interruption_point_is_deterministic() -> None:
     """Caches filled by earlier inputs must not affect the budget."""
     line = "i=0; while true; do i=$((i + 1)); echo a$i | grep -c 'a[0-9]*$' > /dev/null; done"
     sim = in_folder({})
-    ends = [run(sim, each).stdout for each in (line, "echo $i", line, "echo $i")]
+    ends = [run_shell(sim, each).stdout for each in (line, "echo $i", line, "echo $i")]
     assert ends[1] == ends[3] != "\n"
 
 
 def test_write_fails_when_disk_is_full() -> None:
     sim = in_folder({"f": "x" * 9_000_000})
-    assert run(sim, "cp f 1; cp f 2; cp f 3; cp f 4").exit == 0
-    result = run(sim, "cat f > 5")
+    assert run_shell(sim, "cp f 1; cp f 2; cp f 3; cp f 4").exit == 0
+    result = run_shell(sim, "cat f > 5")
     assert result.exit == 1
     assert "No space left on device" in result.stderr
-    assert run(sim, "rm 1 2; cat f > 5").exit == 0
+    assert run_shell(sim, "rm 1 2; cat f > 5").exit == 0
 
 
 def test_session_is_usable_after_endless_event_loop() -> None:

@@ -5,15 +5,11 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-
-
-def said(session: Session, node: str, line: str) -> str:
-    result = session.run(node, line)
-    return result.stdout + result.stderr
+from tests.support.commands import run_command
 
 
 def members(session: Session) -> int:
-    return said(session, "node1", "crm_node -p").split().__len__()
+    return run_command(session, "crm_node -p").split().__len__()
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
@@ -35,16 +31,16 @@ def test_membership_survives_loss_of_one_link(dialect: str) -> None:
 def test_tools_show_status_of_each_link() -> None:
     session = Session("two-servers", links=2)
     session.fault("unplug", node="node2", link=1)
-    first, second = said(session, "node1", "corosync-cfgtool -s").split("LINK ID ")[1:]
+    first, second = run_command(session, "corosync-cfgtool -s").split("LINK ID ")[1:]
     assert "192.168.0.201" in first
     assert "disconnected" not in first
     assert "192.168.1.201" in second
     assert "disconnected" in second
-    assert "LINK: 1 udp (192.168.1.201->192.168.1.202) enabled disconnected" in said(
-        session, "node1", "corosync-cfgtool -n"
+    assert "LINK: 1 udp (192.168.1.201->192.168.1.202) enabled disconnected" in run_command(
+        session, "corosync-cfgtool -n"
     )
-    assert "[KNET  ] link: host: 3232235722 link: 1 is down" in said(
-        session, "node1", "cat /var/log/cluster/corosync.log"
+    assert "[KNET  ] link: host: 3232235722 link: 1 is down" in run_command(
+        session, "cat /var/log/cluster/corosync.log"
     )
 
 

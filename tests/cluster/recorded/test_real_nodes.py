@@ -9,7 +9,7 @@ from hasim.session import Session
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=5s"
 
 
-def cluster(*lines: str, dialect: str = "2.1") -> Session:
+def create_unfenced_cluster(*lines: str, dialect: str = "2.1") -> Session:
     """Return a settled two-node cluster without fencing, after running the commands on node1."""
     session = Session("two-servers", dialect=dialect)
     session.run("node1", "crm configure property stonith-enabled=false")
@@ -39,7 +39,7 @@ def failures(session: Session) -> list[str]:
 
 @pytest.mark.parametrize(("dialect", "order"), [("2.1", ["node2", "node1"]), ("1.1", ["node1", "node2"])])
 def test_node_state_order_after_cold_start_depends_on_dialect(dialect: str, order: list[str]) -> None:
-    session = cluster(dialect=dialect)
+    session = create_unfenced_cluster(dialect=dialect)
     cib = session.cib("node1")
     assert cib is not None
     assert [state.get("uname") for state in cib.status.all("node_state")] == order
@@ -47,7 +47,7 @@ def test_node_state_order_after_cold_start_depends_on_dialect(dialect: str, orde
 
 
 def test_parameter_change_reloads_or_restarts_resource() -> None:
-    session = cluster(f"crm configure primitive d {DUMMY}")
+    session = create_unfenced_cluster(f"crm configure primitive d {DUMMY}")
     done = {}
     for name in ("fake", "passwd", "state"):
         session.run("node1", f"crm_resource -r d -p {name} -v /run/other")
@@ -57,7 +57,7 @@ def test_parameter_change_reloads_or_restarts_resource() -> None:
 
 
 def test_cleanup_clears_clone_instance_failure() -> None:
-    session = cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
+    session = create_unfenced_cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     session.run("node2", "rm -f /run/Dummy-w.state")
     session.settle()
     assert failures(session) == ["w 5s-interval monitor on node2 returned 'not running'"]
@@ -67,7 +67,7 @@ def test_cleanup_clears_clone_instance_failure() -> None:
 
 
 def test_last_node_stops_resources_right_after_dc_shutdown() -> None:
-    session = cluster(f"crm configure primitive d {DUMMY}")
+    session = create_unfenced_cluster(f"crm configure primitive d {DUMMY}")
     session.run("node1", "systemctl stop pacemaker corosync")
     session.run("node2", "systemctl stop pacemaker corosync")
     assert (operations(session), session.running()["d"]) == (["d stop"], [])
@@ -82,12 +82,12 @@ def test_refresh_all_returns_after_first_reply() -> None:
 def test_reprobe_option_is_accepted_only_by_1_1() -> None:
     told = site().run("node1", "crm_resource --reprobe")
     assert (told.stderr, told.exit) == ("crm_resource: Unknown option --reprobe\n", 64)
-    assert cluster(dialect="1.1").run("node1", "crm_resource --reprobe").exit == 0
+    assert create_unfenced_cluster(dialect="1.1").run("node1", "crm_resource --reprobe").exit == 0
 
 
 def test_interrupted_dummy_sleep_makes_next_probe_fail() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=5 op start timeout=30 op stop timeout=3 op monitor interval=30"
-    session = cluster(f"crm configure primitive slow {slow}", "crm configure location l slow 10: node1")
+    session = create_unfenced_cluster(f"crm configure primitive slow {slow}", "crm configure location l slow 10: node1")
     session.run("node1", "crm node standby node1")
     session.settle()
     session.run("node1", "crm_resource -r slow -p op_sleep -v 1")
@@ -115,7 +115,7 @@ def test_missing_interface_is_fatal_configuration_error() -> None:
 
 
 def test_heartbeat_dummy_reports_missing_state_file() -> None:
-    session = cluster("crm configure primitive d ocf:heartbeat:Dummy op monitor interval=5s")
+    session = create_unfenced_cluster("crm configure primitive d ocf:heartbeat:Dummy op monitor interval=5s")
     session.run("node1", "rm -f /run/resource-agents/Dummy-d.state")
     session.settle()
     assert failures(session) == [
@@ -137,7 +137,7 @@ Waiting for 2 resources to start again:
 
 @pytest.mark.parametrize("name", ["ws", "w"])
 def test_restart_output_lists_clone_and_dependents(name: str) -> None:
-    session = cluster(
+    session = create_unfenced_cluster(
         f"crm configure primitive w {DUMMY}",
         "crm configure clone ws w",
         f"crm configure primitive after {DUMMY}",
@@ -149,7 +149,7 @@ def test_restart_output_lists_clone_and_dependents(name: str) -> None:
 
 
 def test_clone_restart_on_one_node_prints_nothing() -> None:
-    session = cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
+    session = create_unfenced_cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     told = session.run("node1", "crm_resource --restart -r ws -N node2")
     assert (told.stdout, told.stderr, told.exit) == ("", "", 0)
     assert operations(session) == ["w stop", "w start"]
@@ -158,7 +158,7 @@ def test_clone_restart_on_one_node_prints_nothing() -> None:
 
 def test_restart_timeout_reports_remaining_resources() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=30 op start timeout=60 op stop timeout=60"
-    session = cluster(f"crm configure primitive slow {slow}")
+    session = create_unfenced_cluster(f"crm configure primitive slow {slow}")
     session.wait(60)
     told = session.run("node1", "crm_resource --restart -r slow --timeout 4")
     wanted = "Could not complete shutdown of slow, 1 resources remaining\n"
@@ -193,7 +193,9 @@ def test_missing_agent_is_reported_and_probed_as_stopped() -> None:
 
 
 def test_first_monitor_failure_increments_fail_count() -> None:
-    session = cluster(f"crm configure primitive d {DUMMY} timeout=20", "crm_resource -r d -p op_sleep -v 3")
+    session = create_unfenced_cluster(
+        f"crm configure primitive d {DUMMY} timeout=20", "crm_resource -r d -p op_sleep -v 3"
+    )
     session.settle()
     session.run("node1", 'cibadmin -M -o resources -X \'<op id="d-monitor-5s" timeout="1s"/>\'')
     session.wait(4)
@@ -239,7 +241,9 @@ def test_crm_node_overflows_on_32_bit_node_id() -> None:
 
 
 def test_operation_digests_match_real_cluster() -> None:
-    session = cluster(f"crm configure primitive d {DUMMY}", "crm configure primitive s ocf:pacemaker:Stateful")
+    session = create_unfenced_cluster(
+        f"crm configure primitive d {DUMMY}", "crm configure primitive s ocf:pacemaker:Stateful"
+    )
     session.run("node1", "rm -f /run/Dummy-d.state")
     session.settle()
     cib = session.cib("node1")
@@ -257,7 +261,7 @@ def test_operation_digests_match_real_cluster() -> None:
 
 def test_ignored_failure_is_counted_only_after_transition() -> None:
     operations = "op start interval=0 on-fail=ignore op monitor interval=5s on-fail=ignore"
-    session = cluster(
+    session = create_unfenced_cluster(
         f"crm configure primitive d ocf:pacemaker:Dummy params fail_start_on=node1 {operations}",
         "crm configure location l d 10: node1",
     )
@@ -269,7 +273,7 @@ def test_ignored_failure_is_counted_only_after_transition() -> None:
 
 def test_resource_with_pending_stop_has_no_role_in_step_json() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=5 op start timeout=30 op stop timeout=30 op monitor interval=30"
-    session = cluster(f"crm configure primitive slow {slow}")
+    session = create_unfenced_cluster(f"crm configure primitive slow {slow}")
     session.settle()
     session.run("node1", "crm resource stop slow")
     session.wait(1)

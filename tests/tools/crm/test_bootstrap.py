@@ -8,16 +8,11 @@ import pytest
 
 from hasim import Session
 from hasim.replay.terminal import Terminal
+from tests.support.commands import run_command
 
 NODES = ["ash", "elm", "oak"]
 VIP = "10.7.0.50"
 CONF, SBD = "/etc/corosync/corosync.conf", "/etc/sysconfig/sbd"
-
-
-def run(session: Session, node: str, line: str, status: int = 0) -> str:
-    result = session.run(node, line)
-    assert result.exit == status, result.stdout + result.stderr
-    return result.stdout + result.stderr
 
 
 @cache
@@ -25,22 +20,24 @@ def install(dialect: str = "2.1") -> Session:
     addresses = [f"10.7.0.{number}/24" for number in (11, 12, 13)]
     session = Session("bare", os="sles15", dialect=dialect, nodes=NODES, addresses=addresses)
     for node in NODES:
-        run(session, node, "zypper install -y -t pattern ha_sles && zypper install -y corosync-qdevice corosync-qnetd")
+        run_command(
+            session, "zypper install -y -t pattern ha_sles && zypper install -y corosync-qdevice corosync-qnetd", node
+        )
     return session
 
 
 @cache
 def bootstrap(options: str = f"-s /dev/sde -A {VIP}", dialect: str = "2.1") -> Session:
     session = install(dialect).fork()
-    run(session, "ash", f"crm cluster init -y --name grove {options}")
-    run(session, "elm", "crm cluster join -y -c ash")
+    run_command(session, f"crm cluster init -y --name grove {options}", "ash")
+    run_command(session, "crm cluster join -y -c ash", "elm")
     assert session.settle()
     return session
 
 
 def list_nodes(session: Session, node: str = "ash") -> str:
     """Return the node states that crm_mon shows."""
-    lines = run(session, node, "crm_mon -1").splitlines()
+    lines = run_command(session, "crm_mon -1", node).splitlines()
     return " ".join(line.strip(" *") for line in lines if "Online:" in line or "OFFLINE" in line)
 
 
@@ -48,42 +45,42 @@ def list_nodes(session: Session, node: str = "ash") -> str:
 def test_two_nodes_form_cluster_without_fencing(dialect: str, options: str) -> None:
     session = bootstrap(options, dialect).fork()
     assert list_nodes(session) == "Online: [ ash elm ]"
-    assert "stonith-enabled=false" in run(session, "elm", "crm configure show")
-    assert run(session, "ash", f"cat {CONF}") == run(session, "elm", f"cat {CONF}")
+    assert "stonith-enabled=false" in run_command(session, "crm configure show", "elm")
+    assert run_command(session, f"cat {CONF}", "ash") == run_command(session, f"cat {CONF}", "elm")
 
 
 def test_join_adapts_quorum_and_timeouts_to_two_nodes() -> None:
     session = bootstrap().fork()
-    shown = run(session, "elm", f"crm configure show; cat {SBD}; corosync-quorumtool; sbd -d /dev/sde dump")
+    shown = run_command(session, f"crm configure show; cat {SBD}; corosync-quorumtool; sbd -d /dev/sde dump", "elm")
     expected = "cluster-name=grove pcmk_delay_max=30s stonith-timeout=83 migration-threshold=3 SBD_DELAY_START=71 2Node"
     assert [word for word in expected.split() if word not in shown] == []
 
 
 def test_third_node_can_join_and_be_removed_permanently() -> None:
     session = bootstrap().fork()
-    run(session, "oak", "ha-cluster-join -y -c 10.7.0.12")
+    run_command(session, "ha-cluster-join -y -c 10.7.0.12", "oak")
     assert list_nodes(session) == "Online: [ ash elm oak ]"
-    assert "pcmk_delay_max" not in run(session, "ash", "crm configure show")
-    assert "Removing self requires --force" in run(session, "oak", "crm cluster remove -y oak", 1)
-    run(session, "oak", "crm cluster remove --force oak")
-    run(session, "elm", "crm cluster restart")
+    assert "pcmk_delay_max" not in run_command(session, "crm configure show", "ash")
+    assert "Removing self requires --force" in run_command(session, "crm cluster remove -y oak", "oak", status=1)
+    run_command(session, "crm cluster remove --force oak", "oak")
+    run_command(session, "crm cluster restart", "elm")
     session.settle()
     assert list_nodes(session) == "Online: [ ash elm ]"
-    assert "2Node" in run(session, "ash", "corosync-quorumtool")
-    run(session, "ash", f"grep -e oak {CONF} /etc/csync2/csync2.cfg", 1)
+    assert "2Node" in run_command(session, "corosync-quorumtool", "ash")
+    run_command(session, f"grep -e oak {CONF} /etc/csync2/csync2.cfg", "ash", status=1)
 
 
 def test_init_joins_additional_nodes_with_diskless_sbd() -> None:
     session = install().fork()
-    run(session, "ash", "crm cluster init -y -S -N elm -N oak -A 10.7.0.50")
+    run_command(session, "crm cluster init -y -S -N elm -N oak -A 10.7.0.50", "ash")
     assert list_nodes(session) == "Online: [ ash elm oak ]"
-    assert "successfully fenced" in run(session, "ash", "crm cluster crash_test --fence-node oak")
+    assert "successfully fenced" in run_command(session, "crm cluster crash_test --fence-node oak", "ash")
 
 
 def test_init_stages_build_complete_cluster() -> None:
     session = install().fork()
     for stage in ("ssh", "csync2", "corosync", "sbd -s /dev/sde", "cluster", f"admin -A {VIP}"):
-        run(session, "ash", f"crm cluster init -y {stage}")
+        run_command(session, f"crm cluster init -y {stage}", "ash")
     session.settle()
     assert session.running() == {"stonith-sbd": ["ash"], "admin-ip": ["ash"]}
 
@@ -92,15 +89,15 @@ def test_init_stages_build_complete_cluster() -> None:
 def test_quorum_device_keeps_single_node_quorate(when: str) -> None:
     session = bootstrap("--qnetd-hostname oak" if when == "init" else "-u").fork()
     if when == "later":
-        run(session, "ash", "crm cluster init qdevice -y --qnetd-hostname=oak")
+        run_command(session, "crm cluster init qdevice -y --qnetd-hostname=oak", "ash")
     session.settle()
-    assert "grove" in run(session, "ash", "crm corosync status qnetd")
+    assert "grove" in run_command(session, "crm corosync status qnetd", "ash")
     survivor = session.fork()
     survivor.fault("power-off", node="elm")
     survivor.settle()
-    assert "Flags:            Quorate Qdevice" in run(survivor, "ash", "corosync-quorumtool")
-    run(session, "ash", "crm cluster remove --qdevice -y")
-    assert "Flags:            2Node Quorate WaitForAll \n" in run(session, "elm", "corosync-quorumtool")
+    assert "Flags:            Quorate Qdevice" in run_command(survivor, "corosync-quorumtool", "ash")
+    run_command(session, "crm cluster remove --qdevice -y", "ash")
+    assert "Flags:            2Node Quorate WaitForAll \n" in run_command(session, "corosync-quorumtool", "elm")
 
 
 @pytest.mark.parametrize(
@@ -120,8 +117,8 @@ def test_quorum_device_keeps_single_node_quorate(when: str) -> None:
 )
 def test_invalid_arguments_fail_before_any_change(line: str, message: str) -> None:
     session = install().fork()
-    assert message in run(session, "ash", f"crm cluster {line}", 1)
-    run(session, "ash", f"test -e {CONF}", 1)
+    assert message in run_command(session, f"crm cluster {line}", "ash", status=1)
+    run_command(session, f"test -e {CONF}", "ash", status=1)
 
 
 def test_init_and_join_prompt_in_terminal() -> None:
@@ -134,27 +131,31 @@ def test_init_and_join_prompt_in_terminal() -> None:
     assert "Address must be a local address" in first.text
     assert list_nodes(session) == "Online: [ ash elm ]"
     assert session.running() == {"stonith-sbd": ["ash"], "admin-ip": ["ash"]}
-    assert "elm" in run(session, "ash", "sbd -d /dev/sdb1 list")
+    assert "elm" in run_command(session, "sbd -d /dev/sdb1 list", "ash")
 
 
 def test_cluster_commands_apply_to_all_nodes() -> None:
     session = bootstrap().fork()
-    assert "[elm]\nelm" in run(session, "ash", "crm cluster run 'uname -n'")
-    run(session, "ash", "echo a > /etc/note; crm cluster copy /etc/note; echo b > /etc/note")
-    assert "-a\n+b" in run(session, "ash", "crm cluster diff /etc/note")
-    assert "Name: fir" in run(session, "ash", "crm cluster rename fir && crm corosync reload && crm cluster status")
-    run(session, "ash", "crm cluster stop --all")
+    assert "[elm]\nelm" in run_command(session, "crm cluster run 'uname -n'", "ash")
+    run_command(session, "echo a > /etc/note; crm cluster copy /etc/note; echo b > /etc/note", "ash")
+    assert "-a\n+b" in run_command(session, "crm cluster diff /etc/note", "ash")
+    assert "Name: fir" in run_command(
+        session, "crm cluster rename fir && crm corosync reload && crm cluster status", "ash"
+    )
+    run_command(session, "crm cluster stop --all", "ash")
     assert not any(stack.corosync for stack in session.world.stacks.values())
-    run(session, "elm", "crm cluster start --all")
+    run_command(session, "crm cluster start --all", "elm")
     session.settle()
     assert list_nodes(session) == "Online: [ ash elm ]"
 
 
 def test_crash_test_triggers_restart_or_fencing() -> None:
     session = bootstrap().fork()
-    assert "is restarted" in run(session, "ash", "crm cluster crash_test --kill-pacemakerd")
+    assert "is restarted" in run_command(session, "crm cluster crash_test --kill-pacemakerd", "ash")
     session.settle()
-    assert '"ash" was successfully fenced by "elm"' in run(session, "elm", "crm cluster crash_test --fence-node ash")
+    assert '"ash" was successfully fenced by "elm"' in run_command(
+        session, "crm cluster crash_test --fence-node ash", "elm"
+    )
     session.settle()
     assert session.running()["admin-ip"] == ["elm"]
     boots = {node: session.world.machines[node].booted for node in NODES}
@@ -162,21 +163,23 @@ def test_crash_test_triggers_restart_or_fencing() -> None:
     session.settle()
     assert sum(session.world.machines[node].booted != boots[node] for node in NODES) == 1
     assert list_nodes(session) == "Online: [ ash elm ]"
-    assert "Require stonith enabled" in run(bootstrap("-u").fork(), "ash", "crm cluster crash_test --kill-sbd", 1)
+    assert "Require stonith enabled" in run_command(
+        bootstrap("-u").fork(), "crm cluster crash_test --kill-sbd", "ash", status=1
+    )
 
 
 def test_csync2_copies_changes_and_reports_conflicts() -> None:
     session = bootstrap().fork()
-    assert f"Updating {SBD} on elm" in run(session, "ash", f"echo '# one' >> {SBD}; csync2 -xv")
-    assert "Updating" not in run(session, "elm", f"grep one {SBD} && csync2 -xv")
-    run(session, "elm", f"echo '# theirs' >> {SBD}")
-    assert "also marked dirty" in run(session, "ash", f"echo '# ours' >> {SBD}; csync2 -x", 1)
-    run(session, "ash", f"csync2 -f {SBD}; csync2 -x")
-    assert run(session, "elm", f"tail -n 1 {SBD}") == "# ours\n"
+    assert f"Updating {SBD} on elm" in run_command(session, f"echo '# one' >> {SBD}; csync2 -xv", "ash")
+    assert "Updating" not in run_command(session, f"grep one {SBD} && csync2 -xv", "elm")
+    run_command(session, f"echo '# theirs' >> {SBD}", "elm")
+    assert "also marked dirty" in run_command(session, f"echo '# ours' >> {SBD}; csync2 -x", "ash", status=1)
+    run_command(session, f"csync2 -f {SBD}; csync2 -x", "ash")
+    assert run_command(session, f"tail -n 1 {SBD}", "elm") == "# ours\n"
 
 
 def test_stonith_lists_cluster_glue_plugins() -> None:
     session = install().fork()
-    plugins = run(session, "ash", "stonith -L").split()
+    plugins = run_command(session, "stonith -L", "ash").split()
     assert ("external/sbd" in plugins, "fence_sbd" in plugins) == (True, False)
-    assert "sbd_device" in run(session, "ash", "stonith -t external/sbd -n")
+    assert "sbd_device" in run_command(session, "stonith -t external/sbd -n", "ash")

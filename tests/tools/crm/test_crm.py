@@ -16,12 +16,12 @@ ANSI = re.compile(r"\x1b\[[0-9;]*m")
 
 
 @pytest.fixture
-def cluster() -> Session:
+def session() -> Session:
     return Session("tutorial", dialect="2.1")
 
 
 @pytest.fixture
-def old_cluster() -> Session:
+def legacy_session() -> Session:
     return Session("tutorial", dialect="1.1")
 
 
@@ -55,57 +55,57 @@ def recorded(step: str) -> tuple[int, str, str]:
         ("node online node1", "b2-online-node1"),
     ],
 )
-def test_output_matches_recorded_cluster(cluster, line, step):
-    cluster.run("node1", "crm node standby node1")  # The recordings were made with web on node2.
-    cluster.settle()
-    cluster.run("node1", "crm node online node1")
-    assert crm(cluster, line) == recorded(step)
+def test_output_matches_recorded_cluster(session, line, step):
+    session.run("node1", "crm node standby node1")  # The recordings were made with web on node2.
+    session.settle()
+    session.run("node1", "crm node online node1")
+    assert crm(session, line) == recorded(step)
 
 
-def test_erase_is_rejected_while_resources_run(cluster):
-    status, out, err = crm(cluster, "configure erase")
+def test_erase_is_rejected_while_resources_run(session):
+    status, out, err = crm(session, "configure erase")
     assert (status, err) == (1, "ERROR: CIB erase aborted (nothing was deleted)\n")
     assert out.splitlines() == [
         f"WARNING: resource {name} is running, can't delete it" for name in ("vip", "httpd", "ping")
     ]
-    assert "group web vip httpd" in crm(cluster, "configure show")[1]
+    assert "group web vip httpd" in crm(session, "configure show")[1]
 
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_erase_in_standby_matches_recorded_cluster(cluster):
+def test_erase_in_standby_matches_recorded_cluster(session):
     for node in ("node1", "node2"):
-        crm(cluster, f"node standby {node}")
-    cluster.settle()
-    assert crm(cluster, "configure erase") == recorded("n4-erase-in-standby")
-    shown = crm(cluster, "configure show")[1]
+        crm(session, f"node standby {node}")
+    session.settle()
+    assert crm(session, "configure erase") == recorded("n4-erase-in-standby")
+    shown = crm(session, "configure show")[1]
     assert shown == "".join(
         f"node {id_}: {name} \\\n\tattributes standby=on\n"
         for id_, name in ((3232235721, "node1"), (3232235722, "node2"))
     )
 
 
-def test_dialect_1_1_is_silent(old_cluster):
-    assert crm(old_cluster, "node standby node2") == (0, "", "")
-    assert crm(old_cluster, "node online node2") == (0, "", "")
-    assert crm(old_cluster, "resource unmove web") == (0, "", "")
-    assert crm(old_cluster, "resource clear web") == (1, "", "ERROR: resource.clear: No such command\n")
+def test_dialect_1_1_is_silent(legacy_session):
+    assert crm(legacy_session, "node standby node2") == (0, "", "")
+    assert crm(legacy_session, "node online node2") == (0, "", "")
+    assert crm(legacy_session, "resource unmove web") == (0, "", "")
+    assert crm(legacy_session, "resource clear web") == (1, "", "ERROR: resource.clear: No such command\n")
 
 
-def test_dialect_1_1_shows_crm_resource_output(old_cluster):
-    status, out, err = crm(old_cluster, "resource move web node2 force")
+def test_dialect_1_1_shows_crm_resource_output(legacy_session):
+    status, out, err = crm(legacy_session, "resource move web node2 force")
     assert status == 0
     assert (out + err).splitlines()[0] == (
         "WARNING: Creating rsc_location constraint 'cli-ban-web-on-node1' with a score of -INFINITY "
         "for resource web on node1."
     )
-    shown = crm(old_cluster, "configure show")[1]
+    shown = crm(legacy_session, "configure show")[1]
     assert "location cli-ban-web-on-node1 web role=Started -inf: node1\n" in shown
     assert "location cli-prefer-web web role=Started inf: node2\n" in shown
 
 
-def test_dialect_1_1_checks_default_timeouts(old_cluster):
-    _, out, err = crm(old_cluster, "configure primitive second ocf:heartbeat:apache")
+def test_dialect_1_1_checks_default_timeouts(legacy_session):
+    _, out, err = crm(legacy_session, "configure primitive second ocf:heartbeat:apache")
     assert (out, err.splitlines()) == (
         "",
         [
@@ -115,16 +115,16 @@ def test_dialect_1_1_checks_default_timeouts(old_cluster):
     )
 
 
-def test_command_names_can_be_abbreviated(cluster, old_cluster):
-    status, out, _ = crm(cluster, "conf sh web")
+def test_command_names_can_be_abbreviated(session, legacy_session):
+    status, out, _ = crm(session, "conf sh web")
     assert status == 0
     assert out.splitlines() == [
         'INFO: "conf" is accepted as "configure"',
         'INFO: "sh" is accepted as "show"',
         "group web vip httpd",
     ]
-    assert crm(old_cluster, "conf sh web") == (0, "group web vip httpd\n", "")
-    assert crm(cluster, "configure p") == (1, "", "ERROR: configure.p: No such command\n")
+    assert crm(legacy_session, "conf sh web") == (0, "group web vip httpd\n", "")
+    assert crm(session, "configure p") == (1, "", "ERROR: configure.p: No such command\n")
 
 
 @pytest.mark.parametrize(
@@ -141,24 +141,24 @@ def test_command_names_can_be_abbreviated(cluster, old_cluster):
         "configure load update /root/no-such-file",
     ],
 )
-def test_failed_command_changes_nothing(cluster, line):
-    before = crm(cluster, "configure show xml")
-    status, _, err = crm(cluster, line)
+def test_failed_command_changes_nothing(session, line):
+    before = crm(session, "configure show xml")
+    status, _, err = crm(session, line)
     assert status == 1
     assert "ERROR" in err
-    assert crm(cluster, "configure show xml") == before
+    assert crm(session, "configure show xml") == before
 
 
-def test_stdin_lines_are_committed_together(cluster):
+def test_stdin_lines_are_committed_together(session):
     text = "configure\\nprimitive a ocf:pacemaker:Dummy\\nprimitive b ocf:pacemaker:Dummy\\ngroup g a b\\n"
-    result = cluster.run("node1", f"printf '{text}commit\\nquit\\n' | crm")
+    result = session.run("node1", f"printf '{text}commit\\nquit\\n' | crm")
     assert result.exit == 0
-    assert "group g a b" in crm(cluster, "configure show")[1]
+    assert "group g a b" in crm(session, "configure show")[1]
 
 
-def test_configure_show_fails_without_cluster(cluster):
-    cluster.run("node1", "systemctl stop pacemaker")
-    status, out, err = crm(cluster, "configure show")
+def test_configure_show_fails_without_cluster(session):
+    session.run("node1", "systemctl stop pacemaker")
+    status, out, err = crm(session, "configure show")
     assert (status, out) == (1, "")
     assert err.splitlines() == [
         "ERROR: running cibadmin -Ql: Could not connect to the CIB: Transport endpoint is not connected",
@@ -168,8 +168,8 @@ def test_configure_show_fails_without_cluster(cluster):
     ]
 
 
-def test_unsupported_features_are_rejected(cluster):
-    status, _, err = crm(cluster, "report")
+def test_unsupported_features_are_rejected(session):
+    status, _, err = crm(session, "report")
     assert status == 3
     assert "not simulated by hasim" in err
 
@@ -182,15 +182,15 @@ def test_every_command_has_help():
             assert "Usage:" in format_command_help(level, command)
 
 
-def test_shadow_changes_apply_only_after_commit(cluster):
-    assert crm(cluster, "cib new try")[0] == 0
-    assert crm(cluster, "-c try configure property maintenance-mode=true")[0] == 0
-    assert "maintenance-mode" not in crm(cluster, "configure show")[1]
-    assert "maintenance-mode" in cluster.run("node1", "CIB_shadow=try crm configure show").stdout
-    assert crm(cluster, "cib list")[1].split() == ["try"]
-    assert crm(cluster, "cib commit try")[0] == 0
-    assert "maintenance-mode=true" in crm(cluster, "configure show")[1]
-    assert crm(cluster, "cib use nosuch")[2] == "ERROR: cib.use: nosuch: no such shadow CIB\n"
+def test_shadow_changes_apply_only_after_commit(session):
+    assert crm(session, "cib new try")[0] == 0
+    assert crm(session, "-c try configure property maintenance-mode=true")[0] == 0
+    assert "maintenance-mode" not in crm(session, "configure show")[1]
+    assert "maintenance-mode" in session.run("node1", "CIB_shadow=try crm configure show").stdout
+    assert crm(session, "cib list")[1].split() == ["try"]
+    assert crm(session, "cib commit try")[0] == 0
+    assert "maintenance-mode=true" in crm(session, "configure show")[1]
+    assert crm(session, "cib use nosuch")[2] == "ERROR: cib.use: nosuch: no such shadow CIB\n"
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
@@ -203,52 +203,52 @@ def test_empty_shadow_matches_dialect(dialect):
         assert shadow.root.get(name) == live.root.get(name)
 
 
-def test_transition_is_saved_in_shadow_directory(old_cluster):
-    old_cluster.run("node1", "export CIB_shadow_dir=/root")
-    old_cluster.run("node1", "killall -9 httpd")
-    old_cluster.settle()
-    assert crm(old_cluster, "history transition save 0 kept")[0] == 0
-    assert old_cluster.run("node1", "crm cib list").stdout.split() == ["kept"]
+def test_transition_is_saved_in_shadow_directory(legacy_session):
+    legacy_session.run("node1", "export CIB_shadow_dir=/root")
+    legacy_session.run("node1", "killall -9 httpd")
+    legacy_session.settle()
+    assert crm(legacy_session, "history transition save 0 kept")[0] == 0
+    assert legacy_session.run("node1", "crm cib list").stdout.split() == ["kept"]
 
 
-def test_cibstatus_does_not_change_cluster(cluster):
-    id_ = cluster.run("node1", "crm_node -l").stdout.split()[0]
-    result = cluster.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
+def test_cibstatus_does_not_change_cluster(session):
+    id_ = session.run("node1", "crm_node -l").stdout.split()[0]
+    result = session.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
     assert result.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
     assert "OFFLINE: [ node1 ]" in result.stdout
-    assert "Online: [ node1 node2 ]" in crm(cluster, "status")[1]
+    assert "Online: [ node1 node2 ]" in crm(session, "status")[1]
 
 
-def test_corosync_settings_are_read_and_written(cluster):
-    assert crm(cluster, "corosync get quorum.two_node")[1] == "1\n"
-    assert crm(cluster, "corosync set totem.token 5000")[0] == 0
-    assert crm(cluster, "corosync get totem.token")[1] == "5000\n"
-    assert crm(cluster, "corosync add-node 192.168.0.203 node3")[0] == 0
-    assert crm(cluster, "corosync get quorum.two_node")[1] == "0\n"
-    assert "\tnode {\n" in cluster.run("node1", "cat /etc/corosync/corosync.conf").stdout
+def test_corosync_settings_are_read_and_written(session):
+    assert crm(session, "corosync get quorum.two_node")[1] == "1\n"
+    assert crm(session, "corosync set totem.token 5000")[0] == 0
+    assert crm(session, "corosync get totem.token")[1] == "5000\n"
+    assert crm(session, "corosync add-node 192.168.0.203 node3")[0] == 0
+    assert crm(session, "corosync get quorum.two_node")[1] == "0\n"
+    assert "\tnode {\n" in session.run("node1", "cat /etc/corosync/corosync.conf").stdout
 
 
-def test_the_configuration_is_drawn_as_text(cluster):
-    assert crm(cluster, "configure graph dot /tmp/g.dot")[0] == 0
-    lines = cluster.run("node1", "cat /tmp/g.dot").stdout.splitlines()
+def test_the_configuration_is_drawn_as_text(session):
+    assert crm(session, "configure graph dot /tmp/g.dot")[0] == 0
+    lines = session.run("node1", "cat /tmp/g.dot").stdout.splitlines()
     assert lines[0] == "digraph G {"
     assert lines[-1] == "}"
     assert any(line.strip().startswith("node1 -> ") for line in lines)
 
 
-def test_member_meta_attribute_overrides_group_unless_forced(cluster):
+def test_member_meta_attribute_overrides_group_unless_forced(session):
     for name in ("vip", "httpd"):
-        crm(cluster, f"resource start {name}")
-    crm(cluster, "resource stop web")
-    cluster.settle()
-    assert cluster.running()["httpd"] == ["node1"]
-    status, out, _ = crm(cluster, "-F resource stop web")
-    cluster.settle()
-    assert (status, cluster.running()["httpd"]) == (0, [])
+        crm(session, f"resource start {name}")
+    crm(session, "resource stop web")
+    session.settle()
+    assert session.running()["httpd"] == ["node1"]
+    status, out, _ = crm(session, "-F resource stop web")
+    session.settle()
+    assert (status, session.running()["httpd"]) == (0, [])
     assert out.splitlines() == [
         f"INFO: Do you want to override 'target-role' for child resource {name}? [YES]" for name in ("vip", "httpd")
     ]
-    shown = crm(cluster, "configure show vip httpd web")[1]
+    shown = crm(session, "configure show vip httpd web")[1]
     assert shown.count("meta") == 1
     assert "meta target-role=Stopped" in shown
 

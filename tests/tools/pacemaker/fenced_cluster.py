@@ -14,7 +14,7 @@ location la apc 50: node1
 """
 
 
-def cluster(dialect: str = "2.1") -> Session:
+def create_fenced_cluster(dialect: str = "2.1") -> Session:
     """Return a settled two-node cluster with a power switch."""
     session = Session("two-servers", dialect=dialect, start="2026-11-23T02:00:00+00:00")
     session.write("node1", "/root/conf.crm", CONF)

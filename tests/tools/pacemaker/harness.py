@@ -159,7 +159,7 @@ class FakeLiveCluster(CibFile):
         return arrived
 
 
-def run(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int = NOW) -> ToolResult:
+def run_tool(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int = NOW) -> ToolResult:
     """Run a simulated program on a CIB."""
     name, *arguments = shlex.split(line)
     access = cib if isinstance(cib, CibFile) else CibFile(cib)
@@ -193,8 +193,8 @@ def compare_with_real(line: str, file: Path, *, cib_changes: bool = True) -> Non
     name, *arguments = shlex.split(line)
     before = file.read_text(encoding="utf-8")
     environment = {"CIB_file": str(file), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
-    real = oracle_cache.run([require_program(name), *arguments], [file], environment, timeout=30)
-    ours = run(line, before)
+    real = oracle_cache.run_cached_program([require_program(name), *arguments], [file], environment, timeout=30)
+    ours = run_tool(line, before)
     assert (_undated(ours.out).rstrip(), ours.status) == (_undated(real.stdout).rstrip(), real.returncode)
     if cib_changes:
         assert parse_xml(_undated(Cib(ours.cib).text())) == parse_xml(_undated(file.read_text(encoding="utf-8")))

@@ -8,7 +8,7 @@ import pytest
 
 from hasim import Session
 from hasim.cib import Dialect
-from tests.tools.pacemaker.harness import NOW, compare_with_real, run, tutorial_cib
+from tests.tools.pacemaker.harness import NOW, compare_with_real, run_tool, tutorial_cib
 
 SEQUENCES = {
     "options": [
@@ -85,7 +85,10 @@ def test_failcount_sums_operations_and_caps_at_infinity() -> None:
     attribute = 'name="fail-count-httpd#monitor_10000" value="2"'
     start = '<nvpair id="s" name="fail-count-httpd#start_0" value="INFINITY"/>'
     cib = tutorial_cib(failures=2, failed_at=NOW - 60).replace(f"{attribute}/>", f"{attribute}/>{start}")
-    assert run("crm_failcount -G -r httpd -N node1", cib).out == "scope=status  name=fail-count-httpd value=INFINITY\n"
+    assert (
+        run_tool("crm_failcount -G -r httpd -N node1", cib).out
+        == "scope=status  name=fail-count-httpd value=INFINITY\n"
+    )
 
 
 @pytest.mark.parametrize(
@@ -94,7 +97,7 @@ def test_failcount_sums_operations_and_caps_at_infinity() -> None:
 )
 def test_failcount_matches_whole_names_and_intervals(options: str, count: int) -> None:
     cib = tutorial_cib(failures=2, failed_at=NOW - 60)
-    assert run(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
+    assert run_tool(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
 
 
 def test_failcount_defaults_to_local_node() -> None:
@@ -105,5 +108,5 @@ def test_failcount_defaults_to_local_node() -> None:
 
 def test_missing_attribute_message_depends_on_dialect() -> None:
     text = "Error performing operation: No such device or address\n"
-    assert run("crm_attribute -n nix", tutorial_cib(), Dialect.V1_1).err == text
-    assert run("crm_attribute -n nix", tutorial_cib()).err == f"crm_attribute: {text}"
+    assert run_tool("crm_attribute -n nix", tutorial_cib(), Dialect.V1_1).err == text
+    assert run_tool("crm_attribute -n nix", tutorial_cib()).err == f"crm_attribute: {text}"

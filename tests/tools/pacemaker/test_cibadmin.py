@@ -8,7 +8,7 @@ import pytest
 
 from hasim.cib import parse_xml
 from hasim.cib.edits.elements import XPathError, select
-from tests.tools.pacemaker.harness import compare_with_real, run, tutorial_cib
+from tests.tools.pacemaker.harness import compare_with_real, run_tool, tutorial_cib
 
 DUMMY = '<primitive id="d" class="ocf" provider="pacemaker" type="Dummy"/>'
 NESTED = '<primitive id="d"><meta_attributes id="m"><nvpair id="n" name="a" value="b"/></meta_attributes></primitive>'
@@ -107,5 +107,5 @@ def test_numeric_xpath_selects_no_elements() -> None:
 
 def test_failed_change_leaves_cib_unchanged() -> None:
     line = """cibadmin -C -o constraints -X '<rsc_location id="l" rsc="nosuch" node="node1" score="1"/>'"""
-    ran = run(line, tutorial_cib())
+    ran = run_tool(line, tutorial_cib())
     assert (ran.status, ran.cib) == (78, parse_xml(tutorial_cib()))

@@ -7,15 +7,11 @@ import re
 import pytest
 
 from hasim.cib import Dialect
-from hasim.cluster import Simulation, World
-from hasim.tools.runtime.shell_runner import CommandResult, run_line
+from hasim.cluster import Simulation
+from hasim.tools.runtime.shell_runner import run_line
 from tests.support import require_shared
 from tests.support.clusters import after, fault, kill_daemon, servers
-
-
-def say(world: World, line: str, node: str = "node1") -> CommandResult:
-    """Run a command line on a node and return the result."""
-    return run_line(Simulation(world), node, line)
+from tests.support.commands import run_in_world
 
 
 def masked(text: str) -> list[str]:
@@ -28,7 +24,7 @@ def masked(text: str) -> list[str]:
 @pytest.mark.unpublished
 def test_quorumtool_with_two_nodes_matches_recording() -> None:
     recorded = require_shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
-    answer = say(servers(), "corosync-quorumtool -s")
+    answer = run_in_world(servers(), "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded)
     assert answer.exit == 0
 
@@ -41,17 +37,19 @@ def test_quorumtool_on_lone_node_matches_recording() -> None:
     )
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
     world = after(servers(), lambda sim: [step(sim) for step in off])
-    answer = say(world, "corosync-quorumtool -s")
+    answer = run_in_world(world, "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded.partition("\n[exit")[0])
     assert answer.exit == 2
 
 
 def test_quorumtool_prints_decimal_ring_id_in_dialect_1_1() -> None:
-    assert re.search(r"^Ring ID: +3232235721/\d+$", say(servers(Dialect.V1_1), "corosync-quorumtool").stdout, re.M)
+    assert re.search(
+        r"^Ring ID: +3232235721/\d+$", run_in_world(servers(Dialect.V1_1), "corosync-quorumtool").stdout, re.M
+    )
 
 
 def test_quorumtool_lists_members() -> None:
-    assert say(servers(), "corosync-quorumtool -l").stdout == (
+    assert run_in_world(servers(), "corosync-quorumtool -l").stdout == (
         "\nMembership information\n----------------------\n    Nodeid      Votes Name\n"
         "3232235721          1 node1 (local)\n3232235722          1 node2\n"
     )
@@ -59,13 +57,15 @@ def test_quorumtool_lists_members() -> None:
 
 def test_tools_report_missing_corosync() -> None:
     world = after(servers(), kill_daemon("node1", "corosync"))
-    assert say(world, "corosync-quorumtool -s").exit == 1
-    assert say(world, "corosync-cfgtool -s").stderr == "Could not initialize corosync configuration API error 2\n"
-    assert say(world, "corosync-cmapctl").stderr == "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n"
+    assert run_in_world(world, "corosync-quorumtool -s").exit == 1
+    assert (
+        run_in_world(world, "corosync-cfgtool -s").stderr == "Could not initialize corosync configuration API error 2\n"
+    )
+    assert run_in_world(world, "corosync-cmapctl").stderr == "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n"
 
 
 def test_cfgtool_prints_ring_status_in_dialect_1_1() -> None:
-    assert say(servers(Dialect.V1_1), "corosync-cfgtool -s").stdout == (
+    assert run_in_world(servers(Dialect.V1_1), "corosync-cfgtool -s").stdout == (
         "Printing ring status.\nLocal node ID 3232235721\nRING ID 0\n"
         "\tid\t= 192.168.0.201\n\tstatus\t= ring 0 active with no faults\n"
     )
@@ -77,27 +77,27 @@ def test_cfgtool_lists_nodes_without_knet() -> None:
     link = "LINK ID 0 \n\taddr\t= 192.168.0.202\n"
     lines = "\tstatus:\n\t\tnodeid: 3232235721:\tlocalhost\n\t\tnodeid: 3232235722:\t"
     complete, alone = servers(), after(servers(), fault("power-off", node="node2"))
-    assert say(complete, "corosync-cfgtool -s").stdout == head + link + lines + "connected\n"
-    assert say(alone, "corosync-cfgtool -s").stdout == head + link + lines + "disconnected\n"
-    assert say(complete, "corosync-cfgtool -b -s").stdout == head + link + "\tstatus\t= n3\n"
+    assert run_in_world(complete, "corosync-cfgtool -s").stdout == head + link + lines + "connected\n"
+    assert run_in_world(alone, "corosync-cfgtool -s").stdout == head + link + lines + "disconnected\n"
+    assert run_in_world(complete, "corosync-cfgtool -b -s").stdout == head + link + "\tstatus\t= n3\n"
     shown = "nodeid: 3232235722 reachable\n   LINK: 0  (192.168.0.202) enabled connected mtu: 1410\n\n"
-    assert say(complete, "corosync-cfgtool -n").stdout == head + shown
-    assert say(alone, "corosync-cfgtool -n").stdout == head
-    assert say(complete, "corosync-cmapctl -g nodelist.local_node_pos", "node2").stdout.endswith("= 1\n")
+    assert run_in_world(complete, "corosync-cfgtool -n").stdout == head + shown
+    assert run_in_world(alone, "corosync-cfgtool -n").stdout == head
+    assert run_in_world(complete, "corosync-cmapctl -g nodelist.local_node_pos", "node2").stdout.endswith("= 1\n")
 
 
 def test_cmapctl_shows_join_count_and_member_status() -> None:
     world = after(servers(), fault("power-off", node="node2"))
-    lines = say(world, "corosync-cmapctl | grep members.3232235722").stdout.splitlines()
+    lines = run_in_world(world, "corosync-cmapctl | grep members.3232235722").stdout.splitlines()
     assert "runtime.members.3232235722.status (str) = left" in lines
     world = after(world, fault("power-on", node="node2"))
-    lines = say(world, "corosync-cmapctl | grep members.3232235722").stdout.splitlines()
+    lines = run_in_world(world, "corosync-cmapctl | grep members.3232235722").stdout.splitlines()
     assert "runtime.members.3232235722.status (str) = joined" in lines
     assert "runtime.members.3232235722.join_count (u32) = 2" in lines
 
 
 def test_cmapctl_shows_configuration() -> None:
-    assert say(servers(), "corosync-cmapctl -g totem.token").stdout == "totem.token (u32) = 1000\n"
+    assert run_in_world(servers(), "corosync-cmapctl -g totem.token").stdout == "totem.token (u32) = 1000\n"
 
 
 def test_keygen_writes_key_with_mode_0400() -> None:

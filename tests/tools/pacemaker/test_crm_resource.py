@@ -11,7 +11,7 @@ from hasim.cib import Cib, Dialect
 from hasim.core.scheduler.model import Node
 from hasim.tools.common.hash_order import sort_in_hash_order
 from hasim.tools.pacemaker.crm_resource.program import find_active_nodes
-from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
+from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run_tool, tutorial_cib
 
 SEQUENCES = {
     "locate": ["-W -r httpd", "-W -r web", "-W -r clone_ping", "-W -r ping", "-W -r ping:0", "-W -r nosuch", "-W"],
@@ -126,22 +126,22 @@ WARNING = (
 
 def test_forced_move_warning_stream_depends_on_dialect() -> None:
     """1.1 writes the warning to standard error, later releases to standard output."""
-    old = run("crm_resource -M -r web -N node2 -f", tutorial_cib(), Dialect.V1_1)
-    new = run("crm_resource -M -r web -N node2 -f", tutorial_cib())
+    old = run_tool("crm_resource -M -r web -N node2 -f", tutorial_cib(), Dialect.V1_1)
+    new = run_tool("crm_resource -M -r web -N node2 -f", tutorial_cib())
     assert (old.out, old.err, new.out, new.err) == ("", WARNING, WARNING, "")
 
 
 def test_promoted_role_name_depends_on_dialect() -> None:
     roles = {}
     for dialect in Dialect:
-        after = run("crm_resource -B -r web -N node2 --promoted", tutorial_cib(), dialect).cib
+        after = run_tool("crm_resource -B -r web -N node2 --promoted", tutorial_cib(), dialect).cib
         roles[dialect] = [element.get("role") for element in after.walk() if element.tag == "rsc_location"]
     assert roles == {Dialect.V1_1: ["Master"], Dialect.V2_1: ["Promoted"], Dialect.V3_0: ["Promoted"]}
 
 
 def test_cleanup_deletes_history_only_for_failed_resources() -> None:
     live = FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60))
-    ran = run("crm_resource -C -r httpd -N node1", live)
+    ran = run_tool("crm_resource -C -r httpd -N node1", live)
     assert ran.out == (
         "Cleaned up vip on node1\nCleaned up httpd on node1\n"
         "Waiting for 1 reply from the controller\n... got reply (done)\n"
@@ -150,12 +150,12 @@ def test_cleanup_deletes_history_only_for_failed_resources() -> None:
 
 
 def test_cleanup_of_healthy_resource_waits_for_no_replies() -> None:
-    ran = run("crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib()))
+    ran = run_tool("crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib()))
     assert ran.out == "Cleaned up vip on node1\nCleaned up httpd on node1\n"
 
 
 def test_cleanup_in_1_1_counts_controller_hello_as_reply() -> None:
-    ran = run(
+    ran = run_tool(
         "crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60)), Dialect.V1_1
     )
     assert (ran.out, ran.err) == (
@@ -165,13 +165,13 @@ def test_cleanup_in_1_1_counts_controller_hello_as_reply() -> None:
 
 
 def test_refresh_covers_all_resources_and_prints_each_reply() -> None:
-    ran = run("crm_resource -R -r web -N node1", FakeLiveCluster(tutorial_cib()))
+    ran = run_tool("crm_resource -R -r web -N node1", FakeLiveCluster(tutorial_cib()))
     replies = "Waiting for 2 replies from the controller\n... got reply\n... got reply (done)\n"
     assert ran.out == f"Cleaned up vip on node1\nCleaned up httpd on node1\n{replies}"
 
 
 def test_missing_reply_times_out_after_60_seconds() -> None:
-    ran = run("crm_resource -R -r vip -N node1 -f", FakeLiveCluster(tutorial_cib(), delay=1e9))
+    ran = run_tool("crm_resource -R -r vip -N node1 -f", FakeLiveCluster(tutorial_cib(), delay=1e9))
     assert (ran.err, ran.status) == ("No messages received in 60 seconds\n", 1)
 
 
@@ -200,6 +200,6 @@ def test_find_active_nodes_returns_node_names() -> None:
 def test_move_removes_only_ban_on_target() -> None:
     cluster = FakeLiveCluster(tutorial_cib())
     for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
-        assert run(f"crm_resource -r web {options}", cluster).status == 0
+        assert run_tool(f"crm_resource -r web {options}", cluster).status == 0
     ids = {constraint.id for constraint in cluster.query().constraints.children if constraint.id.startswith("cli-")}
     assert ids == {"cli-ban-web-on-node1", "cli-prefer-web"}

@@ -32,7 +32,7 @@ def options(**values: str) -> str:
     )
 
 
-def run(text: str, *arguments: str) -> tuple[int, str, str]:
+def run_crm_verify(text: str, *arguments: str) -> tuple[int, str, str]:
     out: list[str] = []
     err: list[str] = []
     context = ProgramContext(
@@ -74,15 +74,15 @@ CASES = {
 def test_output_matches_real_crm_verify(name, arguments):
     program = require_program("crm_verify")
     done = subprocess.run([program, *arguments], input=CASES[name], capture_output=True, text=True, check=False)
-    assert run(CASES[name], *arguments) == (done.returncode, done.stdout, done.stderr)
+    assert run_crm_verify(CASES[name], *arguments) == (done.returncode, done.stdout, done.stderr)
 
 
 def test_valid_configuration_prints_nothing():
-    assert run(CASES["valid"], "-L") == (0, "", "")
+    assert run_crm_verify(CASES["valid"], "-L") == (0, "", "")
 
 
 def test_non_cib_input_is_rejected():
-    status, _, err = run(CASES["valid"], "-X", "<foo/>")
+    status, _, err = run_crm_verify(CASES["valid"], "-X", "<foo/>")
     assert status == 76
     assert err.startswith("crm_verify: This tool can only check complete configurations")
 

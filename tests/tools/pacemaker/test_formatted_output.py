@@ -11,7 +11,7 @@ import pytest
 
 from hasim import Session
 from tests.support import require_program
-from tests.tools.pacemaker.fenced_cluster import cluster
+from tests.tools.pacemaker.fenced_cluster import create_fenced_cluster
 
 SCHEMA = Path("/usr/share/pacemaker/api/api-result-2.25.rng")
 CHECKER = """\
@@ -55,7 +55,7 @@ def documents(session: Session, *lines: str) -> list[str]:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (cluster, FENCING)])
+@pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (create_fenced_cluster, FENCING)])
 def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
     """crmadmin -N is exempt, because the real tool violates the schema too."""
     errors = faults(documents(make(), *lines))
@@ -63,7 +63,7 @@ def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple
 
 
 def test_fencing_history_xml_lists_events_and_devices() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     session.run("node1", "stonith_admin -B node2")
     past, last, devices = documents(session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L")
     assert 'target="node2"' in past

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from hasim.session import Session
-from tests.tools.pacemaker.fenced_cluster import cluster
+from tests.tools.pacemaker.fenced_cluster import create_fenced_cluster
 
 
 def test_stonith_admin_lists_and_queries_devices() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     for node in ("node1", "node2"):
         assert session.run(node, "stonith_admin -L").stdout == "apc\n1 fence device found\n"
     assert session.run("node1", "stonith_admin -l node2").stdout == "apc\n1 fence device found\n"
@@ -20,7 +20,7 @@ def test_stonith_admin_lists_and_queries_devices() -> None:
 
 
 def test_fencing_history_is_listed_and_cleaned_up() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     assert session.run("node1", "stonith_admin -H '*'").stdout == "0 events found\n"
     assert session.run("node1", "stonith_admin -h node2").stdout == "Node node2 has never been fenced\n"
     unknown = session.run("node1", "stonith_admin -B nodeX -t 5")
@@ -50,7 +50,7 @@ def section(screen: str, title: str) -> list[str]:
 
 
 def test_crm_mon_shows_pending_fencing_and_history() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     session.fault("power-off", node="node2")
     session.wait(4)
     screen = session.run("node1", "crm_mon -1").stdout
@@ -69,7 +69,7 @@ def test_crm_mon_shows_pending_fencing_and_history() -> None:
 
 
 def test_failed_fencing_can_be_confirmed_manually() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     session.fault("host-down", host="192.168.0.250")
     session.fault("power-off", node="node2")
     session.settle()
@@ -88,7 +88,7 @@ def test_failed_fencing_can_be_confirmed_manually() -> None:
 
 
 def test_node_can_request_own_fencing() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     result = session.run("node1", "stonith_admin -B node1")
     assert result.exit == 255
     session.settle()
@@ -98,7 +98,7 @@ def test_node_can_request_own_fencing() -> None:
 
 
 def test_crm_node_fence_reboots_node() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     result = session.run("node1", "crm -F node fence node2")
     assert (result.stdout, result.stderr, result.exit) == ("", "", 0)
     session.settle()
@@ -106,7 +106,7 @@ def test_crm_node_fence_reboots_node() -> None:
 
 
 def test_fencing_history_uses_legacy_format_in_1_1() -> None:
-    session = cluster("1.1")
+    session = create_fenced_cluster("1.1")
     session.fault("power-off", node="node2")
     session.settle()
     screen = session.run("node1", "crm_mon -1m").stdout
@@ -116,7 +116,7 @@ def test_fencing_history_uses_legacy_format_in_1_1() -> None:
 def test_stonith_admin_fails_without_cluster() -> None:
     session = Session("bare")
     assert session.run("node1", "stonith_admin -L").exit == 127
-    session = cluster()
+    session = create_fenced_cluster()
     session.run("node1", "systemctl stop pacemaker")
     result = session.run("node1", "stonith_admin -L")
     assert (result.stderr, result.exit) == (
@@ -128,14 +128,14 @@ def test_stonith_admin_fails_without_cluster() -> None:
 
 
 def test_unreachable_device_and_fencer_crash_are_listed_as_failures() -> None:
-    session = cluster()
+    session = create_fenced_cluster()
     session.fault("host-down", host="192.168.0.250")
     session.wait(70)
     session.settle()
     failures = section(session.run("node1", "crm_mon -1").stdout, "Failed Resource Actions:")
     assert len(failures) == 2
     assert all(text.startswith("  * apc start on node") and " returned 'error' at " in text for text in failures)
-    session = cluster()
+    session = create_fenced_cluster()
     session.run("node1", "kill -9 $(pidof pacemaker-fenced)")
     session.settle()
     screen = session.run("node1", "crm_mon -1").stdout

@@ -24,7 +24,7 @@ def real(folder: Path, line: str) -> ToolOutcome:
     file = folder / "cib.xml"
     require_program(name)
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
-    done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
+    done = oracle_cache.run_cached_program([name, *arguments], [folder], environment, folder=folder)
     return ToolOutcome(
         done.returncode,
         normalize_output(done.stdout),

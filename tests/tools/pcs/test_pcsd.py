@@ -8,6 +8,7 @@ import pytest
 
 from hasim import Session
 from hasim.replay.terminal import Terminal
+from tests.support.commands import run_command
 
 NODES = ("ash", "elm", "oak")
 AUTH = "pcs host auth ash elm -u hacluster -p acorn"
@@ -15,18 +16,11 @@ SETUP = "pcs cluster setup grove ash elm --start --enable"
 ADD_DEVICE = "pcs quorum device add model net host=oak algorithm=ffsplit"
 
 
-def run(session: Session, line: str, node: str = "ash", status: int = 0) -> str:
-    """Run a command, check its exit status and return both of its streams."""
-    result = session.run(node, line)
-    assert result.exit == status, f"{line}: {result.stdout}{result.stderr}"
-    return result.stdout + result.stderr
-
-
 def prepare(session: Session, nodes: Sequence[str] = NODES) -> Session:
     for node in nodes:
         session.run(node, "systemctl disable --now firewalld; dnf config-manager --set-enabled highavailability")
-        run(session, "dnf install -y pcs pacemaker corosync-qdevice corosync-qnetd", node)
-        run(session, "echo acorn | passwd --stdin hacluster && systemctl enable --now pcsd", node)
+        run_command(session, "dnf install -y pcs pacemaker corosync-qdevice corosync-qnetd", node)
+        run_command(session, "echo acorn | passwd --stdin hacluster && systemctl enable --now pcsd", node)
     return session
 
 
@@ -41,16 +35,16 @@ def servers() -> Session:
 
 
 @pytest.fixture
-def cluster(servers: Session) -> Session:
-    run(servers, f"{AUTH} && {SETUP} --wait")
+def pcs_cluster(servers: Session) -> Session:
+    run_command(servers, f"{AUTH} && {SETUP} --wait")
     return servers
 
 
 @pytest.fixture
-def arbitrated(cluster: Session) -> Session:
-    run(cluster, "pcs qdevice setup model net --enable --start", "oak")
-    run(cluster, f"pcs host auth oak -u hacluster -p acorn && {ADD_DEVICE}")
-    return cluster
+def arbitrated(pcs_cluster: Session) -> Session:
+    run_command(pcs_cluster, "pcs qdevice setup model net --enable --start", "oak")
+    run_command(pcs_cluster, f"pcs host auth oak -u hacluster -p acorn && {ADD_DEVICE}")
+    return pcs_cluster
 
 
 @pytest.mark.parametrize(
@@ -63,22 +57,22 @@ def arbitrated(cluster: Session) -> Session:
     ],
 )
 def test_authentication_fails_with_bad_password_or_connection(servers: Session, mistake: str, message: str) -> None:
-    run(servers, mistake, "elm")
-    assert run(servers, AUTH, status=1).splitlines() == ["ash: Authorized", message]
-    assert "Host 'elm' is not known to pcs" in run(servers, SETUP, status=1)
+    run_command(servers, mistake, "elm")
+    assert run_command(servers, AUTH, status=1).splitlines() == ["ash: Authorized", message]
+    assert "Host 'elm' is not known to pcs" in run_command(servers, SETUP, status=1)
 
 
 @pytest.mark.parametrize("rule", ["--add-service=high-availability", "--add-port=2224/tcp"])
 def test_authentication_succeeds_with_firewall_rule(servers: Session, rule: str) -> None:
-    run(servers, f"systemctl start firewalld && firewall-cmd {rule}", "elm")
-    assert "elm: Authorized" in run(servers, AUTH)
+    run_command(servers, f"systemctl start firewalld && firewall-cmd {rule}", "elm")
+    assert "elm: Authorized" in run_command(servers, AUTH)
 
 
 def test_credentials_are_read_from_stdin(servers: Session) -> None:
-    assert "a cell cannot answer prompts" in run(servers, "pcs host auth ash elm")
-    assert run(servers, r"printf 'hacluster\nacorn\n' | pcs host auth oak") == "oak: Authorized\n"
-    run(servers, r"printf 'hacluster\nwrong\n' | pcs host auth oak", status=1)
-    assert run(servers, "pcs client local-auth -u hacluster -p acorn") == "localhost: Authorized\n"
+    assert "a cell cannot answer prompts" in run_command(servers, "pcs host auth ash elm")
+    assert run_command(servers, r"printf 'hacluster\nacorn\n' | pcs host auth oak") == "oak: Authorized\n"
+    run_command(servers, r"printf 'hacluster\nwrong\n' | pcs host auth oak", status=1)
+    assert run_command(servers, "pcs client local-auth -u hacluster -p acorn") == "localhost: Authorized\n"
 
 
 @pytest.mark.parametrize(("typed", "answer"), [("acorn", "elm: Authorized"), ("walnut", "password is incorrect")])
@@ -87,53 +81,55 @@ def test_passwords_are_prompted_in_terminal(servers: Session, typed: str, answer
     terminal.submit(f"pcs host auth elm\nhacluster\n{typed}")
     assert answer in terminal.text
     terminal.submit(f"passwd hacluster\n{typed}\n{typed}")
-    run(servers, "pcs host auth ash -u hacluster -p acorn", status=int(typed != "acorn"))
+    run_command(servers, "pcs host auth ash -u hacluster -p acorn", status=int(typed != "acorn"))
 
 
 def test_setup_uses_authenticated_address(servers: Session) -> None:
     address = servers.world.network.addresses["elm"]
-    run(servers, f"pcs host auth ash elm addr={address} -u hacluster -p acorn && {SETUP} --wait")
-    assert f"ring0_addr: {address}" in run(servers, "cat /etc/corosync/corosync.conf")
+    run_command(servers, f"pcs host auth ash elm addr={address} -u hacluster -p acorn && {SETUP} --wait")
+    assert f"ring0_addr: {address}" in run_command(servers, "cat /etc/corosync/corosync.conf")
     assert count_votes(servers) == 2
 
 
 def test_setup_validates_and_applies_transport_options(servers: Session) -> None:
-    run(servers, AUTH)
-    assert "not a valid link_mode value" in run(servers, f"{SETUP} transport knet link_mode=fast", status=1)
-    run(servers, f"{SETUP} transport knet link_mode=passive crypto cipher=aes128")
-    text = run(servers, "pcs cluster config", "elm")
+    run_command(servers, AUTH)
+    assert "not a valid link_mode value" in run_command(servers, f"{SETUP} transport knet link_mode=fast", status=1)
+    run_command(servers, f"{SETUP} transport knet link_mode=passive crypto cipher=aes128")
+    text = run_command(servers, "pcs cluster config", "elm")
     assert "Transport Options:\n  link_mode: passive\nCrypto Options:\n  cipher: aes128\n  hash: sha256\n" in text
 
 
-def test_remote_commands_require_pcsd_but_not_ssh(cluster: Session) -> None:
-    run(cluster, "systemctl stop sshd")
-    assert "ash: Cluster Enabled" in run(cluster, "pcs cluster enable --all", "elm")
-    run(cluster, "systemctl stop pcsd")
-    assert "pcsd: inactive/enabled" in run(cluster, "pcs status")
-    assert "  ash: Offline\n  elm: Online" in run(cluster, "pcs cluster status", "elm")
-    assert "check if pcsd is running there" in run(cluster, "pcs cluster stop ash", "elm", status=1)
-    run(cluster, "pcs cluster stop")
+def test_remote_commands_require_pcsd_but_not_ssh(pcs_cluster: Session) -> None:
+    run_command(pcs_cluster, "systemctl stop sshd")
+    assert "ash: Cluster Enabled" in run_command(pcs_cluster, "pcs cluster enable --all", "elm")
+    run_command(pcs_cluster, "systemctl stop pcsd")
+    assert "pcsd: inactive/enabled" in run_command(pcs_cluster, "pcs status")
+    assert "  ash: Offline\n  elm: Online" in run_command(pcs_cluster, "pcs cluster status", "elm")
+    assert "check if pcsd is running there" in run_command(pcs_cluster, "pcs cluster stop ash", "elm", status=1)
+    run_command(pcs_cluster, "pcs cluster stop")
 
 
 @pytest.mark.parametrize("line", ["pcs host deauth elm", "ssh elm pcs pcsd deauth"])
-def test_deauth_requires_new_authentication(cluster: Session, line: str) -> None:
-    run(cluster, line)
-    assert "elm: Unable to authenticate" in run(cluster, "pcs pcsd status", status=2)
-    assert "Nodes to authorize: elm" in run(cluster, "pcs cluster auth -u hacluster -p acorn")
-    run(cluster, "pcs pcsd status")
+def test_deauth_requires_new_authentication(pcs_cluster: Session, line: str) -> None:
+    run_command(pcs_cluster, line)
+    assert "elm: Unable to authenticate" in run_command(pcs_cluster, "pcs pcsd status", status=2)
+    assert "Nodes to authorize: elm" in run_command(pcs_cluster, "pcs cluster auth -u hacluster -p acorn")
+    run_command(pcs_cluster, "pcs pcsd status")
 
 
-def test_node_add_requires_authentication(cluster: Session) -> None:
-    assert "Host 'oak' is not known to pcs" in run(cluster, "pcs cluster node add oak --start", status=1)
-    run(cluster, "pcs host auth oak -u hacluster -p acorn && pcs cluster node add oak --start --enable")
-    assert count_votes(cluster, "oak") == 3
+def test_node_add_requires_authentication(pcs_cluster: Session) -> None:
+    assert "Host 'oak' is not known to pcs" in run_command(pcs_cluster, "pcs cluster node add oak --start", status=1)
+    run_command(pcs_cluster, "pcs host auth oak -u hacluster -p acorn && pcs cluster node add oak --start --enable")
+    assert count_votes(pcs_cluster, "oak") == 3
     for node in NODES:
-        run(cluster, "pcs pcsd status", node)
+        run_command(pcs_cluster, "pcs pcsd status", node)
 
 
 @pytest.mark.parametrize(("os", "is_sticky"), [("el7", False), ("el9", True), ("el10", True), (None, False)])
 def test_default_stickiness_depends_on_os(os: str | None, is_sticky: bool) -> None:
-    assert ('"build-resource-stickiness"' in run(Session("two-servers", os=os), "cibadmin -Q", "node1")) is is_sticky
+    assert (
+        '"build-resource-stickiness"' in run_command(Session("two-servers", os=os), "cibadmin -Q", "node1")
+    ) is is_sticky
 
 
 @pytest.mark.parametrize(
@@ -147,54 +143,56 @@ def test_default_stickiness_depends_on_os(os: str | None, is_sticky: bool) -> No
 )
 def test_device_vote_is_lost_and_restored(arbitrated: Session, node: str, failure: str, repair: str) -> None:
     assert count_votes(arbitrated) == 3
-    run(arbitrated, failure, node)
+    run_command(arbitrated, failure, node)
     assert count_votes(arbitrated) == 2
-    run(arbitrated, repair, node)
+    run_command(arbitrated, repair, node)
     assert count_votes(arbitrated) == 3
 
 
 def test_device_vote_is_lost_while_qnetd_host_is_off(arbitrated: Session) -> None:
     arbitrated.power("oak", on=False)
     assert count_votes(arbitrated) == 2
-    assert "State:\t\t\tConnect failed" in run(arbitrated, "pcs quorum device status")
+    assert "State:\t\t\tConnect failed" in run_command(arbitrated, "pcs quorum device status")
     arbitrated.power("oak", on=True)
     assert count_votes(arbitrated) == 3
 
 
 def test_device_breaks_tie_after_restart(arbitrated: Session) -> None:
-    run(arbitrated, "pcs cluster stop --all && pcs cluster start --all --wait")
+    run_command(arbitrated, "pcs cluster stop --all && pcs cluster start --all --wait")
     arbitrated.fault("cut", between=["ash", "elm"])
     assert [count_votes(arbitrated, node) for node in ("ash", "elm")] == [2, 1]
-    assert "NACK" in run(arbitrated, "corosync-qnetd-tool -lv", "oak")
+    assert "NACK" in run_command(arbitrated, "corosync-qnetd-tool -lv", "oak")
     arbitrated.power("ash", on=False)
     assert count_votes(arbitrated, "elm") == 2
 
 
 def test_quorum_device_can_be_updated_and_removed(arbitrated: Session) -> None:
-    assert "currently being used by cluster(s): 'grove'" in run(arbitrated, "pcs qdevice stop net", "oak", status=1)
-    assert "already defined" in run(arbitrated, ADD_DEVICE, status=1)
-    assert "not simulated by hasim" in run(arbitrated, "pcs quorum device update heuristics mode=on", status=3)
-    assert "  votes: 1\n  Model: net\n    algorithm: ffsplit\n" in run(arbitrated, "pcs quorum config")
-    run(arbitrated, "pcs quorum device update model algorithm=lms")
-    assert "Algorithm:\t\tLMS" in run(arbitrated, "pcs qdevice status net", "oak")
+    assert "currently being used by cluster(s): 'grove'" in run_command(
+        arbitrated, "pcs qdevice stop net", "oak", status=1
+    )
+    assert "already defined" in run_command(arbitrated, ADD_DEVICE, status=1)
+    assert "not simulated by hasim" in run_command(arbitrated, "pcs quorum device update heuristics mode=on", status=3)
+    assert "  votes: 1\n  Model: net\n    algorithm: ffsplit\n" in run_command(arbitrated, "pcs quorum config")
+    run_command(arbitrated, "pcs quorum device update model algorithm=lms")
+    assert "Algorithm:\t\tLMS" in run_command(arbitrated, "pcs qdevice status net", "oak")
     assert count_votes(arbitrated) == 3
-    run(arbitrated, "pcs quorum device remove")
-    assert "2Node Quorate" in run(arbitrated, "pcs quorum status", "elm")
-    assert "Can't connect to QDevice socket" in run(arbitrated, "pcs quorum device status", status=1)
-    run(arbitrated, "pcs qdevice destroy net", "oak")
-    assert "not been initialized" in run(arbitrated, "pcs qdevice start net", "oak", status=1)
+    run_command(arbitrated, "pcs quorum device remove")
+    assert "2Node Quorate" in run_command(arbitrated, "pcs quorum status", "elm")
+    assert "Can't connect to QDevice socket" in run_command(arbitrated, "pcs quorum device status", status=1)
+    run_command(arbitrated, "pcs qdevice destroy net", "oak")
+    assert "not been initialized" in run_command(arbitrated, "pcs qdevice start net", "oak", status=1)
 
 
-def test_device_add_requires_prepared_host(cluster: Session) -> None:
-    assert "Unable to authenticate to oak" in run(cluster, ADD_DEVICE, status=1)
-    run(cluster, "pcs host auth oak -u hacluster -p acorn")
-    assert "not been initialized" in run(cluster, ADD_DEVICE, status=1)
-    assert "Device" not in run(cluster, "pcs quorum config")
+def test_device_add_requires_prepared_host(pcs_cluster: Session) -> None:
+    assert "Unable to authenticate to oak" in run_command(pcs_cluster, ADD_DEVICE, status=1)
+    run_command(pcs_cluster, "pcs host auth oak -u hacluster -p acorn")
+    assert "not been initialized" in run_command(pcs_cluster, ADD_DEVICE, status=1)
+    assert "Device" not in run_command(pcs_cluster, "pcs quorum config")
 
 
 def test_external_qnetd_host_needs_no_preparation() -> None:
     session = Session("two-servers")
-    run(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1")
+    run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1")
     assert count_votes(session, "node2") == 3
 
 
@@ -202,13 +200,13 @@ def test_external_qnetd_host_needs_no_preparation() -> None:
 def test_setup_on_ubuntu_must_replace_default_cluster(first: str, option: str) -> None:
     session = Session("bare", os="ubuntu", nodes=NODES)
     for node in NODES:
-        run(session, "apt update && apt install -y pacemaker pcs && echo hacluster:acorn | chpasswd", node)
-    run(session, AUTH)
-    assert "seems to be in a cluster already" in run(session, SETUP, status=1)
+        run_command(session, "apt update && apt install -y pacemaker pcs && echo hacluster:acorn | chpasswd", node)
+    run_command(session, AUTH)
+    assert "seems to be in a cluster already" in run_command(session, SETUP, status=1)
     for node in NODES[:2]:
-        run(session, f"{first} && apt install -y corosync-qdevice", node)
-    run(session, f"{SETUP}{option} --wait")
-    assert "node1" not in run(session, "pcs status")
-    run(session, "apt install -y corosync-qnetd", "oak")
-    run(session, f"pcs host auth oak -u hacluster -p acorn && {ADD_DEVICE}")
+        run_command(session, f"{first} && apt install -y corosync-qdevice", node)
+    run_command(session, f"{SETUP}{option} --wait")
+    assert "node1" not in run_command(session, "pcs status")
+    run_command(session, "apt install -y corosync-qnetd", "oak")
+    run_command(session, f"pcs host auth oak -u hacluster -p acorn && {ADD_DEVICE}")
     assert count_votes(session) == 3

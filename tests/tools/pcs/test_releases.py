@@ -15,6 +15,7 @@ from hasim.cib import Cib
 from hasim.importers.config import parse_config
 from hasim.tools.completion import NodeCompletionSource, complete
 from hasim.tools.equivalents import is_equivalent_config
+from tests.support.commands import run_until_settled
 
 DUMMY, STATEFUL = "ocf:pacemaker:Dummy --no-default-ops", "ocf:pacemaker:Stateful --no-default-ops"
 COMMON = (
@@ -43,19 +44,11 @@ SCRIPTS = {
 }
 
 
-def run(session: Session, line: str) -> str:
-    """Run a command that must succeed, let the cluster settle, and return the standard output."""
-    result = session.run("node1", line)
-    assert result.exit == 0, (line, result.stderr)
-    session.settle()
-    return result.stdout
-
-
 @cache
 def _build_cluster(dialect: str) -> Session:
     session = Session("two-servers", dialect=dialect)
     for line in SCRIPTS[dialect]:
-        run(session, line)
+        run_until_settled(session, line)
     return session
 
 
@@ -65,7 +58,7 @@ def fork(dialect: str) -> Session:
 
 @pytest.mark.parametrize(("dialect", "version"), [("1.1", "0.9.168"), ("2.1", "0.11.5"), ("3.0", "0.12.0")])
 def test_version_depends_on_dialect(dialect: str, version: str) -> None:
-    assert run(fork(dialect), "pcs --version") == f"{version}\n"
+    assert run_until_settled(fork(dialect), "pcs --version") == f"{version}\n"
 
 
 @pytest.mark.parametrize(
@@ -98,10 +91,10 @@ def test_version_depends_on_dialect(dialect: str, version: str) -> None:
 )
 def test_syntax_of_other_releases_fails(dialect: str, line: str, message: str) -> None:
     session = fork(dialect)
-    before = run(session, "cibadmin -Q -o configuration")
+    before = run_until_settled(session, "cibadmin -Q -o configuration")
     result = session.run("node1", f"pcs {line}")
     assert (result.exit, message in result.stderr) == (1, True), result.stderr
-    assert run(session, "cibadmin -Q -o configuration") == before
+    assert run_until_settled(session, "cibadmin -Q -o configuration") == before
 
 
 @pytest.mark.parametrize(
@@ -173,7 +166,7 @@ def test_syntax_of_other_releases_fails(dialect: str, line: str, message: str) -
     ],
 )
 def test_output_format_matches_release(dialect: str, line: str, expected: str) -> None:
-    assert dedent(run(fork(dialect), f"pcs {line}")) == dedent(expected)
+    assert dedent(run_until_settled(fork(dialect), f"pcs {line}")) == dedent(expected)
 
 
 def _import(text: str) -> Cib:
@@ -183,7 +176,7 @@ def _import(text: str) -> Cib:
 
 @pytest.mark.parametrize("dialect", SCRIPTS)
 def test_config_output_and_script_import_identically(dialect: str) -> None:
-    shown = _import(run(fork(dialect), "pcs config"))
+    shown = _import(run_until_settled(fork(dialect), "pcs config"))
     typed = _import("\n".join(SCRIPTS[dialect]))
     assert len(shown.constraints.children) == sum("constraint" in line for line in SCRIPTS[dialect])
     for section in (shown.resources, shown.constraints):
@@ -195,60 +188,62 @@ def test_config_output_and_script_import_identically(dialect: str) -> None:
 def test_setup_in_0_9_writes_corosync_2_config() -> None:
     session = fork("1.1")
     assert session.run("node1", "pcs cluster setup --name lab node1 node2").exit == 1
-    output = run(session, "pcs cluster setup --force --start --enable --name lab node1 node2 --token 3000")
+    output = run_until_settled(
+        session, "pcs cluster setup --force --start --enable --name lab node1 node2 --token 3000"
+    )
     assert "node2: Starting Cluster (pacemaker)...\nnode1: Cluster Enabled\n" in output
-    conf = run(session, "pcs cluster corosync node2")
+    conf = run_until_settled(session, "pcs cluster corosync node2")
     assert "cluster_name: lab\n    secauth: off\n    transport: udpu\n    token: 3000\n" in conf
     assert "ring0_addr: node2\n        nodeid: 2\n" in conf
-    assert "Online: [ node1 node2 ]" in run(session, "pcs status")
-    run(session, "pcs cluster node remove node2 --force")
-    assert "node2" not in run(session, "pcs cluster corosync")
-    run(session, "pcs cluster node add node2 --start")
-    assert "Online: [ node1 node2 ]" in run(session, "pcs status")
+    assert "Online: [ node1 node2 ]" in run_until_settled(session, "pcs status")
+    run_until_settled(session, "pcs cluster node remove node2 --force")
+    assert "node2" not in run_until_settled(session, "pcs cluster corosync")
+    run_until_settled(session, "pcs cluster node add node2 --start")
+    assert "Online: [ node1 node2 ]" in run_until_settled(session, "pcs status")
 
 
 def test_prebuilt_el7_cluster_can_be_managed_with_pcs() -> None:
     session = Session("two-servers", os="el7")
-    assert run(session, "pcs cluster stop --all").endswith("node2: Stopping Cluster (corosync)...\n")
-    run(session, "pcs cluster start --all")
-    assert "Online: [ node1 node2 ]" in run(session, "pcs status")
+    assert run_until_settled(session, "pcs cluster stop --all").endswith("node2: Stopping Cluster (corosync)...\n")
+    run_until_settled(session, "pcs cluster start --all")
+    assert "Online: [ node1 node2 ]" in run_until_settled(session, "pcs status")
 
 
 def test_setup_in_0_9_supports_two_rings() -> None:
     line = "pcs cluster setup --local --corosync_conf c --name lab a,a2 b,b2 && cat c"
-    conf = run(fork("1.1"), line)
+    conf = run_until_settled(fork("1.1"), line)
     assert "rrp_mode: passive" in conf
     assert "ring0_addr: b\n        ring1_addr: b2\n" in conf
 
 
 def test_move_in_0_9_leaves_constraint() -> None:
     session = fork("1.1")
-    run(session, "pcs resource move db-master node2 --master")
+    run_until_settled(session, "pcs resource move db-master node2 --master")
     assert session.running()["app"] == ["node2"]
-    assert "Enabled on: node2 (score:INFINITY) (role: Master)" in run(session, "pcs constraint location")
-    run(session, "pcs cluster standby node2")
+    assert "Enabled on: node2 (score:INFINITY) (role: Master)" in run_until_settled(session, "pcs constraint location")
+    run_until_settled(session, "pcs cluster standby node2")
     assert session.running()["app"] == ["node1"]
 
 
 def test_master_in_0_9_takes_id_as_first_argument() -> None:
     session = fork("1.1")
-    run(session, f"pcs resource create copy {STATEFUL} && pcs resource master copies copy master-max=1")
-    assert " Master/Slave Set: copies [copy]\n     Masters: [" in run(session, "pcs resource show")
+    run_until_settled(session, f"pcs resource create copy {STATEFUL} && pcs resource master copies copy master-max=1")
+    assert " Master/Slave Set: copies [copy]\n     Masters: [" in run_until_settled(session, "pcs resource show")
 
 
 @pytest.mark.parametrize(("stickiness", "node"), [("0", "node2"), ("100", "node1")])
 def test_default_resource_stickiness_prevents_failback_in_1_1(stickiness: str, node: str) -> None:
     session = fork("1.1")
-    run(session, "pcs resource defaults resource-stickiness=")
+    run_until_settled(session, "pcs resource defaults resource-stickiness=")
     assert session.run("node1", f"pcs property set default-resource-stickiness={stickiness}").stderr == ""
-    run(session, "pcs cluster standby node2")
-    run(session, "pcs cluster unstandby node2")
+    run_until_settled(session, "pcs cluster standby node2")
+    run_until_settled(session, "pcs cluster unstandby node2")
     assert session.running()["solo"] == [node]
 
 
 def test_remedy_uses_0_9_syntax() -> None:
     session = fork("1.1")
-    run(session, "pcs resource meta solo migration-threshold=1 && crm_resource --fail -r solo -N node2")
+    run_until_settled(session, "pcs resource meta solo migration-threshold=1 && crm_resource --fail -r solo -N node2")
     assert any("pcs resource cleanup solo --node node2" in remedy.pcs for remedy in session.remedies("solo", "node2"))
 
 
@@ -276,18 +271,18 @@ def test_status_query_reports_resource_state(dialect: str, query: str, status: i
 @pytest.mark.parametrize("dialect", ["2.1", "3.0"])
 def test_several_resources_are_stopped_and_deleted(dialect: str) -> None:
     session = fork(dialect)
-    run(session, "pcs constraint order set solo db-clone && pcs tag create both solo app")
+    run_until_settled(session, "pcs constraint order set solo db-clone && pcs tag create both solo app")
     result = session.run("node1", "pcs resource delete solo db")
     assert (result.exit, "  Clone: 'db-clone'\n" in result.stderr) == (0, True)
     assert list(session.running()) == ["app"]
-    assert "ORPHANED" not in run(session, "pcs status")
+    assert "ORPHANED" not in run_until_settled(session, "pcs status")
 
 
 @pytest.mark.parametrize("dialect", ["2.1", "3.0"])
 def test_future_syntax_adds_resource_to_group(dialect: str) -> None:
     session = fork(dialect)
-    run(session, f"pcs resource create first {DUMMY} group site before app --future")
-    assert run(session, "pcs resource group list") == "site: first app\n"
+    run_until_settled(session, f"pcs resource create first {DUMMY} group site before app --future")
+    assert run_until_settled(session, "pcs resource group list") == "site: first app\n"
 
 
 def test_master_option_is_deprecated_in_0_11() -> None:

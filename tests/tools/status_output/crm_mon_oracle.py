@@ -12,7 +12,7 @@ from pathlib import Path
 from hasim.cib import Unsupported
 from hasim.tools.common.cib_file import CibFile
 from tests.support import oracle_cache, require_program
-from tests.tools.pacemaker.harness import run
+from tests.tools.pacemaker.harness import run_tool
 
 __all__ = ["WAYS", "named", "screen_difference"]
 
@@ -80,13 +80,13 @@ def _real(path: Path, line: str) -> tuple[int, str]:
     """Return the real tool's exit status (a negative signal number if it crashes or hangs) and output."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     require_program("crm_mon")
-    done = oracle_cache.run(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
+    done = oracle_cache.run_cached_program(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
     return done.returncode, _undated(done.stdout)
 
 
 def _ours(path: Path, line: str) -> tuple[int, str]:
     try:
-        ran = run(f"crm_mon {line}", CibFile(path.read_text(encoding="utf-8")), now=int(time.time()))
+        ran = run_tool(f"crm_mon {line}", CibFile(path.read_text(encoding="utf-8")), now=int(time.time()))
     except Unsupported as refusal:
         return 3, f"refused: {refusal}"
     return ran.status, _undated(ran.out)

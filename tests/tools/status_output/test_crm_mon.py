@@ -10,7 +10,7 @@ import pytest
 from hasim.cib import Dialect, Unsupported
 from hasim.tools.common.cib_file import CibFile
 from tests.support import RECORDINGS, list_recordings
-from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
+from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run_tool, tutorial_cib
 
 FAILED_AT = NOW - 300
 RECORDED_AT = 1_795_344_300
@@ -55,16 +55,16 @@ Failed Resource Actions:
 def test_legacy_format_lists_stopped_group_member() -> None:
     """1.1 lists all members of a partially active group, and every online node in the migration summary."""
     cib = tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT)
-    assert run("crm_mon -Af1", cib, Dialect.V1_1).out == ARTICLE_STOPPED
+    assert run_tool("crm_mon -Af1", cib, Dialect.V1_1).out == ARTICLE_STOPPED
 
 
 def test_legacy_format_shows_unknown_without_dc_properties() -> None:
-    lines = run("crm_mon -Af1", tutorial_cib(versions=False), Dialect.V1_1).out.splitlines()
+    lines = run_tool("crm_mon -Af1", tutorial_cib(versions=False), Dialect.V1_1).out.splitlines()
     assert lines[:2] == ["Stack: unknown", "Current DC: node1 (version unknown) - partition with quorum"]
 
 
 def test_partially_active_group_hides_stopped_members_since_2_0() -> None:
-    screen = run("crm_mon -1", tutorial_cib(httpd_runs=False)).out
+    screen = run_tool("crm_mon -1", tutorial_cib(httpd_runs=False)).out
     assert "  * Resource Group: web (1 member inactive):\n    * vip\t" in screen
     assert "httpd" not in screen
 
@@ -72,41 +72,41 @@ def test_partially_active_group_hides_stopped_members_since_2_0() -> None:
 def test_empty_resource_list_is_reported_in_both_formats() -> None:
     cib = re.sub(r"<resources>.*</resources>", "<resources/>", tutorial_cib())
     cib = re.sub(r"<lrm_resource .*?</lrm_resource>", "", cib)
-    assert "\nNo active resources\n\n" in run("crm_mon -1", cib, Dialect.V1_1).out
-    assert "Active Resources:\n  * No active resources\n" in run("crm_mon -1", cib).out
+    assert "\nNo active resources\n\n" in run_tool("crm_mon -1", cib, Dialect.V1_1).out
+    assert "Active Resources:\n  * No active resources\n" in run_tool("crm_mon -1", cib).out
 
 
 def test_only_live_cluster_shows_pacemakerd_status() -> None:
     first = "Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)"
-    assert run("crm_mon -1", FakeLiveCluster(tutorial_cib())).out.splitlines()[0] == first
-    assert run("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
+    assert run_tool("crm_mon -1", FakeLiveCluster(tutorial_cib())).out.splitlines()[0] == first
+    assert run_tool("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
 
 
 def test_html_begins_with_pacemakerd_status() -> None:
     """On a live cluster; the pages of other generations are not known."""
-    page = run("crm_mon --output-as=html --html-title=Mine", FakeLiveCluster(tutorial_cib())).out
+    page = run_tool("crm_mon --output-as=html --html-title=Mine", FakeLiveCluster(tutorial_cib())).out
     first = "<li>Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)</li>"
     assert f"<body>\n{first}\n<h2>Cluster Summary</h2>\n<ul>\n" in page
     assert "<title>Mine</title>" in page
     with pytest.raises(Unsupported):
-        run("crm_mon --output-as=html", tutorial_cib(), Dialect.V3_0)
+        run_tool("crm_mon --output-as=html", tutorial_cib(), Dialect.V3_0)
 
 
 def test_html_file_has_refresh_header() -> None:
-    ran = run("crm_mon -h page.html -i 1min", tutorial_cib())
+    ran = run_tool("crm_mon -h page.html -i 1min", tutorial_cib())
     assert (ran.out, ran.status) == ("", 0)
-    assert run("crm_mon -w", FakeLiveCluster(tutorial_cib())).out.startswith(
+    assert run_tool("crm_mon -w", FakeLiveCluster(tutorial_cib())).out.startswith(
         "Content-Type: text/html\n\n<!DOCTYPE html>\n"
     )
 
 
 def test_unknown_option_is_usage_error() -> None:
-    ran = run("crm_mon -1Z", tutorial_cib())
+    ran = run_tool("crm_mon -1Z", tutorial_cib())
     assert (ran.status, ran.out, ran.err.splitlines()[-1]) == (64, "", "crm_mon: Unknown option -Z")
 
 
 def test_non_interactive_crm_mon_prints_status_once() -> None:
-    assert run("crm_mon", tutorial_cib()).out == run("crm_mon -1", tutorial_cib()).out
+    assert run_tool("crm_mon", tutorial_cib()).out == run_tool("crm_mon -1", tutorial_cib()).out
 
 
 def _comparable(text: str) -> list[str]:
@@ -116,7 +116,7 @@ def _comparable(text: str) -> list[str]:
 
 def _screen(cib: Path) -> list[str] | None:
     try:
-        return _comparable(run("crm_mon -1rAf", CibFile(cib.read_text(encoding="utf-8")), now=RECORDED_AT).out)
+        return _comparable(run_tool("crm_mon -1rAf", CibFile(cib.read_text(encoding="utf-8")), now=RECORDED_AT).out)
     except Unsupported:
         return None
 
@@ -151,7 +151,7 @@ def test_output_matches_real_cluster_recordings(options: str) -> None:
     different = []
     for cib in steps:
         want = (cib.parent / f"crm_mon_{options}.txt").read_text(encoding="utf-8")
-        got = run(f"crm_mon {options}", FakeLiveCluster(cib.read_text(encoding="utf-8"))).out
+        got = run_tool(f"crm_mon {options}", FakeLiveCluster(cib.read_text(encoding="utf-8"))).out
         if _without_attributes(got) != _without_attributes(want):
             different.append(cib.parent.name)
     assert different == []
@@ -195,7 +195,7 @@ def test_options_match_real_crm_mon(options: str, healthy: bool, tmp_path: Path)
 
 
 def test_pacemakerd_status_follows_stack_since_2_1_6() -> None:
-    lines = run("crm_mon -1", FakeLiveCluster(tutorial_cib()), Dialect.V3_0).out.splitlines()
+    lines = run_tool("crm_mon -1", FakeLiveCluster(tutorial_cib()), Dialect.V3_0).out.splitlines()
     assert lines[:2] == ["Cluster Summary:", "  * Stack: corosync (Pacemaker is running)"]
     assert "  * Last updated: Sun May  3 09:37:11 2020 on node1" in lines
 
@@ -203,4 +203,4 @@ def test_pacemakerd_status_follows_stack_since_2_1_6() -> None:
 @pytest.mark.parametrize("line", ["crm_mon -W", "crm_mon -d"])
 def test_unsupported_features_are_rejected(line: str) -> None:
     with pytest.raises(Unsupported):
-        run(line, tutorial_cib())
+        run_tool(line, tutorial_cib())

@@ -89,7 +89,7 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
     """Run the real program on a CIB, and return its result and simulated tools that have the same initial file."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     require_program("crm_simulate")
-    done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
+    done = oracle_cache.run_cached_program(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
     ours = SimulatedTools(folder)
     ours.files.write(f"{folder}/cib.xml", cib_text)
     return done, ours

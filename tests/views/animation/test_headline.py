@@ -13,7 +13,7 @@ from hasim.session import Session
 from hasim.views.animation import build_headline
 from tests.support.caption_oracle import check_narration
 from tests.support.input_strategies import Data
-from tests.support.sbd import cluster
+from tests.support.sbd import create_sbd_cluster
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
 
@@ -53,7 +53,7 @@ def test_failure_before_power_loss_is_listed_first() -> None:
 
 
 def test_quorum_is_not_mentioned_after_node_rejoins() -> None:
-    session = cluster(3, properties="stonith-watchdog-timeout=10")
+    session = create_sbd_cluster(3, properties="stonith-watchdog-timeout=10")
     animate(session, {"fault": "unplug", "node": "node3"}, SETTLE)
     summary = animate(session, {"fault": "plug", "node": "node3"}, SETTLE).summary
     assert "node3 joined the cluster" in summary

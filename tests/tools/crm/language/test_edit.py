@@ -31,7 +31,7 @@ def draft_of(text: str = "", **options) -> DraftCib:
     return draft
 
 
-def run(draft: DraftCib, line: str) -> bool:
+def apply_statement(draft: DraftCib, line: str) -> bool:
     return create(draft, line.split())
 
 
@@ -54,9 +54,9 @@ def test_tutorial_commands_generate_recorded_ids():
     command = (
         "primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf op monitor interval=10s"
     )
-    assert run(draft, command)
-    assert run(draft, "property no-quorum-policy=ignore")
-    assert run(draft, "location web_location httpd rule -inf: not_defined x or x lt 1000")
+    assert apply_statement(draft, command)
+    assert apply_statement(draft, "property no-quorum-policy=ignore")
+    assert apply_statement(draft, "location web_location httpd rule -inf: not_defined x or x lt 1000")
     assert element(draft, "httpd") == (
         '<primitive id="httpd" class="ocf" provider="heartbeat" type="apache">'
         '<instance_attributes id="httpd-instance_attributes"><nvpair name="configfile" '
@@ -76,15 +76,15 @@ def test_tutorial_commands_generate_recorded_ids():
 
 def test_duplicate_id_is_rejected():
     draft = draft_of()
-    assert not run(draft, "primitive a ocf:pacemaker:Dummy")
+    assert not apply_statement(draft, "primitive a ocf:pacemaker:Dummy")
     assert said(draft) == ["ERROR: Cannot create primitive with ID 'a': Found existing primitive with same ID."]
 
 
 def test_dialect_1_1_uses_legacy_messages():
     draft = draft_of(dialect=Dialect.V1_1)
-    assert not run(draft, "primitive a ocf:pacemaker:Dummy")
-    assert not run(draft, "location l nosuch 100: node1")
-    assert run(draft, "order o 100: a b")
+    assert not apply_statement(draft, "primitive a ocf:pacemaker:Dummy")
+    assert not apply_statement(draft, "location l nosuch 100: node1")
+    assert apply_statement(draft, "order o 100: a b")
     assert said(draft) == [
         "ERROR: a: id is already in use",
         "ERROR: constraint l references a resource nosuch which doesn't exist",
@@ -94,7 +94,7 @@ def test_dialect_1_1_uses_legacy_messages():
 
 def test_grouping_redirects_constraints_to_group():
     draft = draft_of("location l a 100: node1\ncolocation k inf: a b\n")
-    assert run(draft, "group g a b")
+    assert apply_statement(draft, "group g a b")
     assert said(draft) == [
         "INFO: modified colocation:k from a to g",
         "INFO: modified location:l from a to g",
@@ -110,7 +110,7 @@ def test_grouping_redirects_constraints_to_group():
 
 def test_group_member_cannot_be_cloned():
     draft = draft_of("group g a b\n")
-    assert not run(draft, "clone cl a")
+    assert not apply_statement(draft, "clone cl a")
     assert said(draft) == ["ERROR: Cannot create clone:cl: Child primitive:a already in group:g"]
 
 
@@ -192,7 +192,7 @@ def test_edit_leaves_other_objects_unchanged(path):
     """Adding a primitive to each of a hundred configurations leaves all other elements identical."""
     cib = Cib.parse(path.read_text(encoding="utf-8"))
     draft = DraftCib(cib)
-    assert run(draft, "primitive one-more ocf:pacemaker:Dummy params fake=1")
+    assert apply_statement(draft, "primitive one-more ocf:pacemaker:Dummy params fake=1")
     assert list(draft.cib.resources.children[:-1]) == list(cib.resources.children)
     assert all(new is old for new, old in zip(draft.cib.resources.children, cib.resources.children, strict=False))
     assert draft.cib.constraints is cib.constraints
@@ -221,7 +221,7 @@ def test_edit_leaves_other_objects_unchanged(path):
 )
 def test_bad_practice_is_reported(statement, level, expected):
     draft = draft_of()
-    assert run(draft, statement)
+    assert apply_statement(draft, statement)
     messages = DiagnosticList()
     assert check_objects(draft, messages, list(draft.changed)) == level
     assert expected in [f"{message.level}: {message.text}" for message in messages]
@@ -229,7 +229,7 @@ def test_bad_practice_is_reported(statement, level, expected):
 
 def test_unique_parameters_must_differ():
     draft = draft_of("primitive v1 IPaddr2 ip=10.0.0.1\n")
-    assert run(draft, "primitive v2 IPaddr2 ip=10.0.0.1")
+    assert apply_statement(draft, "primitive v2 IPaddr2 ip=10.0.0.1")
     messages = DiagnosticList()
     assert check_objects(draft, messages, list(draft.changed)) == 2
     assert [message.text for message in messages] == [
@@ -239,7 +239,7 @@ def test_unique_parameters_must_differ():
 
 def test_hyphenated_parameter_is_normalized():
     draft = draft_of()
-    assert run(draft, "primitive v IPaddr2 ip=10.0.0.1 cidr-netmask=24")
+    assert apply_statement(draft, "primitive v IPaddr2 ip=10.0.0.1 cidr-netmask=24")
     match = draft.cib.by_id("v")
     assert match is not None
     assert [pair.get("name") for pair in match.walk() if pair.tag == "nvpair"] == ["ip", "cidr_netmask"]
@@ -248,7 +248,7 @@ def test_hyphenated_parameter_is_normalized():
 def test_edits_return_new_documents():
     cib = Cib.empty()
     draft = DraftCib(cib)
-    run(draft, "property a=b")
+    apply_statement(draft, "property a=b")
     assert cib.crm_config == Element("crm_config")
 
 
