@@ -17,7 +17,7 @@ from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 
 MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""
-PIPE_TIMEOUT = 5.0
+PIPE_TIMEOUT_SECONDS = 5.0
 """Seconds to wait for a process to open a named pipe for writing."""
 
 _NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
@@ -77,7 +77,7 @@ def _wait_for_writer(file: BufferedReader, path: str, *, is_pipe: bool) -> None:
     """Switch a file to blocking mode. Raise OSError for a pipe that no process opens for writing."""
     from select import select
 
-    is_ready = not is_pipe or select([file], [], [], PIPE_TIMEOUT)[0]
+    is_ready = not is_pipe or select([file], [], [], PIPE_TIMEOUT_SECONDS)[0]
     os.set_blocking(file.fileno(), True)
     if not is_ready and not file.peek(1):  # This waits for a slow writer, but returns at once if there is none.
         raise OSError(errno.ETIMEDOUT, "no process is writing to this pipe", path)

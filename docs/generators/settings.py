@@ -34,7 +34,7 @@ TITLES = {
     SettingScope.RESOURCE: "Resource meta-attributes",
     SettingScope.OPERATION: "Operation meta-attributes",
 }
-KEY_STATUSES = {KeySupport.HONOURED: "simulated", KeySupport.HARMLESS: "no effect", KeySupport.REFUSED: "not simulated"}
+KEY_STATUSES = {KeySupport.HONORED: "simulated", KeySupport.HARMLESS: "no effect", KeySupport.REFUSED: "not simulated"}
 
 
 def render_statuses() -> Iterator[str]:

@@ -10,7 +10,7 @@ from typing import Final
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
 from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
 from hasim.cluster.fencing.devices import FenceDevice, read_devices
 from hasim.cluster.primitive_lookup import list_primitives
@@ -171,7 +171,7 @@ def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Co
 def _is_exclusive_mount(values: Mapping[str, str]) -> bool:
     """Return whether the Filesystem agent refuses to run as a clone. A read-only mount can still replay a journal."""
     fstype = values.get("fstype", "")
-    if fstype in SINGLE:
+    if fstype in SINGLE_NODE_TYPES:
         return not is_true(values.get("force_clones"))
     is_read_only = "ro" in values.get("options", "").split(",")
     is_block_device = values.get("device", "").startswith(BLOCK_DEVICE_PREFIXES)

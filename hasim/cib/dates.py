@@ -98,10 +98,10 @@ def matches_date_spec(moment: datetime, spec: Element) -> bool:
         "weeks": week,
         "weekdays": weekday,
     }
-    return all(_in_range(value, spec.attributes[name]) for name, value in fields.items() if name in spec.attributes)
+    return all(_is_in_range(value, spec.attributes[name]) for name, value in fields.items() if name in spec.attributes)
 
 
-def _in_range(value: int, text: str) -> bool:
+def _is_in_range(value: int, text: str) -> bool:
     """Return whether `value` is in the inclusive range ``n``, ``n-m``, ``n-``, or ``-m``."""
     low_text, dash, high_text = text.partition("-")
     low, high = parse_integer(low_text), parse_integer(high_text)

@@ -69,7 +69,7 @@ class Dialect(StrEnum):
     # Pacemaker's daemons
 
     @property
-    def has_early_daemons(self) -> bool:
+    def uses_legacy_daemon_names(self) -> bool:
         """Whether the daemons and the functions in their logs use pre-2.0 names, such as crmd."""
         return self is Dialect.V1_1
 
@@ -84,7 +84,7 @@ class Dialect(StrEnum):
         return self is Dialect.V1_1
 
     @property
-    def has_early_agents(self) -> bool:
+    def has_legacy_agents(self) -> bool:
         """Whether the resource agents are the CentOS 7 versions, which retry less often."""
         return self is Dialect.V1_1
 
@@ -109,7 +109,7 @@ class Dialect(StrEnum):
         return self is not Dialect.V1_1
 
     @property
-    def rechecks_in_time(self) -> bool:
+    def uses_dynamic_recheck(self) -> bool:
         """Whether the scheduler reruns as soon as a time-based condition changes, not only at the recheck interval."""
         return self is not Dialect.V1_1
 
@@ -139,39 +139,39 @@ class Dialect(StrEnum):
         return self is Dialect.V3_0
 
     @property
-    def dates_membership(self) -> bool:
+    def records_membership_time(self) -> bool:
         """Whether a node's state records its membership as a timestamp in epoch seconds instead of a Boolean."""
         return self is Dialect.V3_0
 
     # Pacemaker's tools
 
     @property
-    def has_early_options(self) -> bool:
+    def accepts_legacy_options(self) -> bool:
         """Whether tools accept pre-2.0 options, including abbreviations, older spellings, and older defaults."""
         return self is Dialect.V1_1
 
     @property
-    def has_later_options(self) -> bool:
+    def accepts_newer_options(self) -> bool:
         """Whether tools accept the options added after 2.1.5, such as ``--list-options``."""
         return self is Dialect.V3_0
 
     @property
-    def has_early_messages(self) -> bool:
+    def uses_legacy_messages(self) -> bool:
         """Whether tools use pre-2.0 messages and exit statuses. Later messages start with the tool's name."""
         return self is Dialect.V1_1
 
     @property
-    def has_plain_lists(self) -> bool:
+    def uses_legacy_status_format(self) -> bool:
         """Whether status output is indented text without bullets and with less detail about nodes and resources."""
         return self is Dialect.V1_1
 
     @property
-    def has_fuller_lists(self) -> bool:
+    def uses_extended_status_format(self) -> bool:
         """Whether status output also reports maintenance mode, the pacemakerd state, and the responding node."""
         return self is Dialect.V3_0
 
     @property
-    def dates_launcher(self) -> bool:
+    def shows_pacemakerd_status(self) -> bool:
         """Whether crm_mon output starts with the pacemakerd state and its timestamp."""
         return self is Dialect.V2_1
 
@@ -191,17 +191,17 @@ class Dialect(StrEnum):
         return self is Dialect.V2_1
 
     @property
-    def writes_own_xml(self) -> bool:
+    def uses_builtin_xml_writer(self) -> bool:
         """Whether Pacemaker uses its built-in XML writer. Later releases use libxml2."""
         return self is not Dialect.V3_0
 
     @property
-    def reads_early_histories(self) -> bool:
+    def reads_legacy_histories(self) -> bool:
         """Whether history entries and fail counts in pre-3.0 formats are supported."""
         return self is not Dialect.V3_0
 
     @property
-    def reads_plain_failcounts(self) -> bool:
+    def reads_legacy_failcounts(self) -> bool:
         """Whether fail counts without an operation in their name are read from CIBs before feature set 3.0.13."""
         return self is Dialect.V2_1
 

@@ -14,10 +14,17 @@ _MILLISECONDS = {
     **dict.fromkeys(("h", "hr"), 3_600_000.0),
 }
 _ISO_PART = re.compile(r"(T)|([0-9]+)(?:[.,][0-9]*)?([A-Z])")
-_DAY = 86_400
-_MOST = 2**32 - 1
+_SECONDS_PER_DAY = 86_400
+_MAX_DURATION_MS = 2**32 - 1
 """The maximum interval. Pacemaker stores intervals in 32 bits, which is about 49.7 days."""
-_ISO_SECONDS = {"Y": 365 * _DAY, "M": 30 * _DAY, "W": 7 * _DAY, "D": _DAY, "H": 3600, "S": 1}
+_ISO_SECONDS = {
+    "Y": 365 * _SECONDS_PER_DAY,
+    "M": 30 * _SECONDS_PER_DAY,
+    "W": 7 * _SECONDS_PER_DAY,
+    "D": _SECONDS_PER_DAY,
+    "H": 3600,
+    "S": 1,
+}
 
 
 def parse_duration(text: str | None) -> int:
@@ -39,15 +46,15 @@ def read_duration(text: str | None) -> int | None:
     if not text:
         return None
     if text[0] == "P":
-        return _iso(text)
+        return _parse_iso_duration(text)
     match = _PLAIN.match(text)
     factor = _MILLISECONDS.get(match[2].lower()) if match else None
     if match is None or factor is None:
         return None
-    return min(int(int(match[1][:18]) * factor), _MOST)
+    return min(int(int(match[1][:18]) * factor), _MAX_DURATION_MS)
 
 
-def _iso(text: str) -> int | None:
+def _parse_iso_duration(text: str) -> int | None:
     seconds, in_time, position = 0, False, 1
     while position < len(text):
         match = _ISO_PART.match(text, position)
@@ -61,7 +68,7 @@ def _iso(text: str) -> int | None:
         if unit is None:
             return None
         seconds += int(match[2][:15]) * unit
-    return min(seconds * 1000, _MOST) if position > 1 else None
+    return min(seconds * 1000, _MAX_DURATION_MS) if position > 1 else None
 
 
 def to_seconds(milliseconds: int) -> int:

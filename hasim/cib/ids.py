@@ -17,7 +17,7 @@ _NAME: Final = re.compile(rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2
 
 _OTHER: Final = re.compile(rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]")
 
-FREE: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role", "role_ref"})
+FREE_FORM_ID_TAGS: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role", "role_ref"})
 """Elements whose `id` may be any text, or refers to the id of another element."""
 
 
@@ -32,7 +32,11 @@ def is_id(text: str) -> bool:
 
 def find_invalid_ids(root: Element) -> Iterator[Element]:
     """Yield the elements whose id every schema rejects."""
-    return (element for element in root.walk() if element.tag not in FREE and not is_id(element.get("id", "_") or ""))
+    return (
+        element
+        for element in root.walk()
+        if element.tag not in FREE_FORM_ID_TAGS and not is_id(element.get("id", "_") or "")
+    )
 
 
 def sanitize_id(text: str) -> str:

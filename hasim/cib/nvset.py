@@ -28,14 +28,14 @@ def unpack_nvpairs(
     blocks = [child for child in parent.children if child.tag == tag]
     if not blocks:
         return values
-    for block in _by_precedence(blocks, context, first):
+    for block in _sort_by_precedence(blocks, context, first):
         rule = block.first("rule")
         if rule is None or _rule_passes(rule, context):
             _add_pairs(block, context, values)
     return values
 
 
-def _by_precedence(blocks: Iterable[Element], context: RuleContext, first: str) -> list[Element]:
+def _sort_by_precedence(blocks: Iterable[Element], context: RuleContext, first: str) -> list[Element]:
     resolved = [target for block in blocks if (target := context.references.resolve(block)) is not None]
     if len(resolved) > 1:
         resolved.reverse()
@@ -49,7 +49,7 @@ def _rule_passes(rule: Element, context: RuleContext) -> bool:
 
 
 def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> None:
-    pairs = _plain_pairs(block)
+    pairs = _read_plain_pairs(block)
     if pairs is not None:
         for pair_name, pair_value in pairs:
             values.setdefault(pair_name, pair_value)
@@ -69,7 +69,7 @@ def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> 
 
 
 @cache_by_identity(2000)
-def _plain_pairs(block: Element) -> tuple[tuple[str, str], ...] | None:
+def _read_plain_pairs(block: Element) -> tuple[tuple[str, str], ...] | None:
     """Return the pairs of a set, or None if it uses ``id-ref`` or ``#default``."""
     pairs = []
     for child in block.children:

@@ -112,7 +112,7 @@ def expand_groups(text: str, groups: tuple[str, ...]) -> str:
 # Attribute conditions
 
 
-def _expression(condition: Element, context: RuleContext) -> bool:
+def _evaluate_expression(condition: Element, context: RuleContext) -> bool:
     operation = (condition.get("operation") or "").lower()
     value = condition.get("value")
     name = condition.get("attribute")
@@ -124,8 +124,8 @@ def _expression(condition: Element, context: RuleContext) -> bool:
     compare = _COMPARISONS.get(operation)
     if compare is None or value is None:
         return False
-    wanted = _reference_value(condition.get("value-source") or "literal", value, context)
-    order = _compare(actual, wanted, _type_of(condition.get("type"), operation, actual, wanted))
+    wanted = _get_reference_value(condition.get("value-source") or "literal", value, context)
+    order = _compare(actual, wanted, _infer_type(condition.get("type"), operation, actual, wanted))
     if order is None:
         return operation == "ne"
     return compare(order)
@@ -141,13 +141,13 @@ _COMPARISONS: dict[str, Callable[[int], bool]] = {
 }
 
 
-def _reference_value(source: str, value: str, context: RuleContext) -> str | None:
+def _get_reference_value(source: str, value: str, context: RuleContext) -> str | None:
     if source == "param":
         return context.parameters.get(value)
     return context.meta.get(value) if source == "meta" else value
 
 
-def _type_of(given: str | None, operation: str, actual: str | None, wanted: str | None) -> str:
+def _infer_type(given: str | None, operation: str, actual: str | None, wanted: str | None) -> str:
     if given:
         return given.lower()
     if operation in ("eq", "ne"):
@@ -170,23 +170,23 @@ def _compare(actual: str | None, wanted: str | None, type_: str) -> int | None:
     return (first > second) - (first < second)
 
 
-def _float(text: str) -> float | None:
+def _parse_float(text: str) -> float | None:
     match = _NUMBER.match(text)
     return float(match[0]) if match else None
 
 
-_PARSERS: dict[str, Callable[[str], float | None]] = {"integer": parse_integer, "number": _float}
+_PARSERS: dict[str, Callable[[str], float | None]] = {"integer": parse_integer, "number": _parse_float}
 
 
 def _compare_versions(left: str, right: str) -> int:
-    first, second = _version(left), _version(right)
+    first, second = _parse_version(left), _parse_version(right)
     length = max(len(first), len(second))
     first += [0] * (length - len(first))
     second += [0] * (length - len(second))
     return (first > second) - (first < second)
 
 
-def _version(text: str) -> list[int]:
+def _parse_version(text: str) -> list[int]:
     match = _VERSION.match(text.strip())
     return [int(part[:30]) for part in match[0].split(".")] if match else []
 
@@ -194,7 +194,7 @@ def _version(text: str) -> list[int]:
 # Date, resource, and operation conditions
 
 
-def _date_expression(condition: Element, context: RuleContext) -> bool:
+def _evaluate_date_expression(condition: Element, context: RuleContext) -> bool:
     now = datetime.fromtimestamp(context.now, context.zone)
     operation = (condition.get("operation") or "in_range").lower()
     if operation == "date_spec":
@@ -204,12 +204,12 @@ def _date_expression(condition: Element, context: RuleContext) -> bool:
     end = parse_date(condition.get("end"), context.zone)
     if operation == "in_range":
         end = _end_of_range(condition, start, end)
-    _note_boundaries(context, operation, start, end)
+    _record_boundaries(context, operation, start, end)
     if operation == "gt":
         return start is not None and now > start
     if operation == "lt":
         return end is not None and now < end
-    return operation == "in_range" and _in_range(condition, now, start, end)
+    return operation == "in_range" and _is_in_range(condition, now, start, end)
 
 
 def _end_of_range(condition: Element, start: datetime | None, end: datetime | None) -> datetime | None:
@@ -219,7 +219,7 @@ def _end_of_range(condition: Element, start: datetime | None, end: datetime | No
     return end
 
 
-def _note_boundaries(context: RuleContext, operation: str, start: datetime | None, end: datetime | None) -> None:
+def _record_boundaries(context: RuleContext, operation: str, start: datetime | None, end: datetime | None) -> None:
     """Record when the result of a date condition changes: a range includes its end, ``gt`` excludes its start."""
     if start is not None and operation != "lt":
         context.boundaries.append(int(start.timestamp()) + (operation == "gt"))
@@ -227,21 +227,21 @@ def _note_boundaries(context: RuleContext, operation: str, start: datetime | Non
         context.boundaries.append(int(end.timestamp()) + (operation == "in_range"))
 
 
-def _in_range(condition: Element, now: datetime, start: datetime | None, end: datetime | None) -> bool:
+def _is_in_range(condition: Element, now: datetime, start: datetime | None, end: datetime | None) -> bool:
     unreadable = any(date is None and name in condition.attributes for name, date in (("start", start), ("end", end)))
     if unreadable or (start is None and end is None):
         return False
     return (start is None or start <= now) and (end is None or now <= end)
 
 
-def _rsc_expression(condition: Element, context: RuleContext) -> bool:
+def _evaluate_rsc_expression(condition: Element, context: RuleContext) -> bool:
     if context.agent is None:
         return False
     given = (condition.get(name) for name in ("class", "provider", "type"))
     return all(wanted is None or wanted == actual for wanted, actual in zip(given, context.agent, strict=True))
 
 
-def _op_expression(condition: Element, context: RuleContext) -> bool:
+def _evaluate_op_expression(condition: Element, context: RuleContext) -> bool:
     if context.operation is None:
         return False
     name, interval = context.operation
@@ -250,8 +250,8 @@ def _op_expression(condition: Element, context: RuleContext) -> bool:
 
 
 _CHECKS: dict[str, Callable[[Element, RuleContext], bool]] = {
-    "expression": _expression,
-    "date_expression": _date_expression,
-    "rsc_expression": _rsc_expression,
-    "op_expression": _op_expression,
+    "expression": _evaluate_expression,
+    "date_expression": _evaluate_date_expression,
+    "rsc_expression": _evaluate_rsc_expression,
+    "op_expression": _evaluate_op_expression,
 }

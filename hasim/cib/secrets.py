@@ -27,7 +27,7 @@ _NAMED: Final = re.compile(
     r"|(api|access|private|auth|application|consumer|shared|encryption|account|storage|master|ssh|hmac|signing)_?key"
     r"|(?<!by)pass(_|$)|pwd?(_|$)|(^|_)(key|psk|pin|kg|cookie|otp)(_?\d+)?$"
 )
-_ABOUT: Final = re.compile(
+_SECRET_METADATA_NAME: Final = re.compile(
     r"_(script|file|path|dir|command|method|type|prompt|timeout|ttl|length|backend|binary|empty|enabled|url|uri|host)s?$"
     r"|script$|file$|^public"
 )
@@ -111,7 +111,7 @@ _OPTION_VALUE: Final = re.compile(rf"[ \t]*+{_ARGUMENT}")
 _OPTION: Final = re.compile(r"(?<!\S)--?(?!inf(inity)?\b|[UL] \S++$)[a-z]", re.IGNORECASE)
 """The start of an option, except for a negative score and the label or UUID of a file system."""
 _COMMAND_PARAMETER: Final = re.compile(r"cmd|command|script|args|opts|options")
-_TEXTS: Final = ("value", "path", "options", "run-command")
+_FREE_TEXT_ATTRIBUTES: Final = ("value", "path", "options", "run-command")
 """XML attributes that hold free text."""
 _RULE_ATTRIBUTES: Final = ("attribute", "score-attribute", "node-attribute")
 """XML attributes in which constraints and rules name the node attribute that they refer to."""
@@ -124,7 +124,7 @@ def is_secret(name: str) -> bool:
     [True, True, True, False, False]
     """
     plain = re.sub(r"(?<=[a-z\d])(?=[A-Z])|\W", "_", name).lower()
-    return _NAMED.search(plain) is not None and _ABOUT.search(plain) is None
+    return _NAMED.search(plain) is not None and _SECRET_METADATA_NAME.search(plain) is None
 
 
 def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
@@ -344,7 +344,7 @@ def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
             return value
         if attribute == "value" and element.tag == "nvpair":
             return value if name in referenced else mask_value(name, value)
-        return mask_value(attribute, value) if attribute in _TEXTS else value
+        return mask_value(attribute, value) if attribute in _FREE_TEXT_ATTRIBUTES else value
 
     masked, ids = rewrite_attributes(cib, mask)
     return masked, tuple(ids)

@@ -87,13 +87,13 @@ def _attribute(value: str) -> str:
     return '"' + quoted.replace("\t", "&#9;").replace("\n", "&#10;").replace("\r", "&#13;") + '"'
 
 
-def write_xml(element: Element, indent: int = 2, *, own_writer: bool = False) -> str:
+def write_xml(element: Element, indent: int = 2, *, builtin_writer: bool = False) -> str:
     """Serialize an element with one tag per line and a final newline, preserving the order of attributes.
 
-    An `indent` of 0 still breaks lines. With `own_writer`, attributes are escaped by `escape_like_pacemaker`.
+    An `indent` of 0 still breaks lines. With `builtin_writer`, attributes are escaped by `escape_like_pacemaker`.
     """
     lines: list[str] = []
-    _write(element, 0, indent, lines, _pacemaker_attribute if own_writer else _attribute)
+    _write(element, 0, indent, lines, _pacemaker_attribute if builtin_writer else _attribute)
     return "\n".join(lines) + "\n"
 
 

@@ -28,7 +28,7 @@ from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrad
 from hasim.course.grading.submissions import LearnerSubmission, find_submissions
 from hasim.i18n import translate
 
-WATCH_INTERVAL = 15
+WATCH_INTERVAL_SECONDS = 15
 """Seconds between updates with ``--watch``."""
 
 EXAMPLES = (
@@ -43,7 +43,7 @@ def add_arguments(parser: CommandParser) -> None:
         "folder", metavar="FOLDER", help="a folder with one subfolder of autosaved sessions per learner"
     )
     parser.add_argument(
-        "--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until you press Ctrl+C"
+        "--watch", action="store_true", help=f"update every {WATCH_INTERVAL_SECONDS} seconds until you press Ctrl+C"
     )
     parser.add_argument(
         "--exam", metavar="NUMBER", type=int, default=PRACTICE_EXAM, help="the exam number (default: %(default)s)"
@@ -74,7 +74,7 @@ def run(args: Namespace) -> ExitStatus:
             print(format_progress_table(rows, args.lang), end="", flush=True)
             if not args.watch:
                 break
-            time.sleep(WATCH_INTERVAL)
+            time.sleep(WATCH_INTERVAL_SECONDS)
     return ExitStatus.OK
 
 

@@ -16,9 +16,9 @@ from zoneinfo import ZoneInfo
 
 from hasim.host_files import read_bytes
 
-LOG_INTERVAL = 10
+LOG_INTERVAL_SECONDS = 10
 """Seconds between progress lines when standard error is not a terminal."""
-REFRESH_INTERVAL = 0.1
+REFRESH_INTERVAL_SECONDS = 0.1
 """Seconds between updates of a progress bar."""
 
 
@@ -131,7 +131,7 @@ def show_status() -> Iterator[Callable[[str], None]]:
             nonlocal last_logged
             if update:
                 update(activity, 0, None)
-            elif (now := time.monotonic()) > last_logged + LOG_INTERVAL:
+            elif (now := time.monotonic()) > last_logged + LOG_INTERVAL_SECONDS:
                 last_logged = now
                 minutes, seconds = divmod(int(now - started), 60)
                 print(f"{minutes}:{seconds:02} {activity}", file=sys.stderr, flush=True)
@@ -156,7 +156,7 @@ def _open_progress_bar() -> Iterator[Callable[[str, int, int | None], None] | No
     def update(description: str, completed: int, total: int | None) -> None:
         nonlocal last_drawn
         progress.update(task, description=escape_control_characters(description), completed=completed, total=total)
-        if time.monotonic() > last_drawn + REFRESH_INTERVAL:
+        if time.monotonic() > last_drawn + REFRESH_INTERVAL_SECONDS:
             last_drawn = time.monotonic()
             progress.refresh()
 

@@ -15,7 +15,7 @@ from typing import Final
 
 from hasim.cli.console import CommandError, ExitStatus
 
-DASK_TIMEOUT: Final = 30
+DASK_TIMEOUT_SECONDS: Final = 30
 """Seconds to wait for the Dask scheduler, and then for its first worker."""
 
 
@@ -51,10 +51,10 @@ def _connect_to_dask(address: str) -> Iterator[Executor]:
         ) from None
     with ExitStack() as stack:
         try:
-            client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT, set_as_default=False))  # type: ignore[no-untyped-call]
+            client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT_SECONDS, set_as_default=False))  # type: ignore[no-untyped-call]
             if not client.nthreads():
-                print(f"Waiting up to {DASK_TIMEOUT} s for a Dask worker ...", file=sys.stderr)
-            client.wait_for_workers(1, timeout=DASK_TIMEOUT)
+                print(f"Waiting up to {DASK_TIMEOUT_SECONDS} s for a Dask worker ...", file=sys.stderr)
+            client.wait_for_workers(1, timeout=DASK_TIMEOUT_SECONDS)
         except (OSError, ValueError) as error:
             raise CommandError(
                 f"cannot use the Dask scheduler at {address}: {error}", ExitStatus.UNAVAILABLE

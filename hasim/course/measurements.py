@@ -14,7 +14,7 @@ from hasim.views.cluster import FENCE
 from hasim.views.resource_hierarchy import list_primitives
 from hasim.views.scores import build_score_matrix
 
-RECOVERY_WAIT: Final = 1200
+RECOVERY_WAIT_SECONDS: Final = 1200
 """How long to wait for an automatic recovery, in seconds. It exceeds the default ``cluster-recheck-interval``."""
 
 
@@ -84,7 +84,7 @@ def measure_outage(session: Session, before: Session | None, resource: str = "")
     outages = _list_outages(session, resource)
     if any(end is None for _, end in outages):
         future = session.fork("")
-        future.wait(RECOVERY_WAIT)
+        future.wait(RECOVERY_WAIT_SECONDS)
         outages = _list_outages(future, resource)
     total, counted_until = 0.0, before.time if before else 0.0
     for start, end in outages:

@@ -14,7 +14,7 @@ from hasim.i18n import translate
 
 LIBRARIES: Final = ("matplotlib", "networkx", "pandas")
 FONT_PACKAGE: Final = "matplotlib-fontja"
-DOWNLOAD_DELAY: Final = 2.0
+DOWNLOAD_DELAY_SECONDS: Final = 2.0
 """Seconds between the first cell and the download, in which the live view has the network and the CPU to itself."""
 LIBRARY_USE: Final = re.compile(
     r"\b(matplotlib|networkx|pandas|plotting)\b|\.plot\b"
@@ -66,7 +66,7 @@ def _is_loading() -> bool:
 
 def _schedule_download(_: object) -> None:
     if _download is None:
-        asyncio.get_event_loop().call_later(DOWNLOAD_DELAY, _start_download)
+        asyncio.get_event_loop().call_later(DOWNLOAD_DELAY_SECONDS, _start_download)
 
 
 def _start_download() -> asyncio.Future[None]:

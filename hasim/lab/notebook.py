@@ -10,7 +10,7 @@ from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
 _ipython: Any = _display  # IPython.display is untyped.
-DELIVERY_TIME = 0.03
+DELIVERY_SECONDS = 0.03
 """Seconds that a message typically takes from the kernel to the screen."""
 
 
@@ -38,7 +38,7 @@ def get_parent_message() -> Mapping[str, Any]:
 def wait_for_delivery() -> None:
     """Yield the CPU during a click so that the server and the browser can display the update."""
     if get_parent_message().get("msg_type") == "comm_msg":
-        time.sleep(DELIVERY_TIME)
+        time.sleep(DELIVERY_SECONDS)
 
 
 def get_cell_id() -> str:

@@ -93,7 +93,9 @@ class ProcessTable:
         return [process for process in self.by_pid.values() if process.parent == pid]
 
 
-GRACEFUL = frozenset({"corosync", "pacemakerd", "httpd", "apache2", "pacemaker-remoted", "pacemaker_remoted"})
+SIGNAL_HANDLING_PROGRAMS = frozenset(
+    {"corosync", "pacemakerd", "httpd", "apache2", "pacemaker-remoted", "pacemaker_remoted"}
+)
 """Programs that handle signals through `ProcessSignalled` events and decide for themselves when to exit."""
 
 
@@ -146,8 +148,8 @@ def reap(sim: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
 def kill(sim: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     """Send a signal to a process; raise ProcessLookupError for an unknown PID.
 
-    KILL ends any process immediately. Servers and the programs in :data:`GRACEFUL` receive other signals as
-    `ProcessSignalled` events. Signals to a stopped process are delivered when it continues.
+    KILL ends any process immediately. Servers and the programs in :data:`SIGNAL_HANDLING_PROGRAMS` receive other
+    signals as `ProcessSignalled` events. Signals to a stopped process are delivered when it continues.
     """
     machine = sim.machines[node]
     process = machine.processes.by_pid.get(pid)
@@ -168,7 +170,7 @@ def kill(sim: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
         sim.emit(ProcessStopped(process.name), node)
     elif signal and process.stopped:
         _change(sim, node, replace(process, pending=(*process.pending, signal)))
-    elif signal and (process.name in GRACEFUL or "server" in process.data):
+    elif signal and (process.name in SIGNAL_HANDLING_PROGRAMS or "server" in process.data):
         sim.emit(ProcessSignalled(pid=pid, name=process.name, signal=signal), node)
     elif signal not in _HARMLESS:
         reap(sim, node, pid, ExitStatus(signal=signal))

@@ -7,7 +7,7 @@ from typing import Any
 
 from hasim.cluster import World
 from hasim.i18n import translate
-from hasim.linux.storage.disks import SHARED
+from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.replay import inputs
 from hasim.replay.errors import check_name
 from hasim.replay.inputs import FaultAction, SessionError
@@ -27,7 +27,7 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
     check_name("fault", kind, _KEYWORDS, lang)
     for keyword in where:
         check_name("keyword", keyword, _KEYWORDS[kind], lang)
-    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED, "link": (0, 1)}
+    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED_DISKS, "link": (0, 1)}
     for keyword in _KEYWORDS[kind]:
         if keyword not in where and keyword != "link":
             raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))

@@ -25,7 +25,7 @@ from hasim.cib.secrets import (
     rewrite_attributes,
 )
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.agents.storage_prerequisites import FILES
+from hasim.cluster.agents.storage_prerequisites import PATH_PARAMETERS
 from hasim.cluster.fencing.stubs import HOST_PARAMETERS
 from hasim.cluster.support.settings import NEWER_NAMES, SETTINGS
 from hasim.linux.accounts import compute_checksum, find_checksums, truncate_hashes
@@ -38,7 +38,7 @@ LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
     {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score"}
 )
 """Parameters that the simulation reads and that can consist of several words."""
-WORD_PARAMETERS: Final = FILES | frozenset(
+WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
     """
     ip ipaddr nic cidr_netmask netmask broadcast iflabel server addr port reconnect_interval statusurl httpd
     plug priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass

@@ -31,7 +31,9 @@ def csync2(context: ProgramContext, arguments: list[str]) -> int:
     """Synchronize (``-x``), mark (``-m``), force (``-f``) or list (``-M``) dirty files, or create a key (``-k``)."""
     node = require_node_context(context)
     try:
-        options = getopt("csync2", arguments, "xucmfMdvk:", idle="r", refused="T L S H R i a l o t I X U C= P= G= N=")
+        options = getopt(
+            "csync2", arguments, "xucmfMdvk:", ignored="r", refused="T L S H R i a l o t I X U C= P= G= N="
+        )
     except CommandUsageError as error:
         return context.fail(str(error))
     if "k" in options:

@@ -17,13 +17,13 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-STEPS = 1_000_000
+MAX_STEPS = 1_000_000
 """The maximum number of steps per input."""
-CHARACTERS = 10_000_000
+MAX_CHARACTERS = 10_000_000
 """The maximum number of characters that one input may produce, whether shown, stored, or discarded."""
-DEPTH = 200
+MAX_DEPTH = 200
 """The maximum nesting depth of commands and function calls."""
-_FRAMES = 20_000
+_RECURSION_LIMIT = 20_000
 """The Python recursion limit needed for the maximum depth. The default limit also counts the caller's frames."""
 
 T = TypeVar("T")
@@ -34,15 +34,15 @@ class BudgetExceeded(Exception):
 
 
 class NestingTooDeep(Exception):
-    """Commands are nested deeper than :data:`DEPTH`, as in an endless recursion."""
+    """Commands are nested deeper than :data:`MAX_DEPTH`, as in an endless recursion."""
 
 
 @dataclass(slots=True)
 class ExecutionBudget:
     """The remaining steps and characters of one input, its nesting depth and its cache."""
 
-    steps: int = STEPS
-    characters: int = CHARACTERS
+    steps: int = MAX_STEPS
+    characters: int = MAX_CHARACTERS
     depth: int = 0
     paused: bool = False
     known: dict[Any, Any] = field(default_factory=dict)
@@ -69,21 +69,21 @@ def limit_execution(inputs: int = 1) -> Iterator[None]:
     Its usage is also charged to any enclosing budget, where the next :func:`spend` detects an overrun.
     """
     outer = _current.get()
-    budget = ExecutionBudget(inputs * STEPS, inputs * CHARACTERS, depth=outer.depth if outer is not None else 0)
+    budget = ExecutionBudget(inputs * MAX_STEPS, inputs * MAX_CHARACTERS, depth=outer.depth if outer is not None else 0)
     token, frames = _current.set(budget), sys.getrecursionlimit()
-    sys.setrecursionlimit(max(frames, _FRAMES))
+    sys.setrecursionlimit(max(frames, _RECURSION_LIMIT))
     try:
         yield
     finally:
         sys.setrecursionlimit(frames)
         _current.reset(token)
         if outer is not None:
-            outer.steps -= inputs * STEPS - budget.steps
-            outer.characters -= inputs * CHARACTERS - budget.characters
+            outer.steps -= inputs * MAX_STEPS - budget.steps
+            outer.characters -= inputs * MAX_CHARACTERS - budget.characters
 
 
 @contextmanager
-def isolate_execution(steps: int = STEPS) -> Iterator[ExecutionBudget]:
+def isolate_execution(steps: int = MAX_STEPS) -> Iterator[ExecutionBudget]:
     """Run the block with a budget of ``steps`` that is independent of any enclosing one, and yield that budget."""
     token = _current.set(None)
     try:
@@ -123,14 +123,14 @@ class BudgetPause:
 
 @contextmanager
 def enter_nested() -> Iterator[None]:
-    """Run the block one nesting level deeper; raise NestingTooDeep beyond :data:`DEPTH`."""
+    """Run the block one nesting level deeper; raise NestingTooDeep beyond :data:`MAX_DEPTH`."""
     budget = _current.get()
     if budget is None:
         yield
         return
     budget.depth += 1
     try:
-        if budget.depth > DEPTH:
+        if budget.depth > MAX_DEPTH:
             raise NestingTooDeep
         yield
     finally:

@@ -38,13 +38,13 @@ __all__ = [
 ]
 
 Count = Callable[[int], None]
-_CHARACTERS = 16
+_CHARACTERS_PER_STEP = 16
 """The number of characters that count as one step of work."""
-_STATES = 2_000
+_MAX_CACHED_STATES = 2_000
 """The number of cached DFA states above which the cache is cleared."""
 
 
-def _uncounted(work: int) -> None:
+def _ignore_work(work: int) -> None:
     """Ignore the amount of work, which is proportional to the text length without back references."""
 
 
@@ -79,7 +79,7 @@ class RegexMatch:
 
 
 def compile_pattern(
-    text: str, grammar: RegexSyntax = EXTENDED, *, ignore_case: bool = False, count: Count = _uncounted
+    text: str, grammar: RegexSyntax = EXTENDED, *, ignore_case: bool = False, count: Count = _ignore_work
 ) -> PosixRegex:
     """Compile a regular expression; raise PatternError, with the C library's message, if it is invalid.
 
@@ -87,7 +87,7 @@ def compile_pattern(
     ('db-12', 'db', '12')
     """
     steps, groups = parse_pattern(text, grammar, ignore_case)
-    if count is _uncounted and any(step.back for step in steps):
+    if count is _ignore_work and any(step.back for step in steps):
         raise PatternError("Invalid back reference")
     count(len(steps))
     plain = text if text and not ignore_case and not set(text) & set(r"\[].*^$+?{}|()") else ""
@@ -128,7 +128,7 @@ class PosixRegex:
         if start > len(text):
             return None
         if self._plain:
-            self._count(1 + (len(text) - start) // _CHARACTERS)
+            self._count(1 + (len(text) - start) // _CHARACTERS_PER_STEP)
             place = text.find(self._plain, start)
             return RegexMatch(text, (place, place + len(self._plain))) if place >= 0 else None
         if self._refers:
@@ -139,7 +139,7 @@ class PosixRegex:
             return None
         if next(self._anywhere.ends(text, start), None) is None:
             return None
-        self._count((len(text) - start) // _CHARACTERS)
+        self._count((len(text) - start) // _CHARACTERS_PER_STEP)
         for place in range(start, len(text) + 1):
             end = self._here.longest(text, place)
             if end >= 0:
@@ -284,7 +284,7 @@ class _Automaton:
         place = start
         while place <= len(text):
             self._count(1)
-            for sign in text[place : place + _CHARACTERS] or ("",):
+            for sign in text[place : place + _CHARACTERS_PER_STEP] or ("",):
                 ends, following = state.onward.get(sign) or self._advance(state, sign)
                 if ends:
                     yield place
@@ -305,7 +305,7 @@ class _Automaton:
     def _state(self, kernel: frozenset[int], before: str) -> _State:
         state = self._states.get((kernel, before))
         if state is None:
-            if len(self._states) >= _STATES:
+            if len(self._states) >= _MAX_CACHED_STATES:
                 self._states.clear()
             state = self._states[kernel, before] = _State(kernel, before)
         return state

@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-_LIMIT = 20_000
+_MAX_INSTRUCTIONS = 20_000
 """The maximum number of instructions in a pattern. Nested repetitions multiply the count."""
-_REPEATS = 32_767
-_DEPTH = 100
+_MAX_REPEATS = 32_767
+_MAX_DEPTH = 100
 _CLASSES: dict[str, Callable[[str], bool]] = {
     "alpha": str.isalpha,
     "digit": lambda sign: "0" <= sign <= "9",
@@ -97,7 +97,7 @@ class _Parser:
         self.closed: set[int] = set()
         self.depth = 0
 
-    def _operator(self) -> str:
+    def _peek_operator(self) -> str:
         """Return the operator at the current position, without the backslash of basic syntax, or ""."""
         here, following = self.text[self.place : self.place + 1], self.text[self.place + 1 : self.place + 2]
         if here == "*":
@@ -111,10 +111,10 @@ class _Parser:
 
     def alternatives(self) -> list[RegexInstruction]:
         """Parse branches separated by ``|``."""
-        branches = [self._branch()]
-        while self._operator() == "|":
+        branches = [self._parse_branch()]
+        while self._peek_operator() == "|":
             self._skip("|")
-            branches.append(self._branch())
+            branches.append(self._parse_branch())
         program = branches.pop()
         while branches:
             first = branches.pop()
@@ -122,27 +122,27 @@ class _Parser:
             program = self._checked([RegexInstruction(targets=(1, len(first) + 2)), *first, jump, *program])
         return program
 
-    def _branch(self) -> list[RegexInstruction]:
+    def _parse_branch(self) -> list[RegexInstruction]:
         program: list[RegexInstruction] = []
         start = self.place
         while self.place < len(self.text):
-            operator = self._operator()
+            operator = self._peek_operator()
             if operator == "|" or (operator == ")" and (self.depth or self.grammar.basic or not self.grammar.lone)):
                 break
-            program += self._piece(start)
+            program += self._parse_piece(start)
             self._checked(program)
         return program
 
     def _checked(self, program: list[RegexInstruction]) -> list[RegexInstruction]:
-        if len(program) > _LIMIT:
+        if len(program) > _MAX_INSTRUCTIONS:
             raise PatternError("Regular expression too big")
         return program
 
-    def _piece(self, start: int) -> list[RegexInstruction]:
-        program = self._atom(start)
+    def _parse_piece(self, start: int) -> list[RegexInstruction]:
+        program = self._parse_atom(start)
         anchor = len(program) == 1 and program[0].edge == "^"
-        while not anchor and (operator := self._operator()) in ("*", "+", "?", "{"):
-            bounds = self._bounds(operator)
+        while not anchor and (operator := self._peek_operator()) in ("*", "+", "?", "{"):
+            bounds = self._parse_bounds(operator)
             if bounds is None:
                 break
             program = self._repeated(program, *bounds)
@@ -150,7 +150,7 @@ class _Parser:
 
     def _repeated(self, program: list[RegexInstruction], least: int, most: int | None) -> list[RegexInstruction]:
         size = len(program)
-        if size * (least if most is None else most) > _LIMIT:
+        if size * (least if most is None else most) > _MAX_INSTRUCTIONS:
             raise PatternError("Regular expression too big")
         result = program * least
         if most is None:
@@ -159,7 +159,7 @@ class _Parser:
             result += [RegexInstruction(targets=(1, left * (size + 1))), *program]
         return result
 
-    def _bounds(self, operator: str) -> tuple[int, int | None] | None:
+    def _parse_bounds(self, operator: str) -> tuple[int, int | None] | None:
         """Parse the minimum and maximum (None if unbounded) repetition counts, or return None for a literal brace."""
         if operator != "{":
             self._skip(operator)
@@ -172,44 +172,44 @@ class _Parser:
                 raise PatternError("Invalid content of \\{\\}" if ended else "Unmatched \\{")
             return None
         least, most = (int(digits[:6] or 0) for digits in (match[1], match[3]))
-        if max(least, most) > _REPEATS:
+        if max(least, most) > _MAX_REPEATS:
             raise PatternError("Regular expression too big")
         if match[3] and most < least:
             raise PatternError("Invalid content of \\{\\}")
         self.place = match.end()
         return least, most if match[3] else None if match[2] else least
 
-    def _atom(self, start: int) -> list[RegexInstruction]:
-        operator = self._operator()
+    def _parse_atom(self, start: int) -> list[RegexInstruction]:
+        operator = self._peek_operator()
         if operator == "(":
             return self._group()
         if operator in ("*", "+", "?", "{"):
-            return self._leading(operator)
+            return self._parse_leading_operator(operator)
         sign = self.text[self.place]
         self.place += 1
         if sign == "\\":
-            return [self._escaped()]
-        if (sign == "^" and self._begins(start)) or (sign == "$" and self._ends()):
+            return [self._parse_escape()]
+        if (sign == "^" and self._is_start_anchor(start)) or (sign == "$" and self._is_end_anchor()):
             return [RegexInstruction(edge=sign)]
         if sign == ".":
             return [RegexInstruction(takes=lambda _: True)]
-        return [RegexInstruction(takes=self._bracket() if sign == "[" else self._same(sign))]
+        return [RegexInstruction(takes=self._parse_bracket() if sign == "[" else self._same(sign))]
 
-    def _leading(self, operator: str) -> list[RegexInstruction]:
+    def _parse_leading_operator(self, operator: str) -> list[RegexInstruction]:
         """Parse a repetition operator that has no operand."""
         if self.grammar.leading == "error":
             raise PatternError("Invalid preceding regular expression")
-        if self.grammar.leading == "nothing" and self._bounds(operator) is not None:
+        if self.grammar.leading == "nothing" and self._parse_bounds(operator) is not None:
             return []
         self._skip(operator)
         return [RegexInstruction(takes=self._same(operator))]
 
-    def _begins(self, start: int) -> bool:
+    def _is_start_anchor(self, start: int) -> bool:
         """Return whether a ``^`` that was just read is an anchor: in a basic expression only at the beginning."""
         return not self.grammar.basic or self.place - 1 == start
 
-    def _ends(self) -> bool:
-        return not self.grammar.basic or self.place == len(self.text) or self._operator() in (")", "|")
+    def _is_end_anchor(self) -> bool:
+        return not self.grammar.basic or self.place == len(self.text) or self._peek_operator() in (")", "|")
 
     def _same(self, wanted: str) -> Callable[[str], bool]:
         if self.ignore_case and wanted.lower() != wanted.upper():
@@ -217,7 +217,7 @@ class _Parser:
             return lambda sign: sign.lower() == folded
         return wanted.__eq__
 
-    def _escaped(self) -> RegexInstruction:
+    def _parse_escape(self) -> RegexInstruction:
         if self.place == len(self.text):
             raise PatternError("Trailing backslash")
         sign = self.text[self.place]
@@ -230,9 +230,9 @@ class _Parser:
             if int(sign) not in self.closed:
                 raise PatternError("Invalid back reference")
             return RegexInstruction(back=int(sign))
-        return RegexInstruction(takes=self._same(self._control(sign) or sign))
+        return RegexInstruction(takes=self._same(self._decode_control(sign) or sign))
 
-    def _control(self, sign: str) -> str:
+    def _decode_control(self, sign: str) -> str:
         """Return the control character for an escape whose letter was just read, or "" if it is none."""
         if not self.grammar.controls:
             return ""
@@ -246,28 +246,28 @@ class _Parser:
         self._skip("(")
         self.groups += 1
         number, self.depth = self.groups, self.depth + 1
-        if self.depth > _DEPTH:
+        if self.depth > _MAX_DEPTH:
             raise PatternError("Regular expression too big")
         inside = self.alternatives()
-        if self._operator() != ")":
+        if self._peek_operator() != ")":
             raise PatternError("Unmatched ( or \\(")
         self._skip(")")
         self.closed.add(number)
         self.depth -= 1
         return [RegexInstruction(mark=2 * number), *inside, RegexInstruction(mark=2 * number + 1)]
 
-    def _bracket(self) -> Callable[[str], bool]:
+    def _parse_bracket(self) -> Callable[[str], bool]:
         inverted = self.text.startswith("^", self.place)
         self.place += inverted
         tests: list[Callable[[str], bool]] = []
         while not tests or not self.text.startswith("]", self.place):
-            tests.append(self._bracket_item())
+            tests.append(self._parse_bracket_item())
         self.place += 1
         if self.ignore_case:
             return lambda sign: any(t(sign.lower()) or t(sign.upper()) for t in tests) is not inverted
         return lambda sign: any(test(sign) for test in tests) is not inverted
 
-    def _bracket_item(self) -> Callable[[str], bool]:
+    def _parse_bracket_item(self) -> Callable[[str], bool]:
         if self.text.startswith("[:", self.place):
             name, closed, _ = self.text[self.place + 2 :].partition(":]")
             if closed:
@@ -275,15 +275,15 @@ class _Parser:
                     raise PatternError("Invalid character class name")
                 self.place += len(name) + 4
                 return _CLASSES[name]
-        low = high = self._bracket_sign()
+        low = high = self._parse_bracket_character()
         if self.text.startswith("-", self.place) and self.text[self.place + 1 : self.place + 2] not in ("", "]"):
             self.place += 1
-            high = self._bracket_sign()
+            high = self._parse_bracket_character()
         if low > high:
             raise PatternError("Invalid range end")
         return lambda sign: low <= sign <= high
 
-    def _bracket_sign(self) -> str:
+    def _parse_bracket_character(self) -> str:
         """Parse one character in brackets, which may be written as ``[.a.]`` or ``[=a=]``, or escaped."""
         match = re.compile(r"\[([.=])(.)\1\]", re.DOTALL).match(self.text, self.place)
         if match:
@@ -296,7 +296,7 @@ class _Parser:
         if sign == "\\" and self.grammar.controls and self.place < len(self.text):
             following = self.text[self.place]
             self.place += 1
-            if control := self._control(following):
+            if control := self._decode_control(following):
                 return control
             if self.grammar.escapes:
                 return following

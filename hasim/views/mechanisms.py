@@ -25,7 +25,7 @@ from hasim.cluster.sbd.inquisitor import predict_reset
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.linux.storage import drbd
-from hasim.linux.storage.disks import SHARED, DiskStorage, get_parent_disk
+from hasim.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
 
 _MIN_FENCE_DELAY: Final = 500
@@ -320,7 +320,7 @@ def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
     """Return the shared disks that hold a volume, given its key."""
     group = storage.groups.get(volume.removeprefix("lv:").rpartition("/")[0]) if volume.startswith("lv:") else None
     disks = {get_parent_disk(place) for place in (group.places if group else (volume,))}
-    return tuple(disk for disk in SHARED if disk in disks)
+    return tuple(disk for disk in SHARED_DISKS if disk in disks)
 
 
 def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:

@@ -70,5 +70,5 @@ def test_dask_scheduler_gives_the_same_report(
         address = cluster.scheduler_address
         assert (main([*command, "--dask-scheduler", address]), capsys.readouterr().out) == serial
         assert cluster.scheduler.n_tasks > 0
-    monkeypatch.setattr("hasim.cli.process_pool.DASK_TIMEOUT", 1)
+    monkeypatch.setattr("hasim.cli.process_pool.DASK_TIMEOUT_SECONDS", 1)
     assert main([*command, "--dask-scheduler", address]) == 69

@@ -189,7 +189,7 @@ def test_other_encodings_are_not_mistaken_for_cp932(data: bytes) -> None:
 @pytest.mark.parametrize("name", ["/dev/zero", "bomb.bz2", "bomb.gz", "pipe"])
 def test_endless_input_is_rejected(command: str, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(host_files, "MAX_BYTES", 2**16)
-    monkeypatch.setattr(host_files, "PIPE_TIMEOUT", 0)
+    monkeypatch.setattr(host_files, "PIPE_TIMEOUT_SECONDS", 0)
     os.mkfifo("pipe")
     for suffix, module in (("bz2", bz2), ("gz", gzip)):
         Path(f"bomb.{suffix}").write_bytes(

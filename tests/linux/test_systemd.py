@@ -123,7 +123,7 @@ def test_kill_mode_determines_survivors_of_stop_timeout(
     settings: str, left: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The main process and its child both ignore SIGTERM. See systemd.kill(5)."""
-    monkeypatch.setattr("hasim.linux.process.GRACEFUL", {"low", "child"})
+    monkeypatch.setattr("hasim.linux.process.SIGNAL_HANDLING_PROGRAMS", {"low", "child"})
     sim = create_simulation()
     write_unit(sim, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
     run_shell(sim, "systemctl start low")

@@ -25,7 +25,7 @@ def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Ele
     """
     if not versions:
         old, new = (root.with_attributes(dict.fromkeys(_VERSION)) for root in (old, new))
-    changes = [*_deletions(old, new, f"/{new.tag}"), *_changes(old, new, f"/{new.tag}")]
+    changes = [*_iter_deletions(old, new, f"/{new.tag}"), *_iter_changes(old, new, f"/{new.tag}")]
     if not changes:
         return None
     head = (Element("version", {}, (_version("source", old), _version("target", new))),) if versions else ()
@@ -46,18 +46,18 @@ def _match(element: Element, others: tuple[Element, ...]) -> Element | None:
     )
 
 
-def _deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
+def _iter_deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
     for child in old.children:
         kept = _match(child, new.children)
         if kept is None:
             yield Element("change", {"operation": "delete", "path": _path(path, child)})
         else:
-            yield from _deletions(child, kept, _path(path, child))
+            yield from _iter_deletions(child, kept, _path(path, child))
 
 
-def _changes(old: Element, new: Element, path: str) -> Iterator[Element]:
+def _iter_changes(old: Element, new: Element, path: str) -> Iterator[Element]:
     if old.attributes != new.attributes or list(old.attributes) != list(new.attributes):
-        listed = tuple(_attribute_changes(old, new))
+        listed = tuple(_iter_attribute_changes(old, new))
         result = Element("change-result", {}, (new.with_children(()),))
         if listed:
             yield Element("change", {"operation": "modify", "path": path}, (Element("change-list", {}, listed), result))
@@ -67,12 +67,12 @@ def _changes(old: Element, new: Element, path: str) -> Iterator[Element]:
         if before is None:
             yield Element("change", {"operation": "create", "path": path, "position": str(position)}, (child,))
             continue
-        yield from _changes(before, child, _path(path, child))
+        yield from _iter_changes(before, child, _path(path, child))
         if position in moved:
             yield Element("change", {"operation": "move", "path": _path(path, child), "position": str(position)})
 
 
-def _attribute_changes(old: Element, new: Element) -> Iterator[Element]:
+def _iter_attribute_changes(old: Element, new: Element) -> Iterator[Element]:
     """Yield the changed or reordered attributes, then the removed ones."""
     positions = {name: index for index, name in enumerate(old.attributes)}
     for index, (name, value) in enumerate(new.attributes.items()):
@@ -201,7 +201,7 @@ def _md5(text: str) -> str:
 
 
 def _serialize(element: Element) -> str:
-    return write_xml(element, 0, own_writer=True).replace("\n", "")
+    return write_xml(element, 0, builtin_writer=True).replace("\n", "")
 
 
 def _filter_element(element: Element) -> Element:

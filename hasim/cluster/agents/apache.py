@@ -18,8 +18,8 @@ _DIRECTIVE = re.compile(
     r"^[ \t]*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE
 )
 DEFAULT_FILE = "run/httpd.pid"
-_DEPTH = 4
-_ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"
+_MAX_INCLUDE_DEPTH = 4
+_VOLATILE_DIRECTORIES = "/var/log/", "/run/", "/var/lib/pacemaker/"
 """Directories that change frequently and rarely hold configuration files."""
 
 
@@ -36,9 +36,13 @@ def find_pid_file(machine: Machine, config: str) -> str:
     files, aside, path = _cache.get(key, (None, (), ""))
     if files is None or not files.has_same_entries(machine.files, *aside):
         directives, read = {"serverroot": machine.os.apache.root, "pidfile": DEFAULT_FILE}, list[str]()
-        _read(machine, config, directives, read, _DEPTH)
+        _read(machine, config, directives, read, _MAX_INCLUDE_DEPTH)
         path = _make_absolute(directives["pidfile"], directives["serverroot"])
-        aside = () if any(f"{_resolve(machine, source)}/".startswith(_ASIDE) for source in read) else _ASIDE
+        aside = (
+            ()
+            if any(f"{_resolve(machine, source)}/".startswith(_VOLATILE_DIRECTORIES) for source in read)
+            else _VOLATILE_DIRECTORIES
+        )
     _cache[key] = machine.files, aside, path
     return path
 
@@ -82,14 +86,14 @@ def _expand_glob(machine: Machine, pattern: str) -> list[str]:
 HTML_END = "</ *html *>"
 _PAGE_PARAMETERS = ("statusurl", "testregex", "testregex10", "testurl", "testconffile")
 
-MONITOR, FIRST_CHECK, NEXT_CHECK = 80, 150, 1000
+MONITOR_MS, FIRST_CHECK_MS, CHECK_INTERVAL_MS = 80, 150, 1000
 """Durations in ms of a status request, of the wait before the first check, and of the interval between checks."""
-GRACEFUL, FORCED, NOTHING_LEFT, LAST_LOOK = 2100, 1000, 80, 1150
+GRACEFUL_STOP_MS, RETRY_INTERVAL_MS, NO_OP_STOP_MS, ORPHAN_CHECK_MS = 2100, 1000, 80, 1150
 """Durations in ms of a graceful stop, a forced-stop check interval, a no-op stop, and the final orphan check."""
-PATIENCE = 10_000
+TERM_TIMEOUT_MS = 10_000
 """Time in ms that the server gets to exit after SIGTERM. The preceding graceful stop gets half the timeout."""
-SILENT = -1
-INVALID = "environment is invalid, resource considered stopped"
+NO_RESPONSE = -1
+INVALID_ENVIRONMENT_REASON = "environment is invalid, resource considered stopped"
 """The exit reason if the program or the configuration file is missing."""
 
 
@@ -143,14 +147,14 @@ class Apache(ResourceAgent):
         return "" if call.machine.find_file(path) is not None else f"Configuration file {path} not found!"
 
     def _check_status(self, call: AgentCall) -> int:
-        """Return the server's status, which is ERROR for an invalid status page and SILENT if there is no response."""
+        """Return the server's status, which is ERROR for an invalid status page and NO_RESPONSE without a response."""
         process = call.machine.find_process(self.pid(call.machine, call.parameters))
         if process is None:
             return NOT_RUNNING
         address, port = [("", 80), *getattr(process.data.get("server"), "listen", ())][-1]
         response = fetch_page(call, call.parameters.get("statusurl") or f"{address}:{port}/server-status")
         if response is not None and response.status == 0:
-            return SILENT
+            return NO_RESPONSE
         if not any(map(call.parameters.get, _PAGE_PARAMETERS)):  # The real agent then accepts any answer.
             return ERROR if response is None else OK
         return OK if has_match(response, call.parameters.get("testregex") or HTML_END) else ERROR
@@ -159,18 +163,22 @@ class Apache(ResourceAgent):
         """Check that the process is alive and that its status page answers."""
         missing = self._validate(call)
         if missing:
-            return ActionResult(NOT_RUNNING, missing, MONITOR) if call.probe else ActionResult(ERROR, INVALID, MONITOR)
+            return (
+                ActionResult(NOT_RUNNING, missing, MONITOR_MS)
+                if call.probe
+                else ActionResult(ERROR, INVALID_ENVIRONMENT_REASON, MONITOR_MS)
+            )
         state = self._check_status(call)
-        if state == SILENT:
-            return ActionPending("silent", NEXT_CHECK)
+        if state == NO_RESPONSE:
+            return ActionPending("silent", CHECK_INTERVAL_MS)
         if state == NOT_RUNNING and self._should_retry(call):
-            return ActionPending(f"retry{call.phase.removeprefix('retry')}x", NEXT_CHECK)
+            return ActionPending(f"retry{call.phase.removeprefix('retry')}x", CHECK_INTERVAL_MS)
         reason = "Failed to access httpd status page." if state == ERROR and not call.probe else ""
-        return ActionResult(state, reason, MONITOR)
+        return ActionResult(state, reason, MONITOR_MS)
 
     def _should_retry(self, call: AgentCall) -> bool:
         """Return whether a recurring monitor should retry without a pid file (five times, except in dialect 1.1)."""
-        if call.probe or call.machine.dialect.has_early_agents or len(call.phase) >= len("retry") + 5:
+        if call.probe or call.machine.dialect.has_legacy_agents or len(call.phase) >= len("retry") + 5:
             return False
         return call.machine.find_file(find_pid_file(call.machine, self._config(call.machine, call.parameters))) is None
 
@@ -178,20 +186,20 @@ class Apache(ResourceAgent):
         """Start httpd and wait until its status page responds or the operation times out."""
         missing = self._validate(call)
         if missing:
-            return ActionResult(NOT_INSTALLED, INVALID)
+            return ActionResult(NOT_INSTALLED, INVALID_ENVIRONMENT_REASON)
         if not call.phase and self.pid(call.machine, call.parameters):
             # The agent does not check the status page if httpd is already running.
-            return ActionResult(OK, after=MONITOR)
+            return ActionResult(OK, after=MONITOR_MS)
         state = self._check_status(call)
         if state == OK:
-            return ActionResult(OK, after=MONITOR)
+            return ActionResult(OK, after=MONITOR_MS)
         if not call.phase:
             httpd.start(call.sim, call.node, self._arguments(call))
-            return ActionPending("check", FIRST_CHECK)
-        if state in (NOT_RUNNING, SILENT):
-            return ActionPending("check", NEXT_CHECK)
+            return ActionPending("check", FIRST_CHECK_MS)
+        if state in (NOT_RUNNING, NO_RESPONSE):
+            return ActionPending("check", CHECK_INTERVAL_MS)
         kill(call.sim, call.node, self.pid(call.machine, call.parameters), KILL)
-        return ActionResult(ERROR, "Failed to access httpd status page.", FORCED)
+        return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS)
 
     def _arguments(self, call: AgentCall) -> list[str]:
         path = self._config(call.machine, call.parameters)
@@ -205,27 +213,27 @@ class Apache(ResourceAgent):
         pid = self.pid(call.machine, call.parameters)
         if pid and not call.phase:
             kill(call.sim, call.node, pid, WINCH)
-            return ActionPending("graceful", GRACEFUL)
+            return ActionPending("graceful", GRACEFUL_STOP_MS)
         if pid and call.phase == "graceful" and call.elapsed < call.request.timeout // 2:
-            return ActionPending("graceful", FORCED)
+            return ActionPending("graceful", RETRY_INTERVAL_MS)
         if pid and call.phase == "graceful":
             kill(call.sim, call.node, pid, TERM)
-            return ActionPending("forced", FORCED)
+            return ActionPending("forced", RETRY_INTERVAL_MS)
         if pid:
-            patience = call.request.timeout // 2 + PATIENCE
-            return ActionResult(ERROR) if call.elapsed >= patience else ActionPending("forced", FORCED)
+            patience = call.request.timeout // 2 + TERM_TIMEOUT_MS
+            return ActionResult(ERROR) if call.elapsed >= patience else ActionPending("forced", RETRY_INTERVAL_MS)
         return self._kill_orphans(call)
 
     def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
         """Send TERM, HUP and KILL, a second apart, until no server of this configuration is left."""
         orphans = self._find_orphans(call)
         if not orphans:
-            return ActionResult(OK, after=LAST_LOOK if call.phase in _SIGNALS else NOTHING_LEFT)
+            return ActionResult(OK, after=ORPHAN_CHECK_MS if call.phase in _SIGNALS else NO_OP_STOP_MS)
         phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
         for orphan in orphans:
             if orphan in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
                 kill(call.sim, call.node, orphan, signal)
-        return ActionPending(phase, FORCED)
+        return ActionPending(phase, RETRY_INTERVAL_MS)
 
     def _find_orphans(self, call: AgentCall) -> list[int]:
         """Return the process IDs of httpd processes with this configuration file that run without their parent."""

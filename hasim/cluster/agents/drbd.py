@@ -14,7 +14,7 @@ from hasim.linux.storage.device_paths import is_drbd_in_use
 from hasim.linux.storage.drbd import DOWN, PRIMARY, SECONDARY
 from hasim.util.fast_replace import replace
 
-QUICK, START, PROMOTE = 60, 1100, 120
+CHECK_MS, START_MS, PROMOTE_MS = 60, 1100, 120
 SCORES = "5 10 1000 10000"
 """Promotion scores for data that is only consistent, current on the peer only, current without a peer, or current."""
 
@@ -74,10 +74,10 @@ class Drbd(ResourceAgent):
         drbd_state.synchronize(call.sim, call.node, self._name(call))
         role = self._get_replica(call).role
         if role == DOWN:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         self._mark_diverged(call)
         self._update_score(call)
-        return ActionResult(PROMOTED if role == PRIMARY else OK, after=QUICK)
+        return ActionResult(PROMOTED if role == PRIMARY else OK, after=CHECK_MS)
 
     def _mark_diverged(self, call: AgentCall) -> None:
         """Mark the data as diverged if this Primary keeps writing without its peer."""
@@ -107,10 +107,10 @@ class Drbd(ResourceAgent):
             return lacking
         # Without an OS profile, a replica that was never created is treated as initialized.
         if call.machine.os.name and not call.machine.files.is_file(drbd_state.get_state_path(self._name(call))):
-            return ActionResult(ERROR, "No valid meta-data signature found", START)
+            return ActionResult(ERROR, "No valid meta-data signature found", START_MS)
         drbd_state.bring_up(call.sim, call.node, self._name(call))
         self._update_score(call)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Become Primary; fails if the local data is outdated or a second Primary is not allowed."""
@@ -119,23 +119,23 @@ class Drbd(ResourceAgent):
             return lacking
         copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         taken = drbd_state.has_conflicting_primary(call.sim, call.node, name)
         if copy.role != PRIMARY and (taken or not copy.fresh):
-            return ActionResult(ERROR, after=PROMOTE)
+            return ActionResult(ERROR, after=PROMOTE_MS)
         drbd_state.set_role(call.sim, call.node, name, PRIMARY)
         self._update_score(call)
-        return ActionResult(OK, after=PROMOTE)
+        return ActionResult(OK, after=PROMOTE_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Become Secondary; fails if the device is in use."""
         if self._get_replica(call).role == DOWN:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if self._is_in_use(call):
-            return ActionResult(ERROR, after=PROMOTE)
+            return ActionResult(ERROR, after=PROMOTE_MS)
         drbd_state.set_role(call.sim, call.node, self._name(call), SECONDARY)
         self._update_score(call)
-        return ActionResult(OK, after=PROMOTE)
+        return ActionResult(OK, after=PROMOTE_MS)
 
     def _is_in_use(self, call: AgentCall) -> bool:
         return is_drbd_in_use(call.sim, call.node, self._name(call))
@@ -145,14 +145,14 @@ class Drbd(ResourceAgent):
         self._set(call, None)
         copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if copy.role == PRIMARY and self._is_in_use(call):
-            return ActionResult(ERROR, after=PROMOTE)
+            return ActionResult(ERROR, after=PROMOTE_MS)
         linked = drbd_state.list_connected_peers(call.sim, call.node, name)
         outdated = any(drbd_state.load(call.sim.machines[peer], name).role == PRIMARY for peer in linked)
         gone = replace(copy, role=DOWN, fresh=copy.fresh and not outdated, alone=False)
         call.set_machine(drbd_state.save(call.machine, name, gone, call.sim.now))
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Update the promotion score after an action on another instance."""

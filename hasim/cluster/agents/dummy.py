@@ -8,10 +8,10 @@ from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, Age
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.linux.machine import Machine
 
-DURATION = 30
-SLEEPERS = ("monitor", "start", "stop", "migrate_to", "migrate_from", "reload-agent")
-STOPPERS = ("stop", "migrate_to")
-COLLISION = "alternate universe collision"
+DURATION_MS = 30
+SLEEPING_ACTIONS = ("monitor", "start", "stop", "migrate_to", "migrate_from", "reload-agent")
+STOP_ACTIONS = ("stop", "migrate_to")
+COLLISION_REASON = "alternate universe collision"
 """The exit reason if another action of the agent seems to be in progress."""
 
 
@@ -49,13 +49,13 @@ class Dummy(ResourceAgent):
         monitors interpret it as a concurrent action and fail until a stop removes the file.
         """
         text = call.parameters.get("op_sleep", "0")
-        if call.request.operation not in SLEEPERS or not text.isdecimal() or int(text) == 0:
+        if call.request.operation not in SLEEPING_ACTIONS or not text.isdecimal() or int(text) == 0:
             return super().execute(call)
         asleep = f"{self._path(call)}.serialized"
         if call.phase:
             call.set_machine(call.machine.without_file(asleep))
             return super().execute(call)
-        if call.machine.find_file(asleep) is not None and call.request.operation not in STOPPERS:
+        if call.machine.find_file(asleep) is not None and call.request.operation not in STOP_ACTIONS:
             return self._collide(call)
         call.set_machine(call.machine.with_file(asleep, "", now=call.sim.now))
         return ActionPending("slept", int(text) * 1000)
@@ -63,7 +63,7 @@ class Dummy(ResourceAgent):
     def _collide(self, call: AgentCall) -> ActionOutcome:
         """Handle an apparently concurrent action. A monitor fails, whereas a start proceeds as if stopped."""
         if call.request.operation == "monitor":
-            return ActionResult(ERROR, COLLISION, DURATION)
+            return ActionResult(ERROR, COLLISION_REASON, DURATION_MS)
         return super().execute(call)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -74,26 +74,26 @@ class Dummy(ResourceAgent):
         """
         file = call.machine.find_file(self._path(call))
         if file is None:
-            return ActionResult(NOT_RUNNING, after=DURATION)
+            return ActionResult(NOT_RUNNING, after=DURATION_MS)
         level, code = call.parameters.get("OCF_CHECK_LEVEL"), str(file.content).strip()
         if level == "30":
-            return ActionResult(ERROR, "hyperdrive quota reached", DURATION)
+            return ActionResult(ERROR, "hyperdrive quota reached", DURATION_MS)
         if level == "40" and code.isdecimal():
             reason = f"CPU ejected. Observed leaving the Kronosnet galaxy at {code} times the speed of light."
-            return ActionResult(int(code[:9]) % 256, reason, DURATION)
-        return ActionResult(OK, after=DURATION + (30_000 if level == "10" else 0))
+            return ActionResult(int(code[:9]) % 256, reason, DURATION_MS)
+        return ActionResult(OK, after=DURATION_MS + (30_000 if level == "10" else 0))
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the state file. On the `fail_start_on` node, create the file but report a failure."""
         if not self._is_up(call):
             call.set_machine(call.machine.with_file(self._path(call), "", now=call.sim.now))
-        return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION)
+        return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file and any marker file left by an action that was killed while sleeping."""
         path = self._path(call)
         call.set_machine(call.machine.without_file(path).without_file(f"{path}.serialized"))
-        return ActionResult(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION_MS)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource on the source node. There is no data to migrate."""
@@ -105,7 +105,7 @@ class Dummy(ResourceAgent):
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return ActionResult(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION_MS)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:
         """Accept new parameter values, starting the resource if it is stopped."""
@@ -114,7 +114,7 @@ class Dummy(ResourceAgent):
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Check that `op_sleep` is a number."""
         text = call.parameters.get("op_sleep", "0")
-        return ActionResult(OK if text.isdecimal() else NOT_CONFIGURED, after=DURATION)
+        return ActionResult(OK if text.isdecimal() else NOT_CONFIGURED, after=DURATION_MS)
 
 
 @register_agent("ocf:heartbeat:Dummy")
@@ -133,5 +133,5 @@ class HeartbeatDummy(Dummy):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the state file exists; if not, a recurring monitor gives an exit reason and a probe does not."""
         if self._is_up(call):
-            return ActionResult(OK, after=DURATION)
-        return ActionResult(NOT_RUNNING, "" if call.probe else "No process state file found", DURATION)
+            return ActionResult(OK, after=DURATION_MS)
+        return ActionResult(NOT_RUNNING, "" if call.probe else "No process state file found", DURATION_MS)

@@ -23,14 +23,14 @@ from hasim.linux.storage.mount_table import (
 from hasim.linux.storage.mounting import MountError, find_holders, mount, unmount_all
 from hasim.util.fast_replace import replace
 
-START, MONITOR, STOP = 180, 60, 120
-GIVE_UP = 6000
+START_MS, MONITOR_MS, STOP_MS = 180, 60, 120
+UNMOUNT_TIMEOUT_MS = 6000
 """Time in ms for which the agent retries unmounting a busy file system."""
-NEEDED = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
+REQUIRED_PROGRAMS = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
 """Programs that the agent requires for every action and that a minimal installation may lack."""
 CLUSTER_AWARE = frozenset({"gfs2", "ocfs2", "nfs", "nfs4", "cifs", "smbfs", "glusterfs", "ceph", "tmpfs", "none"})
 """File system types that several machines may mount at the same time."""
-SINGLE = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jfs"})
+SINGLE_NODE_TYPES = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jfs"})
 """File system types that the agent refuses to mount on several machines."""
 
 
@@ -41,7 +41,7 @@ def fail_missing_device(device: str) -> ActionResult:
 
 def fail_mount(device: str, directory: str) -> ActionResult:
     """Return the result of a start whose device cannot be mounted."""
-    return ActionResult(ERROR, f"Couldn't mount device [{device}] as {directory}", START)
+    return ActionResult(ERROR, f"Couldn't mount device [{device}] as {directory}", START_MS)
 
 
 @register_agent("ocf:heartbeat:Filesystem")
@@ -64,7 +64,7 @@ class Filesystem(ResourceAgent):
             return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
         if not call.parameters.get("directory"):
             return ActionResult(NOT_CONFIGURED, "Please specify the directory", 30)
-        missing = next((name for name in NEEDED if call.machine.find_file(name) is None), None)
+        missing = next((name for name in REQUIRED_PROGRAMS if call.machine.find_file(name) is None), None)
         if missing:
             name = missing.rpartition("/")[2]
             return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {name}", 30)
@@ -77,11 +77,11 @@ class Filesystem(ResourceAgent):
             return lacking
         mount = find_mount(call.machine, call.parameters["directory"])
         if mount is None:
-            return ActionResult(NOT_RUNNING, after=MONITOR)
+            return ActionResult(NOT_RUNNING, after=MONITOR_MS)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
-            return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR)
-        return ActionResult(OK, after=MONITOR)
+            return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR_MS)
+        return ActionResult(OK, after=MONITOR_MS)
 
     def _is_readable(self, call: AgentCall, device: str) -> bool:
         """Return whether the device is readable. A mounted disk may have become inaccessible."""
@@ -90,15 +90,15 @@ class Filesystem(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the device. Fails if it is missing, read-only, inaccessible, or lacks the configured file system."""
-        lacking = self._validate(call) or self._is_unsafe_clone(call)
+        lacking = self._validate(call) or self._check_clone_safety(call)
         if lacking:
             return lacking
         device, directory = call.parameters["device"], call.parameters["directory"].rstrip("/") or "/"
         fstype = call.parameters.get("fstype") or "auto"
         if find_mount(call.machine, directory):
-            return ActionResult(OK, after=START)
+            return ActionResult(OK, after=START_MS)
         if list_submounts(call.machine, directory):
-            return ActionResult(NOT_CONFIGURED, after=START)
+            return ActionResult(NOT_CONFIGURED, after=START_MS)
         if is_local(device, fstype) and not is_block_device(call.machine, device):
             return fail_missing_device(device)
         try:
@@ -115,13 +115,18 @@ class Filesystem(ResourceAgent):
         done = find_mount(call.machine, directory)
         if done is not None:
             self._record_double_mount(call, done)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
-    def _is_unsafe_clone(self, call: AgentCall) -> ActionResult | None:
+    def _check_clone_safety(self, call: AgentCall) -> ActionResult | None:
         """Return an error if the resource is a clone of a file system that only one machine may mount."""
         fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
         cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
-        if not cloned or fstype not in SINGLE or "ro" in options or is_true(call.parameters.get("force_clones")):
+        if (
+            not cloned
+            or fstype not in SINGLE_NODE_TYPES
+            or "ro" in options
+            or is_true(call.parameters.get("force_clones"))
+        ):
             return None
         return ActionResult(
             NOT_CONFIGURED, f"DANGER! {fstype} on {call.parameters['device']} is NOT cluster-aware!", 40
@@ -150,16 +155,16 @@ class Filesystem(ResourceAgent):
         lacking = self._validate(call)
         directory = call.parameters.get("directory", "").rstrip("/") or "/"
         if lacking or find_mount(call.machine, directory) is None:
-            return lacking or ActionResult(OK, after=STOP)
+            return lacking or ActionResult(OK, after=STOP_MS)
         if is_true(call.parameters.get("force_unmount") or "yes"):
             for pid in filter(None, find_holders(call.machine, directory)):
                 kill(call.sim, call.node, pid, KILL if call.phase else TERM)
         if not find_holders(call.machine, directory):
             unmount_all(call.sim, call.node, directory)
-            return ActionResult(OK, after=STOP)
-        if call.elapsed < GIVE_UP:
+            return ActionResult(OK, after=STOP_MS)
+        if call.elapsed < UNMOUNT_TIMEOUT_MS:
             return ActionPending("again", 1000)
-        return ActionResult(ERROR, f"Couldn't unmount {directory}, giving up!", STOP)
+        return ActionResult(ERROR, f"Couldn't unmount {directory}, giving up!", STOP_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""

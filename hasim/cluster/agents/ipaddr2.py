@@ -11,7 +11,7 @@ from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, Resourc
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
 
-START, MONITOR, STOP, PROBE = 150, 80, 110, 100
+START_MS, MONITOR_MS, STOP_MS, PROBE_MS = 150, 80, 110, 100
 
 
 def list_shares(machine: Machine, ip: str) -> list[str]:
@@ -57,12 +57,12 @@ class IPaddr2(ResourceAgent):
         call, ip = replace(call, request=replace(call.request, parameters=parameters)), parameters["ip"]
         shares, action = list_shares(call.machine, ip), call.request.operation
         if share and action == "monitor" and share not in shares:
-            return ActionResult(NOT_RUNNING, after=PROBE)
+            return ActionResult(NOT_RUNNING, after=PROBE_MS)
         if share and action in ("start", "stop"):
             shares = [other for other in shares if other != share] + [share] * (action == "start")
             call.set_machine(call.machine.with_file(_get_share_file(ip), " ".join(shares), now=call.sim.now))
             if shares and action == "stop":
-                return ActionResult(OK, after=STOP)
+                return ActionResult(OK, after=STOP_MS)
         return super().execute(call)
 
     def _find_holder(self, machine: Machine, parameters: Mapping[str, str]) -> NetworkInterface | None:
@@ -94,25 +94,25 @@ class IPaddr2(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check whether an interface has the address."""
         if not self._valid(call):
-            return ActionResult(NOT_CONFIGURED, "IP address (the ip parameter) is mandatory", PROBE)
+            return ActionResult(NOT_CONFIGURED, "IP address (the ip parameter) is mandatory", PROBE_MS)
         there = self._find_holder(call.machine, call.parameters) is not None
-        return ActionResult(OK if there else NOT_RUNNING, after=PROBE if call.probe else MONITOR)
+        return ActionResult(OK if there else NOT_RUNNING, after=PROBE_MS if call.probe else MONITOR_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Add the address and announce it; a missing interface is NOT_CONFIGURED if `nic` names it, else ERROR."""
         if not self._valid(call):
             return ActionResult(NOT_CONFIGURED, "IP address (the ip parameter) is mandatory")
         if self._find_holder(call.machine, call.parameters) is not None:
-            return ActionResult(OK, after=START)
+            return ActionResult(OK, after=START_MS)
         interface = self._find_interface(call.machine, call.parameters)
         if interface is None:
-            return ActionResult(NOT_CONFIGURED if call.parameters.get("nic") else ERROR, "[findif] failed", START)
+            return ActionResult(NOT_CONFIGURED if call.parameters.get("nic") else ERROR, "[findif] failed", START_MS)
         try:
             address = self._address(interface, call.parameters)
         except ValueError:
-            return ActionResult(NOT_CONFIGURED, "[findif] failed", START)
+            return ActionResult(NOT_CONFIGURED, "[findif] failed", START_MS)
         call.set_machine(call.machine.with_address(interface.name, address))
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _address(self, interface: NetworkInterface, parameters: Mapping[str, str]) -> InterfaceAddress:
         """Return the address to add. Raises ValueError unless the netmask is a prefix length or a dotted mask."""
@@ -126,4 +126,4 @@ class IPaddr2(ResourceAgent):
         """Remove the address. Succeeds if it is already absent."""
         if self._find_holder(call.machine, call.parameters) is not None:
             call.set_machine(call.machine.without_address(call.parameters["ip"]))
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)

@@ -12,7 +12,7 @@ from hasim.linux.packages.agent_files import render_init_script
 from hasim.linux.process import TERM, kill, spawn
 
 DIRECTORY = "/etc/init.d"
-ACTION, STATUS = 150, 30
+ACTION_MS, STATUS_MS = 150, 30
 
 
 @register_agent("lsb:*")
@@ -45,20 +45,20 @@ class InitScript(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Run the script's `status` action, which checks whether the daemon is alive."""
         if self._missing(call):
-            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS)
-        return ActionResult(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS)
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS_MS)
+        return ActionResult(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon unless it is running."""
         if self._missing(call):
-            return ActionResult(NOT_INSTALLED, after=STATUS)
+            return ActionResult(NOT_INSTALLED, after=STATUS_MS)
         if not self._daemon(call.machine, call.request.type):
             name = call.request.type
             spawn(call.sim, call.node, name, f"/usr/sbin/{name}", data={"script": name})
-        return ActionResult(OK, after=ACTION)
+        return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon. Succeeds if it is already stopped."""
         for pid in self._daemon(call.machine, call.request.type):
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION)
+        return ActionResult(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION_MS)

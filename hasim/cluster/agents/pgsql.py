@@ -15,11 +15,11 @@ from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import can_reach_peer
 from hasim.linux.process import TERM, kill, spawn
 
-QUICK, START, STOP, PROMOTE = 120, 1300, 1200, 1500
-DATA, TMP = "/var/lib/pgsql/data", "/var/lib/pgsql/tmp"
-POSITION = "hasim_position"
+CHECK_MS, START_MS, STOP_MS, PROMOTE_MS = 120, 1300, 1200, 1500
+DEFAULT_PGDATA, DEFAULT_TMPDIR = "/var/lib/pgsql/data", "/var/lib/pgsql/tmp"
+POSITION_FILE = "hasim_position"
 """The name of the file in the data directory that stores the data position."""
-BEST, STREAMING, NEVER = "1000", "100", "-INFINITY"
+BEST_SCORE, STREAMING_SCORE, DISCONNECTED_SCORE = "1000", "100", "-INFINITY"
 
 
 @register_agent("ocf:heartbeat:pgsql")
@@ -47,7 +47,7 @@ class Pgsql(ResourceAgent):
         return process is not None and process.data["role"] == "primary"
 
     def _data(self, parameters: Mapping[str, str]) -> str:
-        return parameters.get("pgdata") or DATA
+        return parameters.get("pgdata") or DEFAULT_PGDATA
 
     def _server(self, machine: Machine, parameters: Mapping[str, str]) -> int | None:
         pids = (
@@ -59,7 +59,7 @@ class Pgsql(ResourceAgent):
         return call.parameters.get("rep_mode", "none") in ("async", "sync", "slave")
 
     def _lock(self, call: AgentCall) -> str:
-        return f"{call.parameters.get('tmpdir') or TMP}/PGSQL.lock"
+        return f"{call.parameters.get('tmpdir') or DEFAULT_TMPDIR}/PGSQL.lock"
 
     def _role(self, call: AgentCall, node: str = "") -> str:
         """Return the server's role on a node (``primary`` or ``standby``), or "" if it is not running."""
@@ -69,13 +69,13 @@ class Pgsql(ResourceAgent):
         return str(process.data["role"]) if process else ""
 
     def _position(self, call: AgentCall, node: str = "") -> int:
-        path = f"{self._data(call.parameters)}/{POSITION}"
+        path = f"{self._data(call.parameters)}/{POSITION_FILE}"
         files = call.sim.machines[node or call.node].files
         return int(files.read(path)) if files.is_file(path) else 1
 
     def _advance(self, call: AgentCall, position: int) -> None:
         if self._position(call) != position:
-            path = f"{self._data(call.parameters)}/{POSITION}"
+            path = f"{self._data(call.parameters)}/{POSITION_FILE}"
             call.set_machine(call.machine.with_file(path, f"{position}\n", now=call.sim.now))
 
     def _find_primary(self, call: AgentCall) -> str:
@@ -89,26 +89,26 @@ class Pgsql(ResourceAgent):
         """Check the server's process and role; with replication, also update its attributes and promotion score."""
         role = self._role(call)
         if not role:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not self._replicates(call):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if not call.probe:
             self._update_status(call, role)
-        return ActionResult(PROMOTED if role == "primary" else OK, after=QUICK)
+        return ActionResult(PROMOTED if role == "primary" else OK, after=CHECK_MS)
 
     def _update_status(self, call: AgentCall, role: str) -> None:
         """Update the status attributes and the promotion score according to the replication state."""
         if role == "primary":
-            self._publish(call, "PRI", "LATEST", BEST)
+            self._publish(call, "PRI", "LATEST", BEST_SCORE)
         elif primary := self._find_primary(call):
             self._advance(call, self._position(call, primary))
             mode = "sync" if call.parameters.get("rep_mode") == "sync" else "async"
             data = "STREAMING|SYNC" if mode == "sync" else "STREAMING|ASYNC"
-            self._publish(call, f"HS:{mode}", data, STREAMING)
+            self._publish(call, f"HS:{mode}", data, STREAMING_SCORE)
         elif self._is_best(call):
-            self._publish(call, "HS:alone", None, BEST)
+            self._publish(call, "HS:alone", None, BEST_SCORE)
         else:
-            self._publish(call, "HS:alone", "DISCONNECT", NEVER)
+            self._publish(call, "HS:alone", "DISCONNECT", DISCONNECTED_SCORE)
 
     def _is_best(self, call: AgentCall) -> bool:
         """Return whether this standby has the newest data among all reachable standbys, with ties broken by name."""
@@ -128,18 +128,18 @@ class Pgsql(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server, as a standby if replication is enabled. Fails if a crashed primary left its lock file."""
         if call.parameters.get("rep_mode", "none") not in ("none", "async", "sync", "slave"):
-            return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", CHECK_MS)
         if self._role(call):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if not call.machine.files.is_dir(self._data(call.parameters)):
-            return ActionResult(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", QUICK)
+            return ActionResult(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", CHECK_MS)
         if self._replicates(call) and call.machine.find_file(self._lock(call)):
             reason = f"My data may be inconsistent. You have to remove {self._lock(call)} file to force start."
-            return ActionResult(ERROR, reason, QUICK)
+            return ActionResult(ERROR, reason, CHECK_MS)
         self._launch(call, "standby" if self._replicates(call) else "single")
         if self._replicates(call):
             self._update_status(call, "standby")
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _launch(self, call: AgentCall, role: str) -> None:
         command = f"/usr/bin/postgres -D {self._data(call.parameters)}"
@@ -154,21 +154,21 @@ class Pgsql(ResourceAgent):
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Become primary: restart the server in that role, create the lock file, and begin a new timeline."""
         if not self._replicates(call):
-            return ActionResult(UNIMPLEMENTED, after=QUICK)
+            return ActionResult(UNIMPLEMENTED, after=CHECK_MS)
         if not self._role(call):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if self._role(call) != "primary":
             self._terminate(call)
             self._launch(call, "primary")
             call.set_machine(call.machine.with_file(self._lock(call), "", now=call.sim.now))
             self._advance(call, self._position(call) + 1)
         self._update_status(call, "primary")
-        return ActionResult(OK, after=PROMOTE)
+        return ActionResult(OK, after=PROMOTE_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the server, because a running primary cannot become a standby."""
         if not self._replicates(call):
-            return ActionResult(UNIMPLEMENTED, after=QUICK)
+            return ActionResult(UNIMPLEMENTED, after=CHECK_MS)
         return self.stop(call)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
@@ -176,12 +176,12 @@ class Pgsql(ResourceAgent):
         role = self._role(call)
         self._terminate(call)
         if self._role(call):
-            return ActionResult(ERROR, "Can't stop PostgreSQL.", STOP)
+            return ActionResult(ERROR, "Can't stop PostgreSQL.", STOP_MS)
         if self._replicates(call):
             if role == "primary" and not self._has_standby(call):
                 call.set_machine(call.machine.without_file(self._lock(call)))
-            self._publish(call, "STOP", "DISCONNECT" if role != "primary" else "LATEST", NEVER)
-        return ActionResult(OK, after=STOP if role else QUICK)
+            self._publish(call, "STOP", "DISCONNECT" if role != "primary" else "LATEST", DISCONNECTED_SCORE)
+        return ActionResult(OK, after=STOP_MS if role else CHECK_MS)
 
     def _has_standby(self, call: AgentCall) -> bool:
         return any(n != call.node and self._role(call, n) == "standby" for n in call.sim.nodes)
@@ -190,4 +190,4 @@ class Pgsql(ResourceAgent):
         """Update the promotion score after an action on another instance."""
         if role := self._role(call):
             self._update_status(call, role)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)

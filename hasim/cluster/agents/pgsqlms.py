@@ -6,17 +6,17 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
+from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.daemons import attributes
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
 from hasim.linux.services import postgres
 from hasim.linux.services.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, RECOVERY_CONF, SHUT_DOWN, SIGNAL
 
-ARGUMENTS, FAILED_PROMOTED = 2, 9
-"""The exit statuses for an invalid local configuration and for a failed promoted instance."""
-QUICK, START, STOP, PROMOTE, RECOVERY = 200, 1300, 1200, 1200, 2500
-FIRST, BEST, STEP, CUT_OFF = "1", 1000, 10, "-1000"
+FAILED_PROMOTED = 9
+"""The exit status for a failed promoted instance."""
+CHECK_MS, START_MS, STOP_MS, PROMOTE_MS, RECOVERY_MS = 200, 1300, 1200, 1200, 2500
+INITIAL_SCORE, BEST_SCORE, SCORE_STEP, DISCONNECTED_SCORE = "1", 1000, 10, "-1000"
 """Promotion scores of the initial primary and the best standby, the decrement per rank, and a disconnected standby."""
 
 
@@ -52,19 +52,21 @@ class Pgsqlms(ResourceAgent):
         """Return an error if programs are missing or the data directory is not configured as this node's standby."""
         data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
         if call.machine.find_file(f"{bindir}/pg_ctl") is None:
-            return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
+            return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", CHECK_MS)
         if call.machine.find_file(f"{data}/PG_VERSION") is None:
-            return ActionResult(ARGUMENTS, f'PG_VERSION does not exist in "{data}"', QUICK)
+            return ActionResult(INVALID_ARGUMENTS, f'PG_VERSION does not exist in "{data}"', CHECK_MS)
         template = self._get_template(call.parameters)
         if postgres.uses_recovery_conf(call.machine, data):
             if not call.machine.files.is_file(template):
-                return ActionResult(ARGUMENTS, f'Recovery template file "{template}" does not exist', QUICK)
+                return ActionResult(INVALID_ARGUMENTS, f'Recovery template file "{template}" does not exist', CHECK_MS)
             if not postgres.has_standby_mode(call.machine.files.read(template)):
-                return ActionResult(ARGUMENTS, 'Recovery template file must contain "standby_mode = on"', QUICK)
+                return ActionResult(
+                    INVALID_ARGUMENTS, 'Recovery template file must contain "standby_mode = on"', CHECK_MS
+                )
         words = postgres.get_primary_conninfo(call.machine, data, template).split()
         if f"application_name={call.node}" not in words:
             text = f'parameter "primary_conninfo" MUST contain "application_name={call.node}"'
-            return ActionResult(ARGUMENTS, text, QUICK)
+            return ActionResult(INVALID_ARGUMENTS, text, CHECK_MS)
         return None
 
     def _state(self, call: AgentCall) -> int:
@@ -89,7 +91,7 @@ class Pgsqlms(ResourceAgent):
         elif state == OK:
             postgres.follow(call.sim, call.node, self._data(call.parameters))
         reason = f'Instance "{call.request.resource}" controldata indicates a running primary instance, it has crashed'
-        return ActionResult(state, reason if state == FAILED_PROMOTED else "", QUICK)
+        return ActionResult(state, reason if state == FAILED_PROMOTED else "", CHECK_MS)
 
     def _score_standbys(self, call: AgentCall) -> None:
         """Rank the standbys by name, since all have the same data. Disconnected standbys cannot be promoted."""
@@ -101,11 +103,11 @@ class Pgsqlms(ResourceAgent):
             if postgres.follow(call.sim, standby, self._data(call.parameters)) == call.node
         ]
         for place, node in enumerate(sorted(linked)):
-            self._score(call, str(BEST - STEP * place), node)
+            self._score(call, str(BEST_SCORE - SCORE_STEP * place), node)
         for node in others:
             if node not in linked:
-                self._score(call, CUT_OFF, node)
-        self._score(call, str(BEST + 1))
+                self._score(call, DISCONNECTED_SCORE, node)
+        self._score(call, str(BEST_SCORE + 1))
 
     def _score(self, call: AgentCall, score: str, node: str = "") -> None:
         attributes.update(call.sim, call.node, node or call.node, f"master-{call.request.resource}", score)
@@ -120,10 +122,10 @@ class Pgsqlms(ResourceAgent):
         lacking = self._validate(call)
         state = self._state(call)
         if lacking or state == OK:
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         if state != NOT_RUNNING:
             return ActionResult(
-                ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', QUICK
+                ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', CHECK_MS
             )
         data = self._data(call.parameters)
         before = postgres.read_control(call.machine, data)[0]
@@ -133,10 +135,10 @@ class Pgsqlms(ResourceAgent):
         call.set_machine(call.machine.with_file(f"{data}/{name}", text, now=call.sim.now))
         self._launch(call)
         if not postgres.get_role(call.machine, data):
-            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START)
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START_MS)
         if before == SHUT_DOWN and not self._has_scores(call):
-            self._score(call, FIRST)
-        return ActionResult(OK, after=START)
+            self._score(call, INITIAL_SCORE)
+        return ActionResult(OK, after=START_MS)
 
     def _launch(self, call: AgentCall) -> None:
         bindir = call.parameters.get("bindir") or "/usr/bin"
@@ -155,22 +157,24 @@ class Pgsqlms(ResourceAgent):
         """Stop the server. Fails if it does not exit."""
         lacking = self._validate(call)
         if lacking or self._state(call) == NOT_RUNNING:
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         crashed = not self.is_running(call.machine, call.parameters)
         self._terminate(call)
         if self.is_running(call.machine, call.parameters):
-            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP)
-        return ActionResult(OK, after=RECOVERY if crashed else STOP)
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP_MS)
+        return ActionResult(OK, after=RECOVERY_MS if crashed else STOP_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the primary and start it again as a standby."""
         lacking = self._validate(call)
         if lacking or self._state(call) == OK:
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         self._terminate(call)
         started = self.start(call)
         return (
-            ActionResult(OK, after=START + STOP) if isinstance(started, ActionResult) and started.rc == OK else started
+            ActionResult(OK, after=START_MS + STOP_MS)
+            if isinstance(started, ActionResult) and started.rc == OK
+            else started
         )
 
     def promote(self, call: AgentCall) -> ActionOutcome:
@@ -178,10 +182,10 @@ class Pgsqlms(ResourceAgent):
         state = self._state(call)
         if state == OK:
             postgres.promote(call.sim, call.node, self._data(call.parameters))
-        return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE)
+        return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Reconnect a standby that has lost its primary to the new primary."""
         if self._state(call) == OK:
             postgres.follow(call.sim, call.node, self._data(call.parameters))
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)

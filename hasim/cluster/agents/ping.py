@@ -16,9 +16,9 @@ from hasim.linux.network.reachability import can_ping, is_address, is_internet_h
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
-PROBE, STOP, PACE = 25, 40, 1000
+PROBE_MS, STOP_MS, PACKET_INTERVAL_MS = 25, 40, 1000
 """Durations in ms of a probe of a stopped resource, of a stop, and of the interval between packets to one host."""
-OVERHEAD = 100
+OVERHEAD_MS = 100
 _UNITS = {"ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000, "hr": 3_600_000}
 
 
@@ -71,13 +71,13 @@ class Ping(ResourceAgent):
     def _ping_hosts(self, call: AgentCall) -> tuple[int, int]:
         """Ping every host and return the number of responding hosts and the duration in ms."""
         hosts = call.parameters.get("host_list", "").split()
-        attempts = _parse_number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_early_agents else 3)
+        attempts = _parse_number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_legacy_agents else 3)
         timeout = _read_timeout(call, len(hosts), attempts)
-        alive, duration = 0, OVERHEAD
+        alive, duration = 0, OVERHEAD_MS
         for host in hosts:
             there = is_pingable(call.sim, call.node, host)
             alive += there
-            duration += (attempts - 1) * PACE + (0 if there else timeout * 1000)
+            duration += (attempts - 1) * PACKET_INTERVAL_MS + (0 if there else timeout * 1000)
         return alive, duration
 
     def _update(self, call: AgentCall, alive: int) -> int:
@@ -104,7 +104,7 @@ class Ping(ResourceAgent):
         if not call.parameters.get("host_list"):
             return ActionResult(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
         if not call.phase and call.machine.find_file(self._pid_file(call.machine, call.parameters)) is None:
-            return ActionResult(NOT_RUNNING, after=PROBE)
+            return ActionResult(NOT_RUNNING, after=PROBE_MS)
         return self._rounds_and_result(call)
 
     def start(self, call: AgentCall) -> ActionOutcome:
@@ -120,11 +120,11 @@ class Ping(ResourceAgent):
         """Remove the pid file; the attribute is deleted after its dampening delay."""
         call.set_machine(call.machine.without_file(self._pid_file(call.machine, call.parameters)))
         attributes.update(call.sim, call.node, call.node, call.parameters.get("name", "pingd"), None)
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)
 
     reload_agent = reload
 

@@ -17,19 +17,19 @@ from hasim.linux.services.servers import haproxy, mysql, nginx
 from hasim.linux.services.servers.config import ServerError
 from hasim.linux.services.servers.lifecycle import find_mysqld, find_server, start_server
 
-MONITOR, START, STOP, DATABASE_START = 60, 200, 1100, 2100
+MONITOR_MS, START_MS, STOP_MS, DATABASE_START_MS = 60, 200, 1100, 2100
 """Durations in ms. The real agents sleep for a second after a stop, and for two after the start of a database."""
-KILL_MARGIN = 5000
+KILL_MARGIN_MS = 5000
 """Time in ms before the operation timeout at which a server that ignores SIGTERM is killed."""
 
 
 def _stop_process(call: AgentCall, process: Process | None) -> ActionOutcome:
     """Send TERM and wait for the process to end; send KILL shortly before the timeout."""
     if process is None:
-        return ActionResult(OK, after=MONITOR)
-    if not call.phase or call.elapsed >= call.request.timeout - KILL_MARGIN:
+        return ActionResult(OK, after=MONITOR_MS)
+    if not call.phase or call.elapsed >= call.request.timeout - KILL_MARGIN_MS:
         kill(call.sim, call.node, process.pid, KILL if call.phase else TERM)
-    return ActionPending("stopping", STOP)
+    return ActionPending("stopping", STOP_MS)
 
 
 class PidFileAgent(ResourceAgent):
@@ -68,7 +68,7 @@ class PidFileAgent(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the process is alive, else NOT_RUNNING."""
-        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=MONITOR)
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=MONITOR_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server unless it is running."""
@@ -78,8 +78,8 @@ class PidFileAgent(ResourceAgent):
             try:
                 start_server(call.sim, call.node, self.build_command(call.parameters))
             except ServerError as error:
-                return ActionResult(ERROR, str(error), START)
-        return ActionResult(OK, after=START)
+                return ActionResult(ERROR, str(error), START_MS)
+        return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server. Succeeds if it is already stopped."""
@@ -124,9 +124,9 @@ class NginxAgent(PidFileAgent):
         url = call.parameters.get("status10url") or f"http://{address or 'localhost'}:{port}/nginx_status"
         response = fetch_page(call, url)
         if response is not None and not response.status:
-            return ActionPending("silent", STOP)
+            return ActionPending("silent", STOP_MS)
         pattern = call.parameters.get("status10regex") or "Reading: [0-9]+ Writing: [0-9]+ Waiting: [0-9]+"
-        return ActionResult(OK if has_match(response, pattern) else ERROR, after=MONITOR)
+        return ActionResult(OK if has_match(response, pattern) else ERROR, after=MONITOR_MS)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Reload the server's configuration, or start the server if it is not running."""
@@ -134,7 +134,7 @@ class NginxAgent(PidFileAgent):
         if process is None:
             return self.start(call)
         kill(call.sim, call.node, process.pid, HUP)
-        return ActionResult(OK, after=MONITOR)
+        return ActionResult(OK, after=MONITOR_MS)
 
 
 @register_agent("ocf:heartbeat:haproxy")
@@ -216,9 +216,9 @@ class MysqlAgent(StubAgent):
                 mysql.create_databases(call.sim, call.node, datadir)
             start_server(call.sim, call.node, words, resource=call.request.resource)
         except (ServerError, OSError) as error:
-            return ActionResult(ERROR, f"MySQL server failed to start: {error}", DATABASE_START)
+            return ActionResult(ERROR, f"MySQL server failed to start: {error}", DATABASE_START_MS)
         self._update_score(call, promoted=False)
-        return ActionResult(OK, after=DATABASE_START)
+        return ActionResult(OK, after=DATABASE_START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server. Succeeds if it is already stopped."""

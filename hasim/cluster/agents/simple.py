@@ -12,7 +12,7 @@ from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
 
-QUICK = 60
+ACTION_MS = 60
 _SECONDS = re.compile(r"[0-9]{1,12}(\.[0-9]*)?|\.[0-9]+")
 
 
@@ -41,27 +41,27 @@ class AnythingAgent(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the process is alive."""
-        return ActionResult(OK if self._pid(call) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self._pid(call) else NOT_RUNNING, after=ACTION_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the program and write its process ID into the pid file."""
         binary = call.parameters.get("binfile", "")
         if not call.machine.files.is_file(binary):
-            return ActionResult(NOT_INSTALLED, f"binfile {binary} does not exist or is not executable", QUICK)
+            return ActionResult(NOT_INSTALLED, f"binfile {binary} does not exist or is not executable", ACTION_MS)
         if self._pid(call) is None:
             command = f"{binary} {call.parameters.get('cmdline_options', '')}".strip()
             user = call.parameters.get("user") or "root"
             pid = spawn(call.sim, call.node, binary.rpartition("/")[2], command, user=user)
             path = call.parameters.get("pidfile") or f"/run/anything_{call.request.resource}.pid"
             call.set_machine(call.machine.with_file(path, f"{pid}\n", now=call.sim.now))
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Send SIGTERM to the process. Fails if it does not exit, for example because it is suspended."""
         pid = self._pid(call)
         if pid is not None:
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(ERROR if self._pid(call) else OK, after=QUICK)
+        return ActionResult(ERROR if self._pid(call) else OK, after=ACTION_MS)
 
 
 class StateFileAgent(ResourceAgent):
@@ -99,22 +99,22 @@ class MailTo(StateFileAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the resource was started."""
-        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=ACTION_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Send an email about the takeover."""
         if not call.parameters.get("email"):
-            return ActionResult(NOT_CONFIGURED, after=QUICK)
+            return ActionResult(NOT_CONFIGURED, after=ACTION_MS)
         self._mail(call, "Takeover in progress")
         self._set(call, True)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Send an email reporting that the resource is leaving this node."""
         if self._is_up(call) and call.parameters.get("email"):
             self._mail(call, "Migrating resource away")
         self._set(call, False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=ACTION_MS)
 
 
 @register_agent("ocf:heartbeat:Delay")
@@ -132,14 +132,16 @@ class DelayAgent(StateFileAgent):
     def validate_all(self, call: AgentCall) -> ActionResult:
         """Check that the delays are numbers."""
         if all(_SECONDS.fullmatch(call.parameters.get(name) or "0") for name in self.parameters):
-            return ActionResult(OK, after=QUICK)
-        return ActionResult(INVALID_ARGUMENTS, "Some of the instance parameters are invalid", QUICK)
+            return ActionResult(OK, after=ACTION_MS)
+        return ActionResult(INVALID_ARGUMENTS, "Some of the instance parameters are invalid", ACTION_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the resource was started, after `mondelay`."""
         if (check := self.validate_all(call)).rc:
             return check
-        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=QUICK + self._get_delay(call, "mondelay"))
+        return ActionResult(
+            OK if self._is_up(call) else NOT_RUNNING, after=ACTION_MS + self._get_delay(call, "mondelay")
+        )
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, then sleep for `startdelay`."""
@@ -151,8 +153,8 @@ class DelayAgent(StateFileAgent):
 
     def _change(self, call: AgentCall, up: bool, delay: str) -> ActionResult:
         if self._is_up(call) == up:
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=ACTION_MS)
         if (check := self.validate_all(call)).rc:
             return check
         self._set(call, up)
-        return ActionResult(OK, after=QUICK + self._get_delay(call, delay))
+        return ActionResult(OK, after=ACTION_MS + self._get_delay(call, delay))

@@ -9,7 +9,7 @@ from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.agents.promotion_score import has_imported_score, set_promotion_score
 from hasim.linux.machine import Machine
 
-DURATION = 60
+DURATION_MS = 60
 PROMOTED_WORDS = ("master", "promoted")
 UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 
@@ -44,7 +44,7 @@ class Stateful(ResourceAgent):
         path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
         call.set_machine(call.machine.with_file(path, word + "\n", now=call.sim.now))
         self._score(call, PROMOTED_SCORE if promoted else UNPROMOTED_SCORE)
-        return ActionResult(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION_MS)
 
     def _score(self, call: AgentCall, score: str | None) -> None:
         if not has_imported_score(call):
@@ -55,11 +55,11 @@ class Stateful(ResourceAgent):
         word = self._state(call).lower()
         if word in PROMOTED_WORDS:
             self._score(call, PROMOTED_SCORE)
-            return ActionResult(PROMOTED, after=DURATION)
+            return ActionResult(PROMOTED, after=DURATION_MS)
         if word in ("slave", "unpromoted"):
             self._score(call, UNPROMOTED_SCORE)
-            return ActionResult(OK, after=DURATION)
-        return ActionResult(ERROR if word else NOT_RUNNING, after=DURATION)
+            return ActionResult(OK, after=DURATION_MS)
+        return ActionResult(ERROR if word else NOT_RUNNING, after=DURATION_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, unpromoted."""
@@ -67,20 +67,20 @@ class Stateful(ResourceAgent):
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, True) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION)
+        return self._become(call, True) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, False) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION)
+        return self._become(call, False) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Delete the promotion score and stop the resource, unless it is promoted."""
         self._score(call, None)
         if self._state(call).lower() in PROMOTED_WORDS:
-            return ActionResult(PROMOTED, after=DURATION)
+            return ActionResult(PROMOTED, after=DURATION_MS)
         path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
         call.set_machine(call.machine.without_file(path))
-        return ActionResult(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION_MS)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:
         """Accept new parameters without taking any action."""
@@ -95,4 +95,4 @@ class Stateful(ResourceAgent):
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Accept all parameters."""
-        return ActionResult(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION_MS)

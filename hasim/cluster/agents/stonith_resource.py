@@ -15,7 +15,7 @@ from hasim.cluster.daemons.daemon_state import ExecutorState
 from hasim.cluster.fencing.agents import (
     DEFAULT_RETRIES,
     FENCE_AGENTS,
-    PAUSE,
+    RETRY_DELAY_MS,
     FenceCall,
     FenceResult,
 )
@@ -25,7 +25,7 @@ from hasim.util.fast_replace import replace
 
 NOT_EXECUTED = 4
 """The execution status of an operation that could not be requested."""
-QUICK = 1
+NO_OP_MS = 1
 """Duration in ms of operations that do not run the fence agent."""
 NO_FENCER = "Lost connection to fencer"
 
@@ -60,7 +60,9 @@ class StonithResource(ResourceAgent):
         effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
         text = call.parameters.get("pcmk_monitor_retries", "")
         tries = max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
-        return FenceResult(tries * effect.after + (tries - 1) * PAUSE, effect.reason) if effect.reason else effect
+        return (
+            FenceResult(tries * effect.after + (tries - 1) * RETRY_DELAY_MS, effect.reason) if effect.reason else effect
+        )
 
     def _started(self, call: AgentCall) -> bool:
         executor = self._executor(call)
@@ -69,7 +71,7 @@ class StonithResource(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Check once that the device responds, then record it as started."""
         if call.sim.stacks[call.node].fencer is None:
-            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
         effect = self._check(call)
         if effect.reason:
             return ActionResult(ERROR, after=effect.after)
@@ -79,15 +81,15 @@ class StonithResource(ResourceAgent):
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Record the device as stopped, which ends its monitoring."""
         self._mark(call, started=False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=NO_OP_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return NOT_RUNNING if the device is not started on this node. Except in probes, also query the device."""
         if call.request.interval and call.sim.stacks[call.node].fencer is None:
-            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
         if not self._started(call):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=NO_OP_MS)
         if call.probe:
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=NO_OP_MS)
         effect = self._check(call)
         return ActionResult(ERROR if effect.reason else OK, after=effect.after)

@@ -25,7 +25,7 @@ from hasim.cluster.primitive_lookup import list_primitives_in, read_parameters
 from hasim.linux.process import Process
 from hasim.linux.storage.device_paths import get_mapper_path
 
-FILES: Final = frozenset(
+PATH_PARAMETERS: Final = frozenset(
     {
         *("pgdata", "datadir", "config", "configfile", "conffile", "config_file", "config_dir", "confdir", "xmfile"),
         *("directory", "binfile", "workdir", "catalina_home", "catalina_base", "java_home", "jboss_home"),
@@ -40,9 +40,9 @@ DEFAULT_PATHS: Final = {
     "galera": _MYSQL,
 }
 """Default data directories of databases."""
-EMPTY: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
+EMPTY_DIRECTORY_STATUS: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
 """The exit status of a start when the data directory exists but is empty, by parameter name."""
-STRICT: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
+AGENTS_REQUIRING_PATHS: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
 """Agent types that treat a missing path as a configuration error, which prevents a start on any node."""
 
 
@@ -182,14 +182,22 @@ def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[
         if _is_filesystem(candidate)
     }
     for name, text in paths.items():
-        for path in text.split() if name in FILES and type_ != "Filesystem" else ():
+        for path in text.split() if name in PATH_PARAMETERS and type_ != "Filesystem" else ():
             own = path.rstrip("/")
             around = [
-                mount for mount in mounts.values() if own.startswith(f"{mount}/") or (own == mount and name in EMPTY)
+                mount
+                for mount in mounts.values()
+                if own.startswith(f"{mount}/") or (own == mount and name in EMPTY_DIRECTORY_STATUS)
             ]
             nearest = max(around, key=len, default="")
             if nearest:
-                rc = EMPTY[name] if own == nearest else NOT_CONFIGURED if type_ in STRICT else NOT_INSTALLED
+                rc = (
+                    EMPTY_DIRECTORY_STATUS[name]
+                    if own == nearest
+                    else NOT_CONFIGURED
+                    if type_ in AGENTS_REQUIRING_PATHS
+                    else NOT_INSTALLED
+                )
                 on = tuple(candidate for candidate in known if mounts.get(candidate.id) == nearest)
                 yield Prerequisite(
                     on, ActionResult(rc, f"{own} does not exist" if own != nearest else f"{own} is empty")

@@ -31,17 +31,17 @@ from hasim.linux.process import Process, kill, spawn
 from hasim.linux.services.libvirt import MOVED
 from hasim.util.fast_replace import replace
 
-QUICK, START, STOP, TURN = 50, 500, 300, 200
-AGAIN = 1000
-PATIENCE = {"LVM-activate": 300, "LVM": 10_000}
+CHECK_MS, START_MS, STOP_MS, ROLE_CHANGE_MS = 50, 500, 300, 200
+RETRY_INTERVAL_MS = 1000
+BUSY_TIMEOUTS_MS = {"LVM-activate": 300, "LVM": 10_000}
 """Time in ms after which an agent gives up stopping a busy device; other agents retry until their timeout."""
 UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
-FOLDER = "/run/resource-agents"
+PID_DIRECTORY = "/run/resource-agents"
 
 
 def get_pid_file(resource: str) -> str:
     """Return the path of the file with the process ID of a resource."""
-    return f"{FOLDER}/{resource}.pid"
+    return f"{PID_DIRECTORY}/{resource}.pid"
 
 
 @register_agent("stand-in")
@@ -98,12 +98,12 @@ class StubAgent(ResourceAgent):
         """Return PROMOTED or OK if the process is alive, else NOT_RUNNING."""
         process = self._process(call)
         if process is None:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         promoted = bool(process.data.get("promoted"))
         if not has_imported_score(call):
             self._update_score(call, promoted)
         self._publish_attribute(call, running=True)
-        return ActionResult(PROMOTED if promoted else OK, after=QUICK)
+        return ActionResult(PROMOTED if promoted else OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process unpromoted unless it is running. Fails if required storage is unavailable."""
@@ -117,7 +117,7 @@ class StubAgent(ResourceAgent):
             call.set_machine(call.machine.with_file(get_pid_file(request.resource), f"{pid}\n", now=call.sim.now))
         self._update_score(call, promoted=False)
         self._publish_attribute(call, running=True)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the process. Succeeds if it is already stopped."""
@@ -130,7 +130,7 @@ class StubAgent(ResourceAgent):
         self._update_score(call, None)
         if process is not None:
             self._publish_attribute(call, running=False)
-        return ActionResult(ERROR if self._process(call) else OK, after=STOP)
+        return ActionResult(ERROR if self._process(call) else OK, after=STOP_MS)
 
     def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:
         """Return the outcome of stopping storage that is in use, or None if it is not.
@@ -143,24 +143,26 @@ class StubAgent(ResourceAgent):
         if call.request.type == "Filesystem":
             for process in needed_by:
                 kill(call.sim, call.node, process.pid)
-        patience = PATIENCE.get(call.request.type)
+        patience = BUSY_TIMEOUTS_MS.get(call.request.type)
         if patience is not None and call.elapsed >= patience:
-            return ActionResult(ERROR, f"{call.request.resource} is in use", after=QUICK)
-        return ActionPending("in use", min(AGAIN, patience or AGAIN))
+            return ActionResult(ERROR, f"{call.request.resource} is in use", after=CHECK_MS)
+        return ActionPending("in use", min(RETRY_INTERVAL_MS, patience or RETRY_INTERVAL_MS))
 
     def _change_role(self, call: AgentCall, promoted: bool) -> ActionOutcome:
         process = self._process(call)
         if process is None:
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         turned = replace(process, data={**process.data, "promoted": promoted})
         call.set_machine(replace(call.machine, processes=call.machine.processes.add(turned)))
         self._update_score(call, promoted)
-        return ActionResult(OK, after=TURN)
+        return ActionResult(OK, after=ROLE_CHANGE_MS)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the process, or return NOT_RUNNING if it is stopped. DRBD waits until another Primary is demoted."""
         return (
-            ActionPending("held", AGAIN) if self._is_promotion_blocked(call) else self._change_role(call, promoted=True)
+            ActionPending("held", RETRY_INTERVAL_MS)
+            if self._is_promotion_blocked(call)
+            else self._change_role(call, promoted=True)
         )
 
     def _is_promotion_blocked(self, call: AgentCall) -> bool:
@@ -177,11 +179,11 @@ class StubAgent(ResourceAgent):
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource on the source node. Its guest keeps running until the target node has taken over."""
-        return ActionResult(OK, after=STOP) if self._get_guest(call) else self.stop(call)
+        return ActionResult(OK, after=STOP_MS) if self._get_guest(call) else self.stop(call)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Start the resource on the target node."""
@@ -189,7 +191,7 @@ class StubAgent(ResourceAgent):
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     reload_agent = reload
     validate_all = reload

@@ -10,7 +10,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import VENDOR
 
-ASK, NEXT_LOOK = 30, 500
+QUERY_MS, POLL_INTERVAL_MS = 30, 500
 """Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
 
 
@@ -38,11 +38,11 @@ class SystemdUnit(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the unit is active; waits while it is activating or reloading."""
         if self._unknown(call):
-            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=ASK)
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=QUERY_MS)
         state = self._state(call)
         if state in ("activating", "reloading") and not self._is_restarting(call):
-            return ActionPending("look", NEXT_LOOK)
-        return ActionResult(OK if state == "active" else NOT_RUNNING, after=ASK)
+            return ActionPending("look", POLL_INTERVAL_MS)
+        return ActionResult(OK if state == "active" else NOT_RUNNING, after=QUERY_MS)
 
     def _is_restarting(self, call: AgentCall) -> bool:
         """Return whether the unit is waiting for RestartSec to elapse before an automatic restart."""
@@ -51,22 +51,28 @@ class SystemdUnit(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the unit and wait for the job to finish."""
         if self._unknown(call):
-            return ActionResult(NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", ASK)
+            return ActionResult(
+                NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", QUERY_MS
+            )
         if self._state(call) == "active":
-            return ActionResult(OK, after=ASK)
+            return ActionResult(OK, after=QUERY_MS)
         if call.phase:
             return self._wait_for_job(call, failed=("failed", "inactive"))
         systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
-        return ActionPending("look", ASK)
+        return ActionPending("look", QUERY_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the unit and wait for the job to finish. Succeeds if the unit does not exist."""
         if self._unknown(call) or self._state(call) in ("inactive", "failed"):
-            return ActionResult(OK, after=ASK)
+            return ActionResult(OK, after=QUERY_MS)
         if call.phase:
             return self._wait_for_job(call, failed=())
         systemd.stop(call.sim, call.node, resolve_unit(call.machine, call.request.type))
-        return ActionPending("look", ASK)
+        return ActionPending("look", QUERY_MS)
 
     def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
-        return ActionResult(ERROR, after=ASK) if self._state(call) in failed else ActionPending("look", NEXT_LOOK)
+        return (
+            ActionResult(ERROR, after=QUERY_MS)
+            if self._state(call) in failed
+            else ActionPending("look", POLL_INTERVAL_MS)
+        )

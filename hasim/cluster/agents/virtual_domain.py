@@ -13,8 +13,8 @@ from hasim.linux.machine import Machine
 from hasim.linux.services import libvirt
 from hasim.linux.services.libvirt import DomainError, find_process, parse_disks, parse_name
 
-QUICK, START, MIGRATION = 150, 2500, 3500
-RESERVE = 5000
+CHECK_MS, START_MS, MIGRATION_MS = 150, 2500, 3500
+FORCE_STOP_MARGIN_MS = 5000
 """Time in ms before the stop timeout at which the agent forcibly powers off the guest."""
 
 
@@ -37,7 +37,7 @@ class VirtualDomain(ResourceAgent):
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Return an error for a missing parameter, program, or configuration file. A stop succeeds without the file."""
         if "config" not in call.parameters:
-            return ActionResult(NOT_CONFIGURED, "config: required parameter not set", QUICK)
+            return ActionResult(NOT_CONFIGURED, "config: required parameter not set", CHECK_MS)
         if call.machine.find_file("/usr/bin/virsh") is None:
             return self._invalid(call, "virsh: required binary not installed")
         if not self._xml(call.machine, call.parameters):
@@ -49,10 +49,10 @@ class VirtualDomain(ResourceAgent):
 
     def _invalid(self, call: AgentCall, reason: str) -> ActionResult:
         if call.request.operation == "stop":
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if call.request.operation == "monitor":
-            return ActionResult(NOT_RUNNING, after=QUICK) if call.probe else ActionResult(ERROR, reason, QUICK)
-        return ActionResult(NOT_INSTALLED, reason, QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS) if call.probe else ActionResult(ERROR, reason, CHECK_MS)
+        return ActionResult(NOT_INSTALLED, reason, CHECK_MS)
 
     def _name(self, call: AgentCall) -> str:
         return parse_name(self._xml(call.machine, call.parameters))
@@ -60,21 +60,21 @@ class VirtualDomain(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Query the domain's state. A paused domain counts as running."""
         up = find_process(call.machine, self._name(call)) is not None
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the domain from its configuration file."""
         lacking = self._validate(call)
         if lacking or find_process(call.machine, self._name(call)) is not None:
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         try:
             guest = read_guest_spec(call.request.meta)
             inside = {INSIDE: guest} if guest is not None else {}
             libvirt.start(call.sim, call.node, self._xml(call.machine, call.parameters), inside)
         except DomainError:
-            return ActionResult(ERROR, f"Failed to start virtual domain {self._name(call)}.", START)
+            return ActionResult(ERROR, f"Failed to start virtual domain {self._name(call)}.", START_MS)
         self._record_duplicate(call)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _record_duplicate(self, call: AgentCall) -> None:
         """Record an event if the virtual machine is running on two hosts, both of which write to its disk."""
@@ -92,12 +92,12 @@ class VirtualDomain(ResourceAgent):
         lacking, name = self._validate(call), self._name(call)
         process = find_process(call.machine, name)
         if lacking or process is None:
-            return lacking or ActionResult(OK, after=QUICK)
-        late = call.elapsed >= call.request.timeout - RESERVE
-        done = call.elapsed >= libvirt.SHUTDOWN and not process.stopped
+            return lacking or ActionResult(OK, after=CHECK_MS)
+        late = call.elapsed >= call.request.timeout - FORCE_STOP_MARGIN_MS
+        done = call.elapsed >= libvirt.SHUTDOWN_MS and not process.stopped
         if late or done or is_true(call.parameters.get("force_stop")):
             libvirt.destroy(call.sim, call.node, name)
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         return ActionPending("shutdown", 1000)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
@@ -107,16 +107,16 @@ class VirtualDomain(ResourceAgent):
         if lacking:
             return lacking
         if find_process(call.machine, name) is None:
-            return ActionResult(ERROR, f"{name}: migrate_to: Not active locally!", QUICK)
+            return ActionResult(ERROR, f"{name}: migrate_to: Not active locally!", CHECK_MS)
         if not call.phase:
-            return ActionPending("copied", MIGRATION)
+            return ActionPending("copied", MIGRATION_MS)
         try:
             libvirt.migrate(call.sim, call.node, name, target)
         except DomainError:
-            return ActionResult(ERROR, f"{name}: live migration to {target} failed: 1", QUICK)
-        return ActionResult(OK, after=QUICK)
+            return ActionResult(ERROR, f"{name}: live migration to {target} failed: 1", CHECK_MS)
+        return ActionResult(OK, after=CHECK_MS)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Wait until the domain is running on this node."""
         up = find_process(call.machine, self._name(call)) is not None
-        return self._validate(call) or (ActionResult(OK, after=QUICK) if up else ActionPending("wait", 1000))
+        return self._validate(call) or (ActionResult(OK, after=CHECK_MS) if up else ActionPending("wait", 1000))

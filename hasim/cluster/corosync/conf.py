@@ -170,10 +170,10 @@ def _block(name: str, lines: Iterator[tuple[int, str]], depth: int, words: bool)
     return ConfSection(name, keys, tuple(inner))
 
 
-_BYTES = frozenset({"two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker", "allow_downscale"})
-_NUMBERS = {
+_BYTE_KEYS = frozenset({"two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker", "allow_downscale"})
+_NUMERIC_KEYS = {
     "totem": frozenset({"version", "token", "token_coefficient", "consensus", "join", "merge", "token_warning"}),
-    "quorum": frozenset({"expected_votes", "votes", "last_man_standing_window"}) | _BYTES,
+    "quorum": frozenset({"expected_votes", "votes", "last_man_standing_window"}) | _BYTE_KEYS,
     "device": frozenset({"votes", "timeout", "sync_timeout"}),
 }
 _PATHS = {"device": "quorum.device"}
@@ -181,14 +181,14 @@ _PATHS = {"device": "quorum.device"}
 
 def _check_value(section: str, key: str, value: str, line: int) -> None:
     """Raise ConfError if the value of a numeric key is not a number or is too large."""
-    most = 255 if key in _BYTES else 4294967295
-    if key in _NUMBERS.get(section, ()) and not (value.isdecimal() and int(value) <= most):
+    most = 255 if key in _BYTE_KEYS else 4294967295
+    if key in _NUMERIC_KEYS.get(section, ()) and not (value.isdecimal() and int(value) <= most):
         text = f'Value of key "{_PATHS.get(section, section)}.{key}" is expected to be integer in range (0..{most})'
         raise ConfError(f'parser error: {PATH}:{line}: {text}, but "{value}" was given')
 
 
 _CIPHERS, _HASHES = ("none", "aes256", "aes192", "aes128"), ("none", "md5", "sha1", "sha256", "sha384", "sha512")
-_WORDS = {
+_ALLOWED_VALUES = {
     "crypto_cipher": (_CIPHERS, "Invalid cipher type. Should be none, aes256, aes192 or aes128"),
     "crypto_hash": (_HASHES, "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512"),
     "crypto_model": (("nss", "openssl"), "Invalid crypto model. Should be nss or openssl"),
@@ -197,12 +197,12 @@ _WORDS = {
 
 
 def _check_word(section: str, key: str, value: str, line: int) -> None:
-    known, text = _WORDS.get(key, ((value,), ""))
+    known, text = _ALLOWED_VALUES.get(key, ((value,), ""))
     if section == "totem" and value not in known:
         raise ConfError(f"parser error: {PATH}:{line}: {text}")
 
 
-_LEAST = {"join": "join timeout", "merge": "merge timeout", "downcheck": "downcheck timeout"}
+_MINIMUM_CHECKED_TIMEOUTS = {"join": "join timeout", "merge": "merge timeout", "downcheck": "downcheck timeout"}
 
 
 def _check_corosync_3(totem: ConfSection) -> None:
@@ -216,7 +216,7 @@ def _check_corosync_3(totem: ConfSection) -> None:
     if warning > 100:
         text = f"The token warning parameter ({warning}%) must be between 0 (disabled) and 100."
         raise ConfError(f"parse error in config: {text}")
-    for key, name in _LEAST.items():
+    for key, name in _MINIMUM_CHECKED_TIMEOUTS.items():
         if 0 < totem.number(key, 30) < 30:
             text = f"The {name} parameter ({totem.number(key)} ms) may not be less than (30 ms)."
             raise ConfError(f"parse error in config: {text}")

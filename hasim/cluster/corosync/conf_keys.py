@@ -18,7 +18,7 @@ from hasim.cluster.corosync.conf import ConfSection
 class KeySupport(Enum):
     """How hasim treats a key."""
 
-    HONOURED = "honoured"
+    HONORED = "honored"
     HARMLESS = "harmless"
     REFUSED = "refused"
 
@@ -44,11 +44,11 @@ def _unless(*idle: str, dialects: frozenset[Dialect] = frozenset(Dialect)) -> Co
     return ConfKey(KeySupport.REFUSED, frozenset(idle), dialects)
 
 
-_NEW = frozenset(Dialect) - {Dialect.V1_1}
+_COROSYNC_3_DIALECTS = frozenset(Dialect) - {Dialect.V1_1}
 _LOGGER = "debug syslog_facility syslog_priority logfile_priority"
 KEYS: dict[str, ConfKey] = {
-    **_all(KeySupport.HONOURED, "totem", "version transport token token_coefficient consensus cluster_name"),
-    **_all(KeySupport.HONOURED, "totem", "crypto_cipher crypto_hash secauth keyfile token_warning config_version"),
+    **_all(KeySupport.HONORED, "totem", "version transport token token_coefficient consensus cluster_name"),
+    **_all(KeySupport.HONORED, "totem", "crypto_cipher crypto_hash secauth keyfile token_warning config_version"),
     # The packet rate, packet size, and transport library have no visible effect.
     **_all(
         KeySupport.HARMLESS, "totem", "token_retransmit token_retransmits_before_loss_const hold join send_join merge"
@@ -65,40 +65,40 @@ KEYS: dict[str, ConfKey] = {
     **_all(KeySupport.HARMLESS, "totem", "rrp_problem_count_timeout rrp_problem_count_threshold"),
     **_all(KeySupport.HARMLESS, "totem", "rrp_problem_count_mcast_threshold rrp_token_expired_timeout"),
     **_all(KeySupport.HARMLESS, "totem", "rrp_autorecovery_check_timeout"),
-    **_all(KeySupport.HONOURED, "totem", "rrp_mode"),
-    **_all(KeySupport.HONOURED, "totem", "nodeid clear_node_high_bit"),
+    **_all(KeySupport.HONORED, "totem", "rrp_mode"),
+    **_all(KeySupport.HONORED, "totem", "nodeid clear_node_high_bit"),
     "totem.key": _unless(),
     "totem.ip_version": _unless("ipv4", "ipv4-6", "ipv6-4"),
     "totem.heartbeat_failures_allowed": _unless("0"),
-    "totem.block_unlisted_ips": _unless("yes", dialects=_NEW),
-    **_all(KeySupport.HONOURED, "totem.interface", "bindnetaddr mcastaddr mcastport"),
+    "totem.block_unlisted_ips": _unless("yes", dialects=_COROSYNC_3_DIALECTS),
+    **_all(KeySupport.HONORED, "totem.interface", "bindnetaddr mcastaddr mcastport"),
     **_all(KeySupport.HARMLESS, "totem.interface", "ttl knet_link_priority knet_ping_interval knet_ping_timeout"),
     **_all(KeySupport.HARMLESS, "totem.interface", "knet_ping_precision knet_pong_count knet_transport"),
     "totem.interface.ringnumber": _unless("0", "1"),
     "totem.interface.linknumber": _unless("0", "1"),
-    **_all(KeySupport.HONOURED, "totem.interface", "broadcast member.memberaddr"),
-    **_all(KeySupport.HONOURED, "nodelist.node", "ring0_addr ring1_addr name nodeid quorum_votes"),
+    **_all(KeySupport.HONORED, "totem.interface", "broadcast member.memberaddr"),
+    **_all(KeySupport.HONORED, "nodelist.node", "ring0_addr ring1_addr name nodeid quorum_votes"),
     **{f"nodelist.node.ring{link}_addr": _unless() for link in range(2, 8)},
     **_all(
-        KeySupport.HONOURED, "quorum", "provider expected_votes two_node wait_for_all auto_tie_breaker allow_downscale"
+        KeySupport.HONORED, "quorum", "provider expected_votes two_node wait_for_all auto_tie_breaker allow_downscale"
     ),
-    **_all(KeySupport.HONOURED, "quorum", "auto_tie_breaker_node last_man_standing last_man_standing_window"),
+    **_all(KeySupport.HONORED, "quorum", "auto_tie_breaker_node last_man_standing last_man_standing_window"),
     **_all(KeySupport.HARMLESS, "quorum", "leaving_timeout quorumdev_poll"),
     "quorum.votes": _unless("1"),
     "quorum.expected_votes_tracking": _unless("0"),
     "quorum.device.model": ConfKey(KeySupport.REFUSED, frozenset({"net", ""})),
     "quorum.device.master_wins": _unless("0"),
-    **_all(KeySupport.HONOURED, "quorum.device", "votes timeout sync_timeout"),
-    **_all(KeySupport.HONOURED, "quorum.device.net", "host algorithm tie_breaker port"),
+    **_all(KeySupport.HONORED, "quorum.device", "votes timeout sync_timeout"),
+    **_all(KeySupport.HONORED, "quorum.device.net", "host algorithm tie_breaker port"),
     **_all(KeySupport.HARMLESS, "quorum.device.net", "tls connect_timeout force_ip_version"),
     "quorum.device.net.keep_active_partition_tie_breaker": _unless("off", "no", "0"),
     "quorum.device.heuristics.mode": _unless("off"),
-    **_all(KeySupport.HONOURED, "logging", "to_logfile to_syslog logfile"),
+    **_all(KeySupport.HONORED, "logging", "to_logfile to_syslog logfile"),
     **_all(KeySupport.HARMLESS, "logging", f"{_LOGGER} to_stderr timestamp fileline function_name blackbox"),
     **_all(KeySupport.HARMLESS, "logging.logger_subsys", f"{_LOGGER} subsys logfile to_logfile to_syslog to_stderr"),
     **_all(KeySupport.HARMLESS, "system", "qb_ipc_type sched_rr priority move_to_root_cgroup state_dir"),
     **_all(KeySupport.HARMLESS, "system", "allow_knet_handle_fallback"),
-    **_all(KeySupport.HONOURED, "resources", "watchdog_device"),
+    **_all(KeySupport.HONORED, "resources", "watchdog_device"),
     "resources.watchdog_timeout": _unless("6000"),
     **{f"resources.system.{what}.max": _unless() for what in ("memory_used", "load_15min")},
     **{f"resources.process.{what}.max": _unless() for what in ("memory_used",)},

@@ -18,11 +18,11 @@ from hasim.linux.log import syslog
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
-STARTUP = 400
+STARTUP_MS = 400
 """Time in ms from the start of the process until it forms a single-node ring."""
-STOPPING = 100
+SHUTDOWN_MS = 100
 """Time in ms from SIGTERM to the end of an orderly shutdown."""
-SOFTDOG = 6000
+WATCHDOG_TIMEOUT_MS = 6000
 """The watchdog timeout in ms, after which the machine is reset if Corosync died with the watchdog open."""
 
 CONFIG_ERROR, SERVICE_ERROR = 8, 20
@@ -42,7 +42,7 @@ def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
         return
     update_stack(sim, node, corosync=corosync)
     _log_start(sim, node)
-    sim.schedule(STARTUP, events.CorosyncReady(pid), node)
+    sim.schedule(STARTUP_MS, events.CorosyncReady(pid), node)
 
 
 def _exit_with_error(sim: Simulation, node: str, pid: int, reason: str, status: int) -> None:
@@ -103,7 +103,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
         return
     log_corosync(sim, event.node, "MAIN", "Node was shut down by a signal")
     log_corosync(sim, event.node, "SERV", "Unloading all Corosync service engines.")
-    sim.schedule(STOPPING, events.CorosyncExitDue(corosync.pid), event.node)
+    sim.schedule(SHUTDOWN_MS, events.CorosyncExitDue(corosync.pid), event.node)
 
 
 @on(events.CorosyncExitDue)
@@ -128,7 +128,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     if not orderly:
         sim.record(KillRecord(sim.time, event.node, f"corosync on {event.node} crashed", process="corosync", died=True))
     if corosync.watchdog and not orderly:
-        sim.schedule(SOFTDOG, events.WatchdogExpired(sim.machines[event.node].booted), event.node)
+        sim.schedule(WATCHDOG_TIMEOUT_MS, events.WatchdogExpired(sim.machines[event.node].booted), event.node)
     update_membership(sim, orderly=event.node if orderly else "")
     sim.emit(events.CorosyncExited(orderly), event.node)
 

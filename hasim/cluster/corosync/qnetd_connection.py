@@ -29,7 +29,7 @@ from hasim.linux.log import syslog
 from hasim.linux.process import find_pids, finish
 from hasim.util.fast_replace import replace
 
-STARTUP = 100
+STARTUP_MS = 100
 """Time in ms from the start of either daemon until it is ready."""
 
 
@@ -43,7 +43,7 @@ def start_daemon(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None
         syslog(sim, event.node, QDEVICE, "Can't read quorum.device.model cmap key.", event.data.pid)
         finish(sim, event.node, event.data.pid, 1)
         return
-    sim.schedule(STARTUP, ProcessReady(event.data.pid), event.node)
+    sim.schedule(STARTUP_MS, ProcessReady(event.data.pid), event.node)
     check_reachability(sim, is_immediate=event.data.name == QDEVICE)
 
 

@@ -23,13 +23,13 @@ from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
 from hasim.util.fast_replace import replace
 
-LEAVE = 60
+LEAVE_DELAY_MS = 60
 """Time in ms from an announced leave to the new ring."""
-ROTATION = 60
+TOKEN_ROTATION_MS = 60
 """Time in ms between the last token and a failure, which shortens the detection time by the same amount."""
-MERGE = 300
+MERGE_DELAY_MS = 300
 """Time in ms from the first message of a new node to the common ring."""
-RELINK = 1400
+RELINK_DELAY_MS = 1400
 """Time in ms until the common ring forms if the link between the nodes was down."""
 
 
@@ -138,7 +138,7 @@ def update_membership(sim: Simulation, orderly: str = "") -> None:
             continue
         lost = set().union(*rings.values()) - set(group)
         delay = _get_ring_delay(sim, group, lost - {orderly})
-        if lost and delay > LEAVE:
+        if lost and delay > LEAVE_DELAY_MS:
             for name in group:
                 _log_token_loss(sim, name)
         sim.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
@@ -160,10 +160,10 @@ def _get_members(sim: Simulation, node: str) -> tuple[str, ...]:
 def _get_ring_delay(sim: Simulation, group: tuple[str, ...], lost: set[str]) -> int:
     confs = [c.conf for n in group if (c := sim.stacks[n].corosync)]
     if lost:
-        return max(conf.token + conf.consensus for conf in confs) - ROTATION
+        return max(conf.token + conf.consensus for conf in confs) - TOKEN_ROTATION_MS
     if set(_get_members(sim, group[0])) - set(group):
-        return LEAVE
-    return RELINK if _needs_relink(sim, group) else MERGE
+        return LEAVE_DELAY_MS
+    return RELINK_DELAY_MS if _needs_relink(sim, group) else MERGE_DELAY_MS
 
 
 def _list_known_peers(sim: Simulation, node: str) -> list[KnownPeer]:

@@ -26,16 +26,16 @@ from hasim.core.scheduler.transition import GraphAction
 from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
-MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
+MONITOR_CANCELING_OPERATIONS = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
 """Operations before which a resource's recurring operations are canceled."""
 
-TOLD = MOVING | {"start", "migrate_from"}
+RECORDED_OPERATIONS = MONITOR_CANCELING_OPERATIONS | {"start", "migrate_from"}
 """Operations whose start is recorded as an event."""
 
-_DEFINING = frozenset({"start", "reload", "reload-agent", "monitor"})
+_STOP_PARAMETER_SOURCES = frozenset({"start", "reload", "reload-agent", "monitor"})
 """Operations whose parameters are used for the next stop (`update_history_cache` in controld_execd.c)."""
 
-RESEND = 500
+RESEND_DELAY_MS = 500
 """Time in ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
 
 
@@ -88,13 +88,15 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
         operation_history.store_result(sim, node, outcome, host)
         sim.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
-    cancelled = executor.cancel(sim, node, request.resource) if request.operation in MOVING else []
+    cancelled = (
+        executor.cancel(sim, node, request.resource) if request.operation in MONITOR_CANCELING_OPERATIONS else []
+    )
     known = request.resource in operation_history.get_history(sim, node)
     text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(sim, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
         _record_pending(sim, node, request)
-    if request.operation in TOLD:
+    if request.operation in RECORDED_OPERATIONS:
         message = f"{request.operation} of {request.resource} on {node} began"
         sim.record(
             OperationStartRecord(sim.time, node, message, resource=request.resource, operation=request.operation)
@@ -236,12 +238,12 @@ def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted])
     if controller is None:
         return
     if not is_linked(sim, host, node):
-        sim.schedule(RESEND, events.OperationCompleted(result=outcome), node)
+        sim.schedule(RESEND_DELAY_MS, events.OperationCompleted(result=outcome), node)
         return
     updates = controller.updates + 2
     set_controller(sim, host, updates=updates)
     request = outcome.request
-    if request.operation in _DEFINING and not operation_history.is_failure(outcome):
+    if request.operation in _STOP_PARAMETER_SOURCES and not operation_history.is_failure(outcome):
         known = {**controller.stop_parameters, (node, request.resource): request.parameters}
         set_controller(sim, host, stop_parameters=known)
     _log_result(sim, host, node, outcome, updates)

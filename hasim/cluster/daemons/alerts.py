@@ -25,11 +25,11 @@ from hasim.linux.services.exec_lines import EXEC_FAILED, run_command
 from hasim.linux.time_formats import to_local_time
 from hasim.util.fast_replace import replace
 
-SENT = 10
+ALERT_DELAY_MS = 10
 """Time in ms from an event until its alert agent runs."""
-FORMAT = "%H:%M:%S.%06N"
+DEFAULT_TIMESTAMP_FORMAT = "%H:%M:%S.%06N"
 """Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
-USUAL = frozenset({"nodes", "fencing", "resources"})
+DEFAULT_ALERT_KINDS = frozenset({"nodes", "fencing", "resources"})
 """The kinds of events that an alert without ``select`` receives."""
 STATUSES = {CANCELLED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
 
@@ -60,7 +60,7 @@ def read_alerts(sim: Simulation, node: str) -> Iterator[Alert]:
             environment = {**own, **(_read_nvpairs(recipient, "instance_attributes") if recipient is not None else {})}
             if is_true(inner.get("enabled", "true")):
                 value = (recipient.get("value") or "") if recipient is not None else ""
-                form = inner.get("timestamp-format", FORMAT)
+                form = inner.get("timestamp-format", DEFAULT_TIMESTAMP_FORMAT)
                 yield Alert(alert.id, alert.get("path") or "", value, kinds, names, environment, form)
 
 
@@ -73,11 +73,11 @@ def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
     """Return the kinds of events that an alert selects, and the attributes if it selects some by name."""
     select = alert.first("select")
     if select is None:
-        return USUAL, frozenset()
+        return DEFAULT_ALERT_KINDS, frozenset()
     kinds = frozenset(child.tag.removeprefix("select_") for child in select.children)
     chosen = select.first("select_attributes")
     names = (child.get("name") or "" for child in chosen.all("attribute")) if chosen is not None else ()
-    return kinds or USUAL, frozenset(names)
+    return kinds or DEFAULT_ALERT_KINDS, frozenset(names)
 
 
 def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
@@ -102,7 +102,9 @@ def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], at
         }
         variables = {f"CRM_alert_{name}": str(value) for name, value in common.items()}
         sim.schedule(
-            SENT, events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}), node
+            ALERT_DELAY_MS,
+            events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}),
+            node,
         )
 
 

@@ -20,9 +20,9 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
-IPC_TIMEOUT = 5000
+IPC_TIMEOUT_MS = 5000
 """The default request timeout in ms."""
-CANCEL_TIMEOUT = IPC_TIMEOUT + 1000
+CANCEL_TIMEOUT_MS = IPC_TIMEOUT_MS + 1000
 """The measured time in ms until the cancellation of a recurring operation fails."""
 TIMED_OUT = "Connection timed out"
 
@@ -31,13 +31,13 @@ def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, 
     """Send an operation to a frozen executor. ``cancelled`` is true if recurring operations were canceled first."""
     frozen = executor.get_executor(sim, node)
     request = replace(request, call=frozen.next_call if frozen else 0)  # The call ID to record on failure.
-    _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT if cancelled else 0), request)
+    _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT_MS if cancelled else 0), request)
     sim.emit(events.OperationSubmitted(get_controller(sim, node).pid, request, known), node)
 
 
 def wait_for_attrd(sim: Simulation, dc: str) -> None:
     """Block the DC, which has sent an update to its frozen attribute daemon."""
-    _begin_wait(sim, dc, "attrd", IPC_TIMEOUT, None)
+    _begin_wait(sim, dc, "attrd", IPC_TIMEOUT_MS, None)
 
 
 def _begin_wait(sim: Simulation, node: str, role: str, timeout: int, request: OperationRequest | None) -> None:
@@ -76,7 +76,7 @@ def on_timeout(sim: Simulation, event: ScheduledEvent[events.RequestTimeout]) ->
     if controller is None or controller.request_timer != event.number:
         return
     set_controller(sim, node, request_timer=0)
-    channel, timeout = ("lrmd", request.timeout) if request else ("attrd", IPC_TIMEOUT)
+    channel, timeout = ("lrmd", request.timeout) if request else ("attrd", IPC_TIMEOUT_MS)
     text = f"{channel} IPC request {controller.updates} failed: {TIMED_OUT} after {timeout}ms | rc=-110"
     log(sim, node, "crm_ipc_send", text, "warning")
     if request is None:

@@ -143,7 +143,7 @@ def find_newest(sim: Simulation, nodes: list[str], own: str) -> str:
     return max(nodes, key=lambda name: (get_cib(sim, name).version, name == own))
 
 
-def synchronise(sim: Simulation, nodes: list[str], source: str) -> None:
+def synchronize(sim: Simulation, nodes: list[str], source: str) -> None:
     """Copy the CIB of `source` to the given nodes."""
     cib = get_cib(sim, source)
     for name in nodes:

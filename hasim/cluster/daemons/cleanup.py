@@ -16,13 +16,13 @@ from hasim.cluster.world import Simulation
 from hasim.core.scheduler.transition import PrimitiveReference
 from hasim.engine import ScheduledEvent, on
 
-REPLY = 40
+REPLY_DELAY_MS = 40
 """Time in ms from a request to the controller's reply."""
 
 
 def request_delete(sim: Simulation, asker: str, resource: str, node: str) -> None:
     """Ask a node's controller to delete a resource's history and send one reply."""
-    sim.schedule(REPLY // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
+    sim.schedule(REPLY_DELAY_MS // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
 
 
 @on(events.HistoryDeletionRequested)
@@ -50,7 +50,7 @@ def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletion
             update_configuration(sim, host, cib.with_section(section), "crmd", "hacluster")
         else:
             sim.emit(events.StatusChanged(), host)
-    sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
+    sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)
 
 
 @on(events.ControllerReplied)
@@ -61,7 +61,7 @@ def on_reply(sim: Simulation, event: ScheduledEvent[events.ControllerReplied]) -
 
 def request_failure(sim: Simulation, asker: str, reference: PrimitiveReference, node: str) -> None:
     """Ask a node's controller to record a failed ``asyncmon`` operation of a resource."""
-    sim.schedule(REPLY // 2, events.ResourceFailureRequested(reference=reference, asker=asker), node)
+    sim.schedule(REPLY_DELAY_MS // 2, events.ResourceFailureRequested(reference=reference, asker=asker), node)
 
 
 @on(events.ResourceFailureRequested)
@@ -78,7 +78,7 @@ def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailure
         )
         outcome = OperationResult(request, 1, COMPLETE, "Simulated failure", sim.time, 0)
         sim.emit(events.OperationCompleted(result=outcome), node)
-    sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
+    sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)
 
 
 def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
@@ -90,7 +90,7 @@ def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
     chosen = [name for name in served if node in (None, name)]
     first = asker if asker in chosen else next(iter(chosen), "")
     for name in chosen:
-        sim.schedule(REPLY // 2, events.ReprobeRequested(asker=asker if name == first else ""), name)
+        sim.schedule(REPLY_DELAY_MS // 2, events.ReprobeRequested(asker=asker if name == first else ""), name)
 
 
 @on(events.ReprobeRequested)
@@ -105,4 +105,4 @@ def delete_all_histories(sim: Simulation, event: ScheduledEvent[events.ReprobeRe
             sim.imported_status = sim.imported_status.without(node, resource)
         sim.emit(events.StatusChanged(), host)
     if event.data.asker:
-        sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
+        sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)

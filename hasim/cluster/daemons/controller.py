@@ -33,10 +33,10 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import finish
 from hasim.linux.time_formats import get_timezone
 
-STARTUP, RETRY = 130, 1100
+STARTUP_MS, CIB_RETRY_MS = 130, 1100
 """Time in ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""
-EXIT = 20
-ESCALATION = 20 * 60_000
+EXIT_DELAY_MS = 20
+SHUTDOWN_ESCALATION_MS = 20 * 60_000
 """Time in ms that a controller waits for the DC's permission to exit, unless shutdown-escalation is set."""
 DC_STATES = frozenset(
     {"S_INTEGRATION", "S_FINALIZE_JOIN", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE", "S_IDLE", "S_RELEASE_DC"}
@@ -166,7 +166,9 @@ def on_start(sim: Simulation, event: ScheduledEvent[events.ControllerStarted]) -
     update_stack(sim, node, controller=ControllerState(event.data.pid, sim.time, uuid))
     log(sim, node, "main", "Starting Pacemaker controller")
     log(sim, node, "crm_cluster_connect", "Connecting to corosync cluster infrastructure")
-    sim.schedule(STARTUP + (RETRY if _is_too_early(sim, node) else 0), events.ControllerReady(pid=event.data.pid), node)
+    sim.schedule(
+        STARTUP_MS + (CIB_RETRY_MS if _is_too_early(sim, node) else 0), events.ControllerReady(pid=event.data.pid), node
+    )
 
 
 def _is_too_early(sim: Simulation, node: str) -> bool:
@@ -176,7 +178,7 @@ def _is_too_early(sim: Simulation, node: str) -> bool:
         sim.machines[node].find_process(get_child_pid(sim, node, "based")),
     )
     again = launcher is not None and launcher.respawns.get("based", 0) > 0
-    return again and (based is None or sim.time - based.started < STARTUP)
+    return again and (based is None or sim.time - based.started < STARTUP_MS)
 
 
 @on(events.ControllerReady)
@@ -264,7 +266,7 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
     controller = sim.stacks[node].controller
     if controller is None or controller.stopping:
         return
-    limit = parse_duration(get_cluster_option(sim, node, "shutdown-escalation", "20min")) or ESCALATION
+    limit = parse_duration(get_cluster_option(sim, node, "shutdown-escalation", "20min")) or SHUTDOWN_ESCALATION_MS
     log(sim, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={limit}ms")
     sim.schedule(limit, events.ShutdownEscalationDue(controller.pid), node)
     set_controller(sim, node, stopping=True)
@@ -274,7 +276,7 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
             return
         if controller.state == "S_ELECTION" or is_dc(sim, node):
             return
-    sim.schedule(EXIT, events.ControllerExitDue(controller.pid), node)
+    sim.schedule(EXIT_DELAY_MS, events.ControllerExitDue(controller.pid), node)
 
 
 @on(events.ShutdownEscalationDue)
@@ -286,7 +288,7 @@ def escalate(sim: Simulation, event: ScheduledEvent[events.ShutdownEscalationDue
     controller = sim.stacks[event.node].controller
     if controller is not None and controller.pid == event.data.pid:
         set_controller(sim, event.node, escalated=True)
-        sim.schedule(EXIT, events.ControllerExitDue(controller.pid), event.node)
+        sim.schedule(EXIT_DELAY_MS, events.ControllerExitDue(controller.pid), event.node)
 
 
 def request_shutdown(sim: Simulation, node: str) -> None:
@@ -308,4 +310,4 @@ def leave(sim: Simulation, event: ScheduledEvent[events.ControllerExitDue]) -> N
 
 def schedule_exit(sim: Simulation, node: str) -> None:
     """Schedule the exit of a controller that has the DC's permission to shut down."""
-    sim.schedule(EXIT, events.ControllerExitDue(get_controller(sim, node).pid), node)
+    sim.schedule(EXIT_DELAY_MS, events.ControllerExitDue(get_controller(sim, node).pid), node)

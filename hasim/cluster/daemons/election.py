@@ -30,12 +30,12 @@ from hasim.cluster.status.records import DcElectionRecord, FailCountRecord, Join
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 
-ELECTION = 30
+ELECTION_DELAY_MS = 30
 """Time in ms from the first vote to the result of the election."""
-JOIN, QUICK_JOIN = 1050, 110
+JOIN_DELAY_MS, REJOIN_DELAY_MS = 1050, 110
 """Duration in ms of the join process for a newly started controller and for an established controller."""
-SETTLED_IN = 2000
-AFTER_JOIN, AFTER_TAKEOVER, AFTER_LOSS = 60, 1000, 1000
+NEW_CONTROLLER_AGE_MS = 2000
+POST_JOIN_DELAY_MS, POST_TAKEOVER_DELAY_MS, POST_LOSS_DELAY_MS = 60, 1000, 1000
 """Time in ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
 BUILDS = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
@@ -80,7 +80,7 @@ def hold_election(sim: Simulation, node: str, why: str = "") -> None:
         if not is_dc(sim, name):
             set_state(sim, name, "S_ELECTION", why)
     if not any(event.node in list_controllers(sim, node) for event in sim.list_pending(events.ElectionCountDue)):
-        sim.schedule(ELECTION, events.ElectionCountDue(), node)
+        sim.schedule(ELECTION_DELAY_MS, events.ElectionCountDue(), node)
 
 
 @on(events.ElectionCountDue)
@@ -107,7 +107,7 @@ def restart_election(sim: Simulation, event: ScheduledEvent[events.StatusReplace
 
 def _take_over(sim: Simulation, dc: str) -> None:
     members = list_controllers(sim, dc)
-    fresh = any(sim.time - get_controller(sim, name).started < SETTLED_IN for name in members)
+    fresh = any(sim.time - get_controller(sim, name).started < NEW_CONTROLLER_AGE_MS for name in members)
     for name in members:
         if is_dc(sim, name) and name != dc:
             set_state(sim, name, "S_RELEASE_DC")
@@ -118,7 +118,7 @@ def _take_over(sim: Simulation, dc: str) -> None:
     set_state(sim, dc, "S_INTEGRATION")
     _drop_dc_work(sim, dc)
     sim.record(DcElectionRecord(sim.time, dc, f"{dc} was elected DC", dc=dc))
-    sim.schedule(JOIN if fresh else QUICK_JOIN, events.JoinRoundEndDue(takeover=True), dc)
+    sim.schedule(JOIN_DELAY_MS if fresh else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=True), dc)
 
 
 def _drop_dc_work(sim: Simulation, node: str) -> None:
@@ -133,8 +133,8 @@ def _integrate(sim: Simulation, dc: str) -> None:
     """Start a join round to integrate nodes under an existing DC."""
     set_state(sim, dc, "S_INTEGRATION")
     abort(sim, dc, "Node join", delay=None)
-    fresh = any(sim.time - get_controller(sim, n).started < SETTLED_IN for n in list_controllers(sim, dc))
-    sim.schedule(JOIN if fresh else QUICK_JOIN, events.JoinRoundEndDue(takeover=False), dc)
+    fresh = any(sim.time - get_controller(sim, n).started < NEW_CONTROLLER_AGE_MS for n in list_controllers(sim, dc))
+    sim.schedule(JOIN_DELAY_MS if fresh else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=False), dc)
 
 
 @on(events.JoinRoundEndDue)
@@ -152,7 +152,7 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
     if replaced:
         text = f"Finalizing join for {len(members)} nodes (sync'ing CIB from {source})"
         log(sim, dc, "do_dc_join_finalize", text)
-        cibstore.synchronise(sim, members, source)
+        cibstore.synchronize(sim, members, source)
     set_controller(sim, dc, expects=get_controller(sim, dc).expects | set(members))
     for name in new:
         set_controller(sim, name, joined=True, dc=dc, expects=get_controller(sim, name).expects | {dc})
@@ -164,7 +164,7 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
     _announce_dc(sim, dc, event.data.takeover)
     _write_states(sim, dc, members, members if source != dc else new)
     _write_attributes(sim, dc, new, replaced or bare)
-    abort(sim, dc, "Peer Cancelled", delay=AFTER_TAKEOVER if event.data.takeover else AFTER_JOIN)
+    abort(sim, dc, "Peer Cancelled", delay=POST_TAKEOVER_DELAY_MS if event.data.takeover else POST_JOIN_DELAY_MS)
 
 
 def _announce_dc(sim: Simulation, dc: str, takeover: bool) -> None:
@@ -256,7 +256,7 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
 
 def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str | None]:
     """Return the node_state attributes for membership and controller, as keywords or (in dialect 3.0) timestamps."""
-    if sim.dialect.dates_membership:
+    if sim.dialect.records_membership_time:
         since = str(int(sim.now)) if present else "0"
         return {"in_ccm": since, "crmd": since, "crm-debug-origin": "do_state_transition"}
     word = {"in_ccm": "true" if present else "false", "crmd": "online" if present else "offline"}
@@ -322,7 +322,7 @@ def _handle_as_dc(sim: Simulation, dc: str, event: ScheduledEvent[events.Members
             )
         )
         cibstore.update_root(sim, dc, have_quorum="1" if quorate else "0")
-        abort(sim, dc, "Quorum change", delay=AFTER_JOIN)
+        abort(sim, dc, "Quorum change", delay=POST_JOIN_DELAY_MS)
     if rivals:
         hold_election(sim, dc)
     elif any(n in list_controllers(sim, dc) and not get_controller(sim, n).joined for n in event.data.joined):
@@ -363,7 +363,7 @@ def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool 
                 dc=dc,
             )
         )
-    abort(sim, dc, "Node failure", delay=AFTER_LOSS if was_up else 10)
+    abort(sim, dc, "Node failure", delay=POST_LOSS_DELAY_MS if was_up else 10)
 
 
 def _find_node_id(sim: Simulation, dc: str, name: str) -> str:

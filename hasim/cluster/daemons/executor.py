@@ -39,11 +39,11 @@ COMPLETE, CANCELLED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
 """Execution statuses, as stored in the op-status attribute of the history."""
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status if the agent file is not executable."""
-REAPED = 3
+KILL_DELAY_MS = 3
 """Time in ms from an operation's timeout until its agent has been killed."""
-LONG_START_DELAY = 300_000
+LONG_START_DELAY_MS = 300_000
 """The longest start delay in ms that a transition waits for (`START_DELAY_THRESHOLD` in the controller)."""
-REGISTRATION = 3
+REGISTRATION_CALL_IDS = 3
 """The number of call IDs consumed before a resource's first operation."""
 
 
@@ -76,7 +76,7 @@ def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool
     executor = get_executor(sim, node)
     if executor is None:
         return -1
-    call = executor.next_call + (0 if known else REGISTRATION)
+    call = executor.next_call + (0 if known else REGISTRATION_CALL_IDS)
     request = replace(request, call=call)
     executor = replace(executor, next_call=call + 1)
     if is_postponed(request):
@@ -100,7 +100,7 @@ def _get_start_delay(request: OperationRequest) -> int:
 
 def is_postponed(request: OperationRequest) -> bool:
     """Return whether a recurring operation starts so late that its transition does not wait for the first result."""
-    return request.interval > 0 and _get_start_delay(request) > LONG_START_DELAY
+    return request.interval > 0 and _get_start_delay(request) > LONG_START_DELAY_MS
 
 
 def resume_recurring(sim: Simulation, node: str, request: OperationRequest, rc: int, status: int) -> None:
@@ -183,7 +183,7 @@ def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
     )
     left = flight.begun + request.timeout - sim.time
     if request.timeout and outcome.after > left:
-        number = sim.schedule(left + REAPED, events.OperationTimeout(request.resource), node)
+        number = sim.schedule(left + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
         note = outcome.note if isinstance(outcome, ActionPending) else ""
         _set_in_flight(sim, node, replace(flight, event=number, note=note))
     elif isinstance(outcome, ActionPending):

@@ -15,7 +15,7 @@ from hasim.cluster.daemons.daemon_log import log_corosync
 from hasim.cluster.daemons.daemon_state import get_corosync, list_peers, update_stack
 from hasim.cluster.daemons.liveness import start_liveness_checks
 from hasim.cluster.daemons.operation_history import store_result
-from hasim.cluster.daemons.pacemakerd import RESPAWN, ROLES, get_daemon_role
+from hasim.cluster.daemons.pacemakerd import RESPAWN_DELAY_MS, ROLES, get_daemon_role
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
@@ -87,7 +87,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     """Retry the events that were deferred for a frozen daemon that has been killed."""
     if event.data.process.stopped and _unfreeze(sim, event.node, role := _get_role(sim, event.data.name)):
         # The clients of the attribute daemon survive it, and reconnect to its successor.
-        sim.schedule(RESPAWN + 1 if role == "attrd" else 0, events.BacklogDue())
+        sim.schedule(RESPAWN_DELAY_MS + 1 if role == "attrd" else 0, events.BacklogDue())
 
 
 def on_node_loss(sim: Simulation, event: ScheduledEvent[Any]) -> None:

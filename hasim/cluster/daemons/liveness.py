@@ -15,7 +15,7 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.process import KILL, kill
 from hasim.util.fast_replace import replace
 
-INTERVAL, TIMEOUT = 1000, 2000
+CHECK_INTERVAL_MS, CHECK_TIMEOUT_MS = 1000, 2000
 """Time in ms between two checks, and until a check without an answer fails."""
 MAX_ATTEMPTS = 5
 
@@ -27,8 +27,8 @@ def start_liveness_checks(sim: Simulation, node: str) -> None:
     if launcher is None or process is None or sim.stacks[node].frozen.isdisjoint(ROLES):
         return
     if not any(e.node == node and e.data.pid == launcher.pid for e in sim.list_pending(events.LivenessCheckDue)):
-        turn, elapsed = divmod(sim.time - process.started, INTERVAL)
-        sim.schedule(INTERVAL - elapsed, events.LivenessCheckDue(launcher.pid, turn, is_overdue=False), node)
+        turn, elapsed = divmod(sim.time - process.started, CHECK_INTERVAL_MS)
+        sim.schedule(CHECK_INTERVAL_MS - elapsed, events.LivenessCheckDue(launcher.pid, turn, is_overdue=False), node)
 
 
 @on(events.PacemakerdReady)
@@ -45,7 +45,7 @@ def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]
         return
     role = ROLES[check.turn % len(ROLES)]
     if role in stack.frozen and not check.is_overdue:
-        sim.schedule(TIMEOUT, check._replace(is_overdue=True), node)
+        sim.schedule(CHECK_TIMEOUT_MS, check._replace(is_overdue=True), node)
         return
     failures = {name: count for name, count in stack.launcher.failed_checks.items() if name in stack.frozen}
     if role in stack.frozen:
@@ -55,7 +55,7 @@ def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]
         _handle_failed_check(sim, node, role, failures[role])
     if failures or not sim.stacks[node].frozen.isdisjoint(ROLES):
         following = events.LivenessCheckDue(check.pid, check.turn + 1, is_overdue=False)
-        sim.schedule(0 if check.is_overdue else INTERVAL, following, node)
+        sim.schedule(0 if check.is_overdue else CHECK_INTERVAL_MS, following, node)
 
 
 def _handle_failed_check(sim: Simulation, node: str, role: str, count: int) -> None:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
     from hasim.engine import ScheduledEvent
 
-OTHERS = ("attrd", "fenced", "based")
+PEER_LOGGING_ROLES = ("attrd", "fenced", "based")
 
 
 def log_peers(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
@@ -58,7 +58,7 @@ def _log_all_daemons(sim: Simulation, node: str, name: str, state: str) -> None:
     text = f"Node {name} state is now {state} | nodeid={number} previous="
     source = "member source=pcmk__reap_unseen_nodes" if lost else "lost source=quorum_notification_cb"
     _log_peer_state(sim, node, "controld", "update_peer_state_iter", text + source)
-    for role in OTHERS:
+    for role in PEER_LOGGING_ROLES:
         _log_peer_state(
             sim, node, role, "update_peer_state_iter", f"{text}{'member' if lost else 'unknown'} {BY_PROCESS}"
         )

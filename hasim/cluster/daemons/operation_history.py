@@ -22,7 +22,7 @@ from hasim.util.fast_replace import replace
 PENDING, PENDING_RC = -1, 193
 """Execution status and exit status of an operation that has not ended."""
 LAST_FAILURE = "_last_failure_0"
-SECRET = ("passwd", "password")
+SECRET_PARAMETERS = ("passwd", "password")
 """Parameters that are always treated as secret."""
 
 
@@ -113,7 +113,7 @@ def _compute_restart_digest(
 
 def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...]) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of all others."""
-    names = [name for name in reversed(parameters) if name in SECRET]
+    names = [name for name in reversed(parameters) if name in SECRET_PARAMETERS]
     if not names:
         return {}
     values = {**request.parameters, **request.meta}

@@ -20,7 +20,7 @@ from hasim.linux.events import ProcessEnded
 from hasim.linux.process import KILL
 from hasim.linux.services.httpd import PROCESS_NAMES
 
-COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
+COUNTED_OPERATIONS = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 """Non-recurring operations whose failures increment the fail count."""
 
 
@@ -93,7 +93,7 @@ def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
         return "INFINITY" if is_true(get_cluster_option(sim, dc, "start-failure-is-fatal", "true")) else "value++"
     if request.operation == "asyncmon" and sim.dialect.counts_reported_failures_twice:
         return "value+=2"  # Pacemaker 2.1 counts this failure twice.
-    return "value++" if request.interval or request.operation in COUNTED else ""
+    return "value++" if request.interval or request.operation in COUNTED_OPERATIONS else ""
 
 
 @on(events.AttributeWritten)
@@ -104,7 +104,7 @@ def on_attribute_change(sim: Simulation, event: ScheduledEvent[events.AttributeW
         abort(sim, dc, "Transient attribute change")
 
 
-PROPERTIES_DELAY = 1000
+PROPERTIES_DELAY_MS = 1000
 """Time in ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
 
 
@@ -113,7 +113,7 @@ def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.Config
     """Run the scheduler again after a change of the configuration."""
     dc = find_dc(sim, event.node)
     if dc:
-        delay = PROPERTIES_DELAY if event.data.properties else 15
+        delay = PROPERTIES_DELAY_MS if event.data.properties else 15
         abort(sim, dc, "Configuration change", delay=delay)
 
 

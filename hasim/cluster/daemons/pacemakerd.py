@@ -24,15 +24,15 @@ from hasim.util.fast_replace import replace
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")
 """The roles of the child daemons in the order in which they are started; they are stopped in reverse order."""
 _OLD_NAMES = MappingProxyType(dict(zip(ROLES, ("cib", "stonithd", "lrmd", "attrd", "pengine", "crmd"), strict=True)))
-NEED_CLUSTER = frozenset({"based", "fenced", "attrd", "controld"})
+COROSYNC_CLIENT_ROLES = frozenset({"based", "fenced", "attrd", "controld"})
 """The daemons that exit when Corosync stops and are respawned only after it restarts."""
 AS_ROOT = frozenset({"fenced", "execd"})
 
-STARTUP = 150
-RESPAWN = 20
-RECONNECT = 850
+STARTUP_MS = 150
+RESPAWN_DELAY_MS = 20
+RECONNECT_DELAY_MS = 850
 """Time in ms from a Corosync restart until pacemakerd, which retries once a second, reconnects."""
-STOP_EACH = 15
+CHILD_STOP_MS = 15
 NOT_CONNECTED = 102
 NO_CLUSTER = 76
 """The exit status of a pacemakerd that does not find Corosync when it starts."""
@@ -48,7 +48,7 @@ _EXIT_TEXTS = {
 
 def daemon_name(dialect: Dialect, role: str) -> str:
     """Return the process name of a daemon's role: ``pacemaker-controld``, or ``crmd`` in dialect 1.1."""
-    return _OLD_NAMES[role] if dialect.has_early_daemons else f"pacemaker-{role}"
+    return _OLD_NAMES[role] if dialect.uses_legacy_daemon_names else f"pacemaker-{role}"
 
 
 def get_daemon_role(dialect: Dialect, name: str) -> str:
@@ -100,7 +100,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     children = {role: processes[0].pid for role, processes in orphans.items() if processes}
     launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_fail_fast(sim, node))
     update_stack(sim, node, launcher=launcher)
-    sim.schedule(STARTUP, events.PacemakerdReady(pid), node)
+    sim.schedule(STARTUP_MS, events.PacemakerdReady(pid), node)
 
 
 def _fail_fast(sim: Simulation, node: str) -> bool:
@@ -261,7 +261,7 @@ def on_corosync_exit(sim: Simulation, event: ScheduledEvent[events.CorosyncExite
     launcher = sim.stacks[event.node].launcher
     if launcher is None:
         for role in ROLES:
-            if role in NEED_CLUSTER:
+            if role in COROSYNC_CLIENT_ROLES:
                 _exit_orphan(sim, event.node, role)
         return
     update_stack(sim, event.node, launcher=replace(launcher, connected=False))
@@ -269,7 +269,7 @@ def on_corosync_exit(sim: Simulation, event: ScheduledEvent[events.CorosyncExite
     log(sim, event.node, text, "warning", "cfg_connection_destroy")
     _log_lost_connection(sim, event.node, "based", "corosync")
     for role in ROLES:
-        if role in NEED_CLUSTER:
+        if role in COROSYNC_CLIENT_ROLES:
             _exit_child(sim, event.node, role)
     _log_no_corosync(sim, event.node)  # A real pacemakerd repeats this every second.
 
@@ -300,18 +300,18 @@ def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEv
         if event.data.signal:
             _log_death(sim, node, name, event)
         if role == "controld":
-            sim.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), node)
+            sim.schedule(CHILD_STOP_MS, events.PacemakerdStopDue(launcher.pid), node)
         return
     if event.data.status == FATAL:
         text = f"Shutting cluster down because {name}[{event.data.pid}] had fatal failure"
         log(sim, node, text, "warning", "pcmk_child_exit")
         update_stack(sim, node, launcher=replace(launcher, stopping=True, fatal=True))
-        sim.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), node)
+        sim.schedule(CHILD_STOP_MS, events.PacemakerdStopDue(launcher.pid), node)
         return
     _log_death(sim, node, name, event)
     if launcher.fail_fast:
         _panic(sim, node, name)
-    elif not launcher.connected and role in NEED_CLUSTER:
+    elif not launcher.connected and role in COROSYNC_CLIENT_ROLES:
         log(sim, node, f"Not respawning {name} subdaemon until cluster returns")
     elif launcher.respawns.get(role, 0) >= MAX_RESPAWN:
         log(sim, node, f"{name} exceeded maximum respawn count", "error")
@@ -319,7 +319,7 @@ def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEv
         log(sim, node, f"Respawning {name} subdaemon after unexpected exit")
         count = {**launcher.respawns, role: launcher.respawns.get(role, 0) + 1}
         update_stack(sim, node, launcher=replace(launcher, respawns=count))
-        sim.schedule(RESPAWN, events.RespawnDue(pid=launcher.pid, role=role), node)
+        sim.schedule(RESPAWN_DELAY_MS, events.RespawnDue(pid=launcher.pid, role=role), node)
 
 
 def _log_death(sim: Simulation, node: str, name: str, event: ScheduledEvent[ProcessEnded]) -> None:
@@ -379,7 +379,7 @@ def on_corosync_ready(sim: Simulation, event: ScheduledEvent[ProcessReady]) -> N
     launcher = sim.stacks[event.node].launcher
     trying = any(pending.node == event.node for pending in sim.list_pending(events.PacemakerdReady))
     if launcher and not launcher.connected and not trying:
-        sim.schedule(RECONNECT, events.PacemakerdReady(launcher.pid), event.node)
+        sim.schedule(RECONNECT_DELAY_MS, events.PacemakerdReady(launcher.pid), event.node)
 
 
 @on(ProcessSignalled)
@@ -393,7 +393,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
     log(sim, event.node, "Shutting down Pacemaker", function="pcmk_shutdown_worker")
     update_stack(sim, event.node, launcher=replace(launcher, stopping=True))
     if sim.stacks[event.node].controller is None:
-        sim.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), event.node)
+        sim.schedule(CHILD_STOP_MS, events.PacemakerdStopDue(launcher.pid), event.node)
     else:
         sim.emit(events.ControllerShutdownRequested(), event.node)
 

@@ -105,7 +105,7 @@ def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple
     return widths
 
 
-_OLD = {
+_LEGACY_FUNCTION_NAMES = {
     "unpack_rsc_op_failure": "unpack_rsc_op_failure",
     "pcmk__threshold_reached": "check_migration_threshold",
     "assign_best_node": "native_choose_node",
@@ -117,8 +117,8 @@ _OLD = {
 
 def _write(sim: Simulation, dc: str, function: str, text: str, severity: str = "notice") -> None:
     name, pid = daemon_name(sim.dialect, "schedulerd"), get_child_pid(sim, dc, "schedulerd")
-    if sim.dialect.has_early_daemons:
-        function, text = _OLD.get(function, function), text.replace("Actions:", " *")
+    if sim.dialect.uses_legacy_daemon_names:
+        function, text = _LEGACY_FUNCTION_NAMES.get(function, function), text.replace("Actions:", " *")
     log_pacemaker(sim, dc, name, pid, function, text, severity)
 
 
@@ -177,7 +177,7 @@ def log_terminated(sim: Simulation, dc: str, run: ActiveTransition) -> None:
     modeled.
     """
     log(sim, dc, "te_graph_trigger", "Transition failed: terminated", "warning")
-    if sim.dialect.has_early_daemons:
+    if sim.dialect.uses_legacy_daemon_names:
         return
     attributes = run.graph.attributes
     limits = f"batch-limit={attributes.get('batch-limit', '0')} jobs, "

@@ -40,9 +40,9 @@ from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
 from hasim.util.fast_replace import replace
 
-RECHECK = 900_000
+DEFAULT_RECHECK_INTERVAL_MS = 900_000
 """The default of cluster-recheck-interval in ms."""
-MARGIN = 150
+RECHECK_MARGIN_MS = 150
 """The measured delay in ms between the scheduler's recheck time and the actual recheck."""
 
 
@@ -55,8 +55,8 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=0)
-    if cluster.recheck_by is not None and sim.dialect.rechecks_in_time:
-        schedule_recheck(sim, dc, max(0, int((cluster.recheck_by - sim.now) * 1000)) + MARGIN)
+    if cluster.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
+        schedule_recheck(sim, dc, max(0, int((cluster.recheck_by - sim.now) * 1000)) + RECHECK_MARGIN_MS)
     elif cluster.recheck_by is not None or any(
         leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
     ):
@@ -65,14 +65,16 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
     """Replace the pending recheck by one after cluster-recheck-interval, or after `within` ms if that is sooner."""
-    wait = parse_duration(get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")) or RECHECK
+    wait = (
+        parse_duration(get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")) or DEFAULT_RECHECK_INTERVAL_MS
+    )
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=sim.schedule(min(wait, within or wait), events.RecheckDue(), dc))
 
 
 MAX_ENTRIES: Final = 64
 """Number of cached decisions at which the cache is cleared."""
-LARGE: Final = 500
+LARGE_DECISION_ACTIONS: Final = 500
 """The action count that makes a decision too large to cache, because it would occupy several megabytes."""
 
 _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
@@ -85,26 +87,26 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
     if known is not None and known[0] == cib:
         return known[1]
     decision = schedule(cib, now, zone=zone)
-    if len(decision.actions) < LARGE:
+    if len(decision.actions) < LARGE_DECISION_ACTIONS:
         if len(_cache) >= MAX_ENTRIES:
             _cache.clear()
         _cache[key] = cib, decision
     return decision
 
 
-CALCULATE = 15
+SCHEDULER_DELAY_MS = 15
 """Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
-HOP = 10
+DISPATCH_DELAY_MS = 10
 """Time in ms from the dispatch of an action until it reaches the executor on its node."""
-CONFIRM = 6
+CONFIRM_DELAY_MS = 6
 """Time in ms from a result until the actions that waited for it start."""
-PARALLEL = 4
+DEFAULT_ACTION_LIMIT = 4
 """The default node-action-limit, which is twice the two cores of a simulated machine."""
-_UNDELAYED = ("Cluster recheck", "Peer Cancelled")
+_UNDELAYED_REASONS = ("Cluster recheck", "Peer Cancelled")
 """The reasons for a run of the scheduler after a recheck and after a join."""
 
 
-def abort(sim: Simulation, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
+def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_DELAY_MS) -> None:
     """Abort the current transition, skipping its remaining actions, and run the scheduler again.
 
     The scheduler runs after ``delay`` ms, unless a later run is already scheduled. If ``delay`` is None, the caller or
@@ -120,7 +122,7 @@ def abort(sim: Simulation, dc: str, reason: str, delay: int | None = CALCULATE) 
         set_controller(sim, dc, run=replace(controller.run, aborted=reason))
         sim.schedule(0, events.GraphExecutionDue(), dc)
     if delay is not None:
-        _schedule_calculation(sim, dc, delay + (0 if reason in _UNDELAYED else _get_transition_delay(sim, dc)))
+        _schedule_calculation(sim, dc, delay + (0 if reason in _UNDELAYED_REASONS else _get_transition_delay(sim, dc)))
 
 
 def _get_transition_delay(sim: Simulation, dc: str) -> int:
@@ -183,7 +185,7 @@ def _decide(sim: Simulation, dc: str) -> None:
     _record_bans(sim, dc, decision.cluster)
     set_state(sim, dc, "S_TRANSITION_ENGINE")
     plan_recheck(sim, dc, decision.cluster)
-    sim.schedule(HOP, events.GraphExecutionDue(), dc)
+    sim.schedule(DISPATCH_DELAY_MS, events.GraphExecutionDue(), dc)
 
 
 def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
@@ -327,7 +329,7 @@ def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionL
     moving = crowds.migrations.get(host, 0)
     if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
         return True
-    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, PARALLEL)
+    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
     return is_full or 0 < batch <= sum(crowds.operations.values())
 
 
@@ -335,7 +337,7 @@ def _start(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) ->
     for action in synapse.actions:
         if action.kind != "pseudo_event":
             _log_start(sim, dc, action)
-            sim.schedule(HOP, events.ActionDispatched(transition=run.number, action=action), dc)
+            sim.schedule(DISPATCH_DELAY_MS, events.ActionDispatched(transition=run.number, action=action), dc)
         elif action.operation == "stonith":
             sim.emit(events.GuestsFenced(nodes=action.downed), dc)
 
@@ -354,8 +356,8 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
         return
     waiting, look = run.open.union(run.followers.get(action, ())), run.look
     if look is None or look < sim.time:
-        sim.schedule(CONFIRM, events.GraphExecutionDue(), dc)
-        look = sim.time + CONFIRM
+        sim.schedule(CONFIRM_DELAY_MS, events.GraphExecutionDue(), dc)
+        look = sim.time + CONFIRM_DELAY_MS
     marks = run.failed | {action} if failed else run.failed
     pending, confirmed = run.pending - {action}, run.confirmed | {action}
     run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, look=look)
@@ -396,6 +398,6 @@ def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
         schedule_exit(sim, dc)
     elif run.aborted and not _is_joining(sim, dc):
         set_state(sim, dc, "S_POLICY_ENGINE")
-        _schedule_calculation(sim, dc, CONFIRM + _get_transition_delay(sim, dc))
+        _schedule_calculation(sim, dc, CONFIRM_DELAY_MS + _get_transition_delay(sim, dc))
     elif not run.aborted:
         set_state(sim, dc, "S_IDLE")

@@ -51,14 +51,14 @@ def format_fencing_reason(item: FencingDiagnostic, dialect: Dialect) -> Iterator
         outcome = "will be fenced" if item.is_possible else "is unclean"
         yield LogMessage("pe_fence_node", f"{kind} node {node.name} {outcome}: {reason}", "warning")
     if item.reason.kind in _MEMBERSHIP_REASONS:
-        prefix = "Node " if dialect.has_early_daemons else ""
+        prefix = "Node " if dialect.uses_legacy_daemon_names else ""
         yield LogMessage("determine_online_status", f"{prefix}{node.name} is unclean", "warning")
 
 
 def format_unclean_nodes(decision: Decision, dialect: Dialect) -> Iterator[LogMessage]:
     """Yield the messages about stops that cannot run on offline nodes, and about the fencing of each unclean node."""
     yield from _format_unrunnable_actions(decision, dialect)
-    cluster, old = decision.cluster, dialect.has_early_daemons
+    cluster, old = decision.cluster, dialect.uses_legacy_daemon_names
     function = "stage6" if old else "schedule_fencing_and_shutdowns"
     has_managed = any(leaf.managed for leaf in cluster.leaves())
     unclean = [node for node in cluster.nodes if node.unclean and not node.is_guest]
@@ -97,7 +97,7 @@ def _format_unrunnable_actions(decision: Decision, dialect: Dialect) -> Iterator
             continue
         if node is None or node.online or is_unstarted_guest(node):
             continue
-        if dialect.has_early_daemons:
+        if dialect.uses_legacy_daemon_names:
             yield LogMessage("custom_action", f"Action {action.key} on {node.name} is unrunnable (offline)", "warning")
         else:
             text = f"{action.key} on {node.name} is unrunnable (node is offline)"

@@ -11,7 +11,7 @@ from hasim.i18n import translate
 from hasim.linux.events import NetworkChanged
 from hasim.linux.network.state import Network
 from hasim.linux.power import power_off, power_on
-from hasim.linux.storage.disks import SHARED
+from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.linux.storage.mounting import save
 from hasim.util.fast_replace import replace
 
@@ -87,9 +87,9 @@ def _make_network_fault(
 
 
 def _read_disk(sim: Simulation, where: Mapping[str, Any]) -> tuple[str, str]:
-    disk = where.get("disk", SHARED[0])
-    if disk not in SHARED:
-        raise ValueError(f"unknown shared disk {disk!r}; choose from: {', '.join(SHARED)}")
+    disk = where.get("disk", SHARED_DISKS[0])
+    if disk not in SHARED_DISKS:
+        raise ValueError(f"unknown shared disk {disk!r}; choose from: {', '.join(SHARED_DISKS)}")
     return _read_node(sim, where), str(disk)
 
 

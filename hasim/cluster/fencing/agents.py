@@ -23,13 +23,13 @@ from hasim.linux.power import power_on
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
-LOGIN_TIMEOUT = 5
+LOGIN_TIMEOUT_SECONDS = 5
 """The default timeout in seconds for a device that does not answer."""
-LOGIN, SWITCH = 80, 1000
+LOGIN_MS, POWER_OFF_MS = 80, 1000
 """Durations in ms of a device login and of a power-off until the device confirms it."""
-DEFAULT_RETRIES, PAUSE = 2, 1000
+DEFAULT_RETRIES, RETRY_DELAY_MS = 2, 1000
 """The default number of attempts (see pcmk_ACTION_retries), and the pause in ms between attempts."""
-NEVER = 10**9
+HANG_MS = 10**9
 """The duration in ms of an action that hangs until Pacemaker's timeout."""
 UNREACHABLE = "Failed: Unable to connect/login to fencing device"
 NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
@@ -102,20 +102,20 @@ class FenceAgent:
 
     def monitor(self, use: FenceCall) -> FenceResult:
         """Check whether the device responds."""
-        wait = use.get_milliseconds("login_timeout", LOGIN_TIMEOUT)
+        wait = use.get_milliseconds("login_timeout", LOGIN_TIMEOUT_SECONDS)
         reason = self.find_problem(use)
-        return FenceResult(wait, reason) if reason else FenceResult(LOGIN)
+        return FenceResult(wait, reason) if reason else FenceResult(LOGIN_MS)
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan an off, on or reboot; :meth:`switch` executes it when the planned time has passed."""
         pause = use.get_milliseconds("delay")
         reason = self.find_problem(use)
         if reason:
-            return FenceResult(pause + use.get_milliseconds("login_timeout", LOGIN_TIMEOUT), reason)
+            return FenceResult(pause + use.get_milliseconds("login_timeout", LOGIN_TIMEOUT_SECONDS), reason)
         if not self.find_victim(use):
-            return FenceResult(pause + LOGIN, NO_PLUG)
+            return FenceResult(pause + LOGIN_MS, NO_PLUG)
         turns = 2 if action == "reboot" else 1
-        return FenceResult(pause + turns * (SWITCH + use.get_milliseconds("power_wait")))
+        return FenceResult(pause + turns * (POWER_OFF_MS + use.get_milliseconds("power_wait")))
 
     def switch(self, use: FenceCall, action: str) -> str:
         """Execute the action; return why it failed, or ""."""
@@ -203,7 +203,7 @@ class SshFenceAgent(FenceAgent):
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan the action; it fails if the target does not answer."""
         reason = self._refusal(use)
-        return FenceResult(LOGIN_TIMEOUT * 1000, reason) if reason else FenceResult(SWITCH)
+        return FenceResult(LOGIN_TIMEOUT_SECONDS * 1000, reason) if reason else FenceResult(POWER_OFF_MS)
 
     def _refusal(self, use: FenceCall) -> str:
         address = use.sim.network.addresses.get(use.target, "")
@@ -233,7 +233,7 @@ class NoOpFenceAgent(FenceAgent):
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan a successful result after a short delay."""
-        return FenceResult(LOGIN + use.get_milliseconds("delay"))
+        return FenceResult(LOGIN_MS + use.get_milliseconds("delay"))
 
     def switch(self, use: FenceCall, action: str) -> str:
         """Do nothing, and report success."""
@@ -248,7 +248,7 @@ class FenceDummy(NoOpFenceAgent):
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan the result; ``random_sleep_range`` adds half of its value to the duration."""
         pause = use.get_milliseconds("random_sleep_range") // 2
-        return FenceResult(LOGIN + pause + use.get_milliseconds("delay"), self._refusal(use))
+        return FenceResult(LOGIN_MS + pause + use.get_milliseconds("delay"), self._refusal(use))
 
     def switch(self, use: FenceCall, action: str) -> str:
         """Do nothing, and report success or the configured failure."""
@@ -295,7 +295,7 @@ class SbdFenceAgent(FenceAgent):
         reason = self.find_problem(use) or self._check_timeout(use)
         if not reason and len(self._readable(use)) < len(self.disks(use)):
             reason = "sbd list failed: == disk unreadable!"
-        return FenceResult(LOGIN, reason)
+        return FenceResult(LOGIN_MS, reason)
 
     def _check_timeout(self, use: FenceCall) -> str:
         """Return an error message if stonith-timeout is too short, in which case the agent increases it, or else ""."""
@@ -306,11 +306,11 @@ class SbdFenceAgent(FenceAgent):
         disks = self.disks(use)
         reason = self.find_problem(use) or self._check_timeout(use)
         if reason or action == "on":
-            return FenceResult(use.get_milliseconds("delay") + LOGIN, reason or "sbd cannot switch a node on")
+            return FenceResult(use.get_milliseconds("delay") + LOGIN_MS, reason or "sbd cannot switch a node on")
         message = OFF if action == "off" else RESET
         message = CRASHDUMP if is_true(use.get_parameter("crashdump")) else message
         sent = sum(send(use.sim, use.node, path, use.plug, message) for path in disks)
-        wait = 1000 * max(disk.times.msgwait for disk in self._readable(use)) if sent else LOGIN
+        wait = 1000 * max(disk.times.msgwait for disk in self._readable(use)) if sent else LOGIN_MS
         return FenceResult(
             wait, "" if is_majority(sent, len(disks)) else "Message is not delivered via more then a half of devices"
         )

@@ -13,7 +13,7 @@ from hasim.cluster.fencing.state import FenceOperation, FencerState, clear_histo
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
-GONE = "Transport endpoint is not connected"
+NOT_CONNECTED_MESSAGE = "Transport endpoint is not connected"
 
 
 class FencerClient:
@@ -27,7 +27,7 @@ class FencerClient:
         reject_hanging_command(self.sim, self.node, "fenced")
         fencer = self.sim.stacks[self.node].fencer
         if fencer is None:
-            raise self.error("fenced", GONE)
+            raise self.error("fenced", NOT_CONNECTED_MESSAGE)
         return fencer
 
     def fence_devices(self, target: str = "") -> list[str]:

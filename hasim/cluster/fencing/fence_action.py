@@ -26,11 +26,11 @@ from hasim.linux.power import power_reset
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
-EXTERNAL = 1000
+EXTERNAL_FENCING_DELAY_MS = 1000
 """Time in ms from fencing that was not requested by the DC to the next run of the scheduler."""
 ENDED_BY_FENCING = 100
 """The exit status of daemons whose node was fenced; pacemakerd does not restart them."""
-DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
+DEFAULT_TIMEOUT_MS, DEFAULT_ATTEMPTS = 60_000, 10
 
 
 @on(events.FenceActionDispatched)
@@ -45,7 +45,7 @@ def fence(sim: Simulation, event: ScheduledEvent[events.FenceActionDispatched]) 
         abort(sim, dc, "Stonith failed")
         return
     wanted = _get_fence_action(action)
-    timeout = parse_duration(get_cluster_option(sim, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT
+    timeout = parse_duration(get_cluster_option(sim, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT_MS
     text = f"Requesting fencing ({wanted}) of node {action.node}"
     log(sim, dc, "controld_execute_fence_action", f"{text} | action={action.id} timeout={timeout}")
     client = f"{daemon_name(sim.dialect, 'controld')}.{get_controller(sim, dc).pid}"
@@ -106,7 +106,7 @@ def _handle_as_dc(sim: Simulation, dc: str, operation: FenceOperation) -> None:
     if own is None:
         if done:
             log(sim, dc, "handle_fence_notification", f"External fencing operation fenced {target}", "info")
-            abort(sim, dc, "External Fencing Operation", delay=EXTERNAL)
+            abort(sim, dc, "External Fencing Operation", delay=EXTERNAL_FENCING_DELAY_MS)
         return
     kept = {number: where for number, where in get_controller(sim, dc).fencing.items() if number != operation.id}
     set_controller(sim, dc, fencing=kept)
@@ -181,8 +181,8 @@ def mark_node_down(sim: Simulation, dc: str, target: str) -> None:
     if not node_id:
         return
     gone: dict[str, str | None] = {"uname": target, "crm-debug-origin": "send_stonith_update"}
-    absent = "0" if sim.dialect.dates_membership else "false"
-    offline = "0" if sim.dialect.dates_membership else "offline"
+    absent = "0" if sim.dialect.records_membership_time else "false"
+    offline = "0" if sim.dialect.records_membership_time else "offline"
     gone |= {"in_ccm": absent, "crmd": offline, "join": "down", "expected": "down"}
 
     def edit(section: Element) -> Element:

@@ -16,7 +16,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.daemons.backlog import requires
 from hasim.cluster.daemons.daemon_log import log_pacemaker
 from hasim.cluster.daemons.pacemakerd import daemon_name
-from hasim.cluster.fencing.agents import NEVER, PAUSE, UNREACHABLE
+from hasim.cluster.fencing.agents import HANG_MS, RETRY_DELAY_MS, UNREACHABLE
 from hasim.cluster.fencing.devices import (
     build_call,
     compute_total_timeout,
@@ -43,10 +43,10 @@ from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
-AGENT = "fence_watchdog"
-DEVICE = "watchdog"
+WATCHDOG_AGENT = "fence_watchdog"
+WATCHDOG_DEVICE = "watchdog"
 """The id of the implicit watchdog device."""
-PANIC = 1000
+SELF_RESET_MS = 1000
 """Time in ms that a node takes to reset itself on request."""
 
 
@@ -57,7 +57,7 @@ def can_self_fence(sim: Simulation, node: str, target: str) -> bool:
     """
     if not get_watchdog_timeout(sim, node):
         return False
-    limits = [device.hosts for device in list_configured_devices(sim, node) if device.type == AGENT]
+    limits = [device.hosts for device in list_configured_devices(sim, node) if device.type == WATCHDOG_AGENT]
     return all(target in hosts for hosts in limits if hosts)
 
 
@@ -65,7 +65,7 @@ def wait_for_reset(sim: Simulation, operation: FenceOperation) -> str:
     """Ask the target to reset itself if it is reachable, and wait; return a line for the fencer's log."""
     owner, target = operation.owner, operation.target
     if target in list_fencers(sim, owner):
-        sim.schedule(PANIC, events.SelfFenceDue(sim.machines[target].booted), target)
+        sim.schedule(SELF_RESET_MS, events.SelfFenceDue(sim.machines[target].booted), target)
     wait = get_watchdog_timeout(sim, owner)
     waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
     store_operation(sim, owner, waiting)
@@ -73,9 +73,9 @@ def wait_for_reset(sim: Simulation, operation: FenceOperation) -> str:
     return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"
 
 
-QUERY, LIST, REPLY, BUSY = 5, 100, 5, 100
+QUERY_MS, LIST_MS, REPLY_MS, BUSY_RETRY_MS = 5, 100, 5, 100
 """Durations of a query, of listing a device's targets, of a reply, and of the wait for a busy device, in ms."""
-PATIENCE = 1.2
+TIMEOUT_FACTOR = 1.2
 """The factor by which an operation may exceed the timeout of its actions."""
 RETRY_WINDOW = 0.7
 """The fraction of its timeout after which a failed action is not repeated (``update_remaining_timeout``)."""
@@ -146,7 +146,7 @@ def request(
         )
     )
     asks = any(device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner))
-    sim.schedule(QUERY + (LIST if asks else 0), events.FenceQueryCompleted(id=number), owner)
+    sim.schedule(QUERY_MS + (LIST_MS if asks else 0), events.FenceQueryCompleted(id=number), owner)
     return operation
 
 
@@ -205,13 +205,13 @@ def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
     if device is None:
         _handle_failure(sim, operation, "No such device")
         return
-    pause = PAUSE if operation.attempt else 0
+    pause = RETRY_DELAY_MS if operation.attempt else 0
     if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.delay >= 0:
         pause = operation.delay + device.delay(operation.target, operation.id)
     operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
     store_operation(sim, operation.owner, operation)
     if operation.attempt == 1:
-        limit = round(operation.timeout * PATIENCE) // 1000
+        limit = round(operation.timeout * TIMEOUT_FACTOR) // 1000
         text = f"Requesting that {attempt.peer} perform '{attempt.action}' action targeting {operation.target}"
         client = f"for client {operation.client} ({limit}s, {max(0, operation.delay) // 1000}s)"
         log(sim, operation.owner, "request_peer_fencing", f"{text} | {client}")
@@ -238,7 +238,7 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
         _handle_failure(sim, operation, "No such device")
         return
     if _is_device_busy(sim, attempt, device.limit):
-        sim.schedule(BUSY, event.data, event.node)
+        sim.schedule(BUSY_RETRY_MS, event.data, event.node)
         return
     action = device.action(attempt.action)
     effect = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
@@ -249,7 +249,7 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
     call = operation.id, attempt.device, attempt.peer
     if effect.after > limit:
         reason = f"Timer expired: agent did not complete within {limit // 1000}s"
-        reason += f"; {effect.reason}" if effect.after >= NEVER else ""
+        reason += f"; {effect.reason}" if effect.after >= HANG_MS else ""
         sim.schedule(limit, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
     elif effect.reason or action != "reboot" or not device.agent.in_two_steps:
         may_retry = effect.after * operation.attempt < limit * RETRY_WINDOW
@@ -330,7 +330,7 @@ def _log_attempt(sim: Simulation, operation: FenceOperation, attempt: FenceAttem
 
 
 def _is_out_of_time(sim: Simulation, operation: FenceOperation) -> bool:
-    return sim.time - operation.begun >= compute_total_timeout(sim, operation) * PATIENCE
+    return sim.time - operation.begun >= compute_total_timeout(sim, operation) * TIMEOUT_FACTOR
 
 
 def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
@@ -389,7 +389,7 @@ def finish(
         message = f"{ended.target} was fenced ({ended.action})" + (f" by {ended.delegate}" if ended.delegate else "")
     result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
     sim.record(record_type(sim.time, ended.target, message, *result))
-    sim.schedule(REPLY, events.FencingEnded(operation=ended), at)
+    sim.schedule(REPLY_MS, events.FencingEnded(operation=ended), at)
     return ended
 
 

@@ -12,8 +12,8 @@ from typing import Final
 
 from hasim.cluster.fencing.agents import (
     FENCE_AGENTS,
-    LOGIN,
-    NEVER,
+    HANG_MS,
+    LOGIN_MS,
     UNREACHABLE,
     FenceAgent,
     FenceCall,
@@ -118,7 +118,7 @@ class PassiveStub(StubFenceAgent):
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan the result; "on" always succeeds."""
-        result = FenceResult(LOGIN) if action == "on" else self.evaluate(use)
+        result = FenceResult(LOGIN_MS) if action == "on" else self.evaluate(use)
         return replace(result, after=result.after + use.get_milliseconds("delay"))
 
     def switch(self, use: FenceCall, action: str) -> str:
@@ -131,7 +131,7 @@ class CrashKernelStub(PassiveStub):
 
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Fail after the agent's timeout. The cluster-glue plugin has no timeout."""
-        wait = NEVER if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT)
+        wait = HANG_MS if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT)
         return FenceResult(wait, f"{use.target} is not running a crash kernel")
 
 
@@ -140,7 +140,7 @@ class OperatorStub(PassiveStub):
 
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Wait until Pacemaker's timeout."""
-        return FenceResult(NEVER, f"no operator has confirmed that {use.target} is off")
+        return FenceResult(HANG_MS, f"no operator has confirmed that {use.target} is off")
 
 
 class CrosslinkStub(PassiveStub):
@@ -149,7 +149,7 @@ class CrosslinkStub(PassiveStub):
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Fail while the target is running."""
         target = use.sim.machines.get(use.target)
-        return FenceResult(LOGIN, f"{use.target} answers on the cross-link" if target and target.on else "")
+        return FenceResult(LOGIN_MS, f"{use.target} answers on the cross-link" if target and target.on else "")
 
 
 class PingHeuristicStub(PassiveStub):
@@ -162,7 +162,7 @@ class PingHeuristicStub(PassiveStub):
         failed = sum(not can_ping(sim, node, resolve(sim, node, host) or host) for host in hosts)
         tolerated = use.get_parameter("ping_maxfail")
         passed = hosts and failed <= (int(tolerated) if tolerated.isdecimal() else 0)
-        return FenceResult(LOGIN, "" if passed else f"{node} cannot reach its ping_targets")
+        return FenceResult(LOGIN_MS, "" if passed else f"{node} cannot reach its ping_targets")
 
 
 class NotificationStub(NetworkStub):

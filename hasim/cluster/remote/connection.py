@@ -177,7 +177,7 @@ def _emptied(section: Element, node: str) -> Element:
 
 
 def _when(sim: Simulation, present: bool) -> str:
-    if sim.dialect.dates_membership:
+    if sim.dialect.records_membership_time:
         return str(int(sim.now)) if present else "0"
     return "true" if present else "false"
 

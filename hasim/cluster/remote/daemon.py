@@ -38,7 +38,7 @@ def read_authkey(sim: Simulation, node: str) -> str:
 def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
     """Write a pacemaker-remoted log message."""
     remoted = sim.stacks[node].remoted
-    name = NAMES[sim.dialect.has_early_daemons]
+    name = NAMES[sim.dialect.uses_legacy_daemon_names]
     log_pacemaker(sim, node, name, remoted.pid if remoted else 0, function, text, severity)
 
 

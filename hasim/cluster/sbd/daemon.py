@@ -79,7 +79,7 @@ def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
     if sbd is None:
         return
     settings = sbd.settings
-    if not settings.pacemaker and not sim.dialect.has_early_daemons:
+    if not settings.pacemaker and not sim.dialect.uses_legacy_daemon_names:
         exit_with_error(sim, node, NO_SYNC)
         return
     disks = [disk for path in settings.devices if (disk := find_initialised_disk(sim, node, path)) is not None]

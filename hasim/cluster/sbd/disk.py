@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from hasim.cluster.daemons import events
 from hasim.linux.storage.device_paths import can_reach, get_volume_key
-from hasim.linux.storage.disks import SHARED
+from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.linux.storage.mount_table import is_block_device
 from hasim.util.fast_replace import replace
 
@@ -91,7 +91,7 @@ def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
         return None
     if not is_block_device(machine, real):
         return None
-    return real if real in sim.disks or get_volume_key(sim, node, real).startswith(SHARED) else None
+    return real if real in sim.disks or get_volume_key(sim, node, real).startswith(SHARED_DISKS) else None
 
 
 def get_disk(sim: Simulation, path: str) -> SbdDisk:

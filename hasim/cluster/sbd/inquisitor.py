@@ -82,7 +82,7 @@ def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
         return HealthStatus.BAD
     device = corosync.conf.device
     late = device is not None and device.sync_timeout > sbd.timeout
-    return HealthStatus.BAD if late and not sim.dialect.has_early_daemons else HealthStatus.GOOD
+    return HealthStatus.BAD if late and not sim.dialect.uses_legacy_daemon_names else HealthStatus.GOOD
 
 
 def list_protected_nodes(sim: Simulation, node: str) -> list[str]:

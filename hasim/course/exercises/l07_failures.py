@@ -21,15 +21,15 @@ from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
 
-HOUR: Final = 3600
-RECHECK: Final = 16 * 60
+SECONDS_PER_HOUR: Final = 3600
+RECHECK_SECONDS: Final = 16 * 60
 """Slightly longer than the default cluster-recheck-interval, in seconds."""
 
 
 def expires_failures(session: Session) -> bool:
     """Return whether a failure still counts after 30 minutes and expires at the first recheck after an hour."""
-    soon = simulate(session, kill_httpd("node1")[0], {"wait": HOUR / 2})
-    late = simulate(soon, {"wait": HOUR / 2 + RECHECK})
+    soon = simulate(session, kill_httpd("node1")[0], {"wait": SECONDS_PER_HOUR / 2})
+    late = simulate(soon, {"wait": SECONDS_PER_HOUR / 2 + RECHECK_SECONDS})
     return get_fail_count(soon, "httpd", "node1") > 0 and get_fail_count(late, "httpd", "node1") == 0
 
 
@@ -40,7 +40,7 @@ def fails_over(session: Session) -> bool:
 
 def recovers_rare_crashes_in_place(session: Session) -> bool:
     """Return whether crashes a day apart are all recovered in place."""
-    day = ({"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}, {"wait": 24 * HOUR})
+    day = ({"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}, {"wait": 24 * SECONDS_PER_HOUR})
     return get_site_node(simulate(session, *day, *day, *day)) == "node1"
 
 
@@ -67,7 +67,10 @@ FORGIVE: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "forgets-too-fast",
-            lambda s: get_fail_count(simulate(s, kill_httpd("node1")[0], {"wait": HOUR / 2}), "httpd", "node1") == 0,
+            lambda s: (
+                get_fail_count(simulate(s, kill_httpd("node1")[0], {"wait": SECONDS_PER_HOUR / 2}), "httpd", "node1")
+                == 0
+            ),
             Message(
                 "Failures now expire in less than 30 minutes. Check the unit of your value: a number without a "
                 "unit means seconds."

@@ -11,10 +11,10 @@ from hasim.replay.sandbox import simulate
 from hasim.session import Session
 
 MAX_OUTAGE: Final = 20
-MIN_INTERVAL: Final = 10
+MIN_INTERVAL_SECONDS: Final = 10
 MAX_TOTAL: Final = 70
-FIXED_INTERVAL: Final = 30
-RECOVERY_MARGIN: Final = 1
+FIXED_INTERVAL_SECONDS: Final = 30
+RECOVERY_MARGIN_SECONDS: Final = 1
 """Seconds allowed for stopping and starting the web server."""
 
 
@@ -44,7 +44,7 @@ def count_crashes_until_failover(session: Session) -> float:
 
 def recovers_in_time(session: Session) -> bool:
     """Return whether a crash right after a monitor operation is repaired within `MAX_OUTAGE` seconds."""
-    return get_interval(session) + RECOVERY_MARGIN <= MAX_OUTAGE and bool(get_site_node(crash(session)))
+    return get_interval(session) + RECOVERY_MARGIN_SECONDS <= MAX_OUTAGE and bool(get_site_node(crash(session)))
 
 
 INTERVAL: Final = TaskExercise(
@@ -55,24 +55,24 @@ INTERVAL: Final = TaskExercise(
         "the load, `httpd` must not be checked more often than every {interval} seconds. Change the configuration to "
         "meet both requirements.",
         outage=MAX_OUTAGE,
-        interval=MIN_INTERVAL,
+        interval=MIN_INTERVAL_SECONDS,
     ),
     setup=ExerciseSetup(
         inputs=({"at": "node1", "run": "crm configure set httpd.monitor.interval 60s"}, {"settle": True})
     ),
     goals=(
         TaskGoal(Message("the longest possible outage is within the target"), recovers_in_time),
-        TaskGoal(Message("httpd is not checked too often"), lambda s: get_interval(s) >= MIN_INTERVAL),
+        TaskGoal(Message("httpd is not checked too often"), lambda s: get_interval(s) >= MIN_INTERVAL_SECONDS),
     ),
     misconceptions=(
         Misconception(
             "too-frequent",
-            lambda s: get_interval(s) < MIN_INTERVAL,
+            lambda s: get_interval(s) < MIN_INTERVAL_SECONDS,
             Message("The monitor operation now runs too often. Use the longest interval that still meets the target."),
         ),
         Misconception(
             "no-time-for-recovery",
-            lambda s: MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN <= MAX_OUTAGE + RECOVERY_MARGIN,
+            lambda s: MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN_SECONDS <= MAX_OUTAGE + RECOVERY_MARGIN_SECONDS,
             Message("Detection alone can take a full monitor interval. Leave some time for the restart."),
         ),
         Misconception(
@@ -90,27 +90,30 @@ THRESHOLD: Final = TaskExercise(
         "The monitor interval of `httpd` must stay at {interval} seconds. After a single crash, `httpd` "
         "must restart on the same node. If it keeps crashing there, it must fail over with no more than "
         "{total} seconds of downtime in total. Choose a migration threshold that meets both requirements.",
-        interval=FIXED_INTERVAL,
+        interval=FIXED_INTERVAL_SECONDS,
         total=MAX_TOTAL,
     ),
     setup=ExerciseSetup(
-        inputs=({"at": "node1", "run": f"crm configure set httpd.monitor.interval {FIXED_INTERVAL}s"}, {"settle": True})
+        inputs=(
+            {"at": "node1", "run": f"crm configure set httpd.monitor.interval {FIXED_INTERVAL_SECONDS}s"},
+            {"settle": True},
+        )
     ),
     goals=(
-        TaskGoal(Message("the monitor interval is unchanged"), lambda s: get_interval(s) == FIXED_INTERVAL),
+        TaskGoal(Message("the monitor interval is unchanged"), lambda s: get_interval(s) == FIXED_INTERVAL_SECONDS),
         TaskGoal(
             Message("a single crash does not cause a failover"),
             lambda s: "" != get_site_node(s) == get_site_node(crash(s)),
         ),
         TaskGoal(
             Message("the total downtime on a faulty node is within the target"),
-            lambda s: count_crashes_until_failover(s) * (get_interval(s) + RECOVERY_MARGIN) <= MAX_TOTAL,
+            lambda s: count_crashes_until_failover(s) * (get_interval(s) + RECOVERY_MARGIN_SECONDS) <= MAX_TOTAL,
         ),
     ),
     misconceptions=(
         Misconception(
             "shorter-interval",
-            lambda s: get_interval(s) < FIXED_INTERVAL,
+            lambda s: get_interval(s) < FIXED_INTERVAL_SECONDS,
             Message("A shorter interval is not allowed in this exercise. Change `migration-threshold` instead."),
         ),
         Misconception(
@@ -123,7 +126,7 @@ THRESHOLD: Final = TaskExercise(
         ),
         Misconception(
             "late-failover",
-            lambda s: count_crashes_until_failover(s) * FIXED_INTERVAL > MAX_TOTAL,
+            lambda s: count_crashes_until_failover(s) * FIXED_INTERVAL_SECONDS > MAX_TOTAL,
             Message(
                 "Each crash can add a whole monitor interval to the outage. Work out how many crashes fit in the target."
             ),

@@ -25,7 +25,7 @@ from hasim.views.cluster_builder import build_cluster_view
 
 PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.completion")
 """Modules that the first steps need, but not the first view."""
-PRELOAD_DELAY: Final = 1.0
+PRELOAD_DELAY_SECONDS: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
 _boardless_animators: dict[str, ClusterAnimator] = {}
 """The animation state of sessions that are used without a Board, by language."""
@@ -42,7 +42,7 @@ def display_results() -> None:
     for module in PRELOADED:
         if module not in sys.modules:
             with suppress(RuntimeError):  # There is no event loop.
-                asyncio.get_running_loop().call_later(PRELOAD_DELAY, import_module, module)
+                asyncio.get_running_loop().call_later(PRELOAD_DELAY_SECONDS, import_module, module)
 
 
 @contextmanager

@@ -16,11 +16,11 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.model.timer_loop import TimerLoop
 from hasim.session import Session
 
-TIME_SLICE: Final = 0.04
+TIME_SLICE_SECONDS: Final = 0.04
 """Seconds of work before the search yields to the event loop. One event may take longer."""
-PAUSE: Final = 0.01
+PAUSE_SECONDS: Final = 0.01
 """Seconds between time slices."""
-TIME_BUDGET: Final = 30.0
+TIME_BUDGET_SECONDS: Final = 30.0
 """Seconds of work after which the search pauses until it is resumed."""
 MAX_FINDINGS: Final = 6
 """The maximum number of findings to show."""
@@ -43,7 +43,7 @@ class BackgroundSearch:
         self._mitigated: set[object] = set()
         self._steps = self._iter_steps()
         self._remaining_seconds = 0.0
-        self._player = TimerLoop(PAUSE)
+        self._player = TimerLoop(PAUSE_SECONDS)
         self._player.observe(lambda _: changed(), "playing")
 
     @property
@@ -52,8 +52,8 @@ class BackgroundSearch:
         return bool(self._player.playing)
 
     def resume(self) -> None:
-        """Continue the search for up to `TIME_BUDGET` seconds of work."""
-        self._remaining_seconds = TIME_BUDGET
+        """Continue the search for up to `TIME_BUDGET_SECONDS` seconds of work."""
+        self._remaining_seconds = TIME_BUDGET_SECONDS
         self._player.play("search", self._tick)
 
     def stop(self) -> None:
@@ -62,7 +62,7 @@ class BackgroundSearch:
 
     def _tick(self) -> bool:
         start = time.monotonic()
-        while not self.is_finished and time.monotonic() - start < TIME_SLICE:
+        while not self.is_finished and time.monotonic() - start < TIME_SLICE_SECONDS:
             self.step()
         self._remaining_seconds -= time.monotonic() - start
         self._changed()

@@ -10,11 +10,11 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import CELL
 from hasim.plotting.rendering import RENDER_LOCK
 
-TICK_INTERVAL: Final = 0.5
+TICK_INTERVAL_SECONDS: Final = 0.5
 """Seconds between two ticks."""
-MAX_TICK: Final = 2.0
+MAX_TICK_SECONDS: Final = 2.0
 """The maximum simulated seconds per tick, so that time does not jump after a long cell or a suspended computer."""
-REFRESH_INTERVAL: Final = 10.0
+REFRESH_INTERVAL_SECONDS: Final = 10.0
 """Seconds after which all widgets and the autosave file are updated even if nothing has happened."""
 IDLE_MINUTES: Final = 10
 """The clock pauses after this long without a command, because the page may have been closed."""
@@ -25,7 +25,7 @@ class RealTimeClock:
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
-        self.timer = TimerLoop(TICK_INTERVAL)
+        self.timer = TimerLoop(TICK_INTERVAL_SECONDS)
         self._ticked_at = self._refreshed_at = self._used_at = 0.0
         state.observe(self._on_toggle, "clock_running")
         state.observe(self._on_refresh, "revision")
@@ -74,6 +74,6 @@ class RealTimeClock:
         self._ticked_at += elapsed
         if elapsed <= 0:
             return
-        is_due = now - self._refreshed_at >= REFRESH_INTERVAL
-        if self._state.tick(min(elapsed, MAX_TICK), refresh=is_due):
+        is_due = now - self._refreshed_at >= REFRESH_INTERVAL_SECONDS
+        if self._state.tick(min(elapsed, MAX_TICK_SECONDS), refresh=is_due):
             self._refreshed_at = now

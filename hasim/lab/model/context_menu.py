@@ -8,7 +8,7 @@ from hasim.cib import Cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_killable, list_movable
-from hasim.linux.storage.disks import SHARED, get_parent_disk
+from hasim.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.views.cluster import Selection
 from hasim.views.resource_hierarchy import list_primitives
 
@@ -77,7 +77,7 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
     for link, network in enumerate(session.world.network.links):
         yield _create_fault_item(controller, "plug" if node in network.unplugged else "unplug", link, node=node)
     storage = session.world.storage
-    for disk in sorted({get_parent_disk(place) for place in storage.volumes} & set(SHARED)):
+    for disk in sorted({get_parent_disk(place) for place in storage.volumes} & set(SHARED_DISKS)):
         yield _create_fault_item(
             controller, "disk-found" if (node, disk) in storage.lost else "disk-lost", node=node, disk=disk
         )

@@ -129,14 +129,14 @@ class ConfigurationPanel:
         self._apply = create_button(
             translate("panel.configure.apply", lang), self._store, style="primary", icon="check"
         )
-        self._discard = create_button(translate("panel.configure.discard", lang), self._reread, icon="undo")
+        self._discard = create_button(translate("panel.configure.discard", lang), self._reload, icon="undo")
         parts = {"form": self._form, "text": self._text, "preview": self._preview}
         for key, control in {**parts, "apply": self._apply, "discard": self._discard}.items():
             control.add_class(f"hasim-configure-{key}")
         self._note, self._found = widgets.HTML(), widgets.HTML()
         self._commands = CommandList(lang)
-        self._form.observe(lambda _: self._reread(), "value")
-        self._text.observe(lambda _: self._edited(), "value")
+        self._form.observe(lambda _: self._reload(), "value")
+        self._text.observe(lambda _: self._on_edit(), "value")
         row = widgets.HBox(
             [
                 add_description(translate("panel.configure.shown", lang), self._form),
@@ -166,7 +166,7 @@ class ConfigurationPanel:
         if untouched:
             self._fill(now)
         if self._trial is not None and (untouched or now != self._read):
-            self._forget()
+            self._clear_preview()
         key = "no_cluster" if self._node is None else "behind" if behind else ""
         note = translate(f"panel.configure.{key}", self._lang) if key else ""
         update_traits(
@@ -175,7 +175,7 @@ class ConfigurationPanel:
             if note
             else "",
         )
-        self._allow()
+        self._update_buttons()
 
     def _fill(self, text: str) -> None:
         self._read = text
@@ -183,26 +183,26 @@ class ConfigurationPanel:
         update_traits(self._text, value=text)
         self._filling = False
 
-    def _allow(self) -> None:
+    def _update_buttons(self) -> None:
         set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
         is_accepted = self._trial is not None and self._trial.accepted
         set_disabled(self._apply, "" if is_accepted else translate("disabled.apply", self._lang))
 
-    def _edited(self) -> None:
+    def _on_edit(self) -> None:
         if not self._filling:
-            self._forget()
-            self._allow()
+            self._clear_preview()
+            self._update_buttons()
 
-    def _forget(self) -> None:
+    def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
         self._trial = None
         update_traits(self._found, value="")
         self._commands.show(())
 
-    def _reread(self) -> None:
+    def _reload(self) -> None:
         """Discard the edits and read the configuration again."""
         self._fill("")
-        self._forget()
+        self._clear_preview()
         self.refresh()
 
     def _try(self) -> None:
@@ -216,19 +216,19 @@ class ConfigurationPanel:
             page += f'<div style="{PANEL_STYLE}">{path}</div>'
         update_traits(self._found, value=page)
         self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
-        self._allow()
+        self._update_buttons()
 
     def _store(self) -> None:
         trial = self._trial
-        self._controller.run_actions(self._deed)
+        self._controller.run_actions(self._create_apply_action)
         if (
             trial is not None
             and self._node
             and trial.after == read_configuration(self._controller.session, self._node, xml=False)
         ):
-            self._reread()  # The text has been applied, so it is no longer an edit.
+            self._reload()  # The text has been applied, so it is no longer an edit.
 
-    def _deed(self) -> UserAction | None:
+    def _create_apply_action(self) -> UserAction | None:
         """Return the action that saves the text on the node and applies it in one step."""
         trial = self._trial
         if trial is None or not trial.accepted:

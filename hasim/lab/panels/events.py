@@ -66,14 +66,14 @@ class EventsPanel:
         kinds = {each.record.kind for each in found}
         self._choosing = True
         try:
-            self._offer("kind", {kind: describe_kind(kind, self._lang) for kind in kinds})
-            self._offer("node", {name: name for name in self._controller.session.nodes})
-            self._offer("resource", {name: name for each in found for name in each.resources})
+            self._update_options("kind", {kind: describe_kind(kind, self._lang) for kind in kinds})
+            self._update_options("node", {name: name for name in self._controller.session.nodes})
+            self._update_options("resource", {name: name for each in found for name in each.resources})
         finally:
             self._choosing = False
         self._show(found)
 
-    def _offer(self, name: str, words: dict[str, str]) -> None:
+    def _update_options(self, name: str, words: dict[str, str]) -> None:
         every = (translate("panel.events.all", self._lang), EVERY)
         offered = sorted((text, value) for value, text in words.items())
         set_options(self._filters[name], (every, *offered))
@@ -107,10 +107,10 @@ class EventFilter:
             and self.node in (EVERY, record.node)
             and self.resource in (EVERY, *event.resources)
             and _parse_number(self.start, 0) <= record.time / 1000 <= _parse_number(self.end, float("inf"))
-            and self._says(record)
+            and self._matches_text(record)
         )
 
-    def _says(self, record: EventRecord) -> bool:
+    def _matches_text(self, record: EventRecord) -> bool:
         text = self.text.casefold()
         return not text or text in record.text.casefold() or text in describe_record(record, self.lang).casefold()
 

@@ -28,7 +28,7 @@ BREAKDOWN_STYLE = (
 )
 LINE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px"
 ORIGIN = f"font-size:12px;color:{THEME.muted};overflow-wrap:anywhere"
-NEVER = 2 * INFINITY
+UNCONSIDERED_SORT_KEY = 2 * INFINITY
 """The sort key for nodes that were not considered, which places them behind every score."""
 CHOSEN, OTHER = THEME.ok, THEME.muted
 
@@ -121,7 +121,7 @@ def rank_breakdowns(scores: ResourceScores) -> list[ScoreBreakdown]:
     """Sort the breakdowns by descending score, with the chosen node first."""
 
     def place(breakdown: ScoreBreakdown) -> tuple[bool, int]:
-        return breakdown.node != scores.node, NEVER if breakdown.score is None else -breakdown.score
+        return breakdown.node != scores.node, UNCONSIDERED_SORT_KEY if breakdown.score is None else -breakdown.score
 
     return sorted(scores.breakdowns, key=place)
 

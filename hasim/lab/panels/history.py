@@ -80,7 +80,7 @@ class HistoryPanel:
             layout=widgets.Layout(width="auto", flex="1 1 12em"), style={"description_width": "initial"},
         )  # fmt: skip
         self._slider.add_class("hasim-moment")
-        self._slider.observe(self._moved, "value")
+        self._slider.observe(self._on_slider_change, "value")
         self._play = self._button("play", self._controller.toggle_replay, "play")
         self._unfold = self._button("unfold", self._controller.split_last_wait, "search-plus")
         return widgets.HBox([self._slider, self._play, self._unfold])
@@ -100,7 +100,7 @@ class HistoryPanel:
     def _create_branch_row(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
         self._branch = widgets.Dropdown(options=[], layout=_width("8em"))
-        self._branch.observe(self._switched, "value")
+        self._branch.observe(self._on_branch_change, "value")
         self._branch.add_class("hasim-branches")
         self._name = widgets.Text(placeholder=translate("panel.travel.name", lang), layout=widgets.Layout(width="8em"))
         self._name.add_class("hasim-branch")
@@ -140,7 +140,7 @@ class HistoryPanel:
         set_disabled(self._play, "" if future or is_playing else translate("disabled.redo", lang))
         update_traits(self._list, value=render_history(controller.session, lang, controller.notable_events))
 
-    def _moved(self, event: dict[str, int]) -> None:
+    def _on_slider_change(self, event: dict[str, int]) -> None:
         if not self._following:
             self._controller.seek(event["new"])
 
@@ -148,7 +148,7 @@ class HistoryPanel:
         act(self._name.value)
         self._name.value = ""
 
-    def _switched(self, event: dict[str, str]) -> None:
+    def _on_branch_change(self, event: dict[str, str]) -> None:
         if not self._following and event["new"]:
             self._controller.switch_branch(event["new"])
 

@@ -21,16 +21,16 @@ class LectureScriptPanel:
             layout=widgets.Layout(width="auto", margin="2px"),
         )  # fmt: skip
         self._upload.add_class("hasim-script-file")
-        self._upload.observe(self._loaded, "value")
+        self._upload.observe(self._on_upload, "value")
         self._error = widgets.HTML()
         self._list = widgets.HTML()
         self.widget = widgets.VBox([widgets.HBox([self._upload]), self._error, self._list])
 
     def refresh(self) -> None:
         """Update the scenes from the Board."""
-        update_traits(self._list, value=self._scenes())
+        update_traits(self._list, value=self._render_scenes())
 
-    def _scenes(self) -> str:
+    def _render_scenes(self) -> str:
         lecture, lang = self._controller.lecture, self._lang
         if not lecture.scenes:
             return f'<div style="{PANEL_STYLE}">{escape(translate("teach.none", lang))}</div>'
@@ -44,7 +44,7 @@ class LectureScriptPanel:
         page = f'<ol style="margin:2px 0">{"".join(rows)}</ol>'
         return f'<div class="hasim-scenes" lang="{lang}" style="{PANEL_STYLE}">{page}</div>'
 
-    def _loaded(self, event: dict[str, Any]) -> None:
+    def _on_upload(self, event: dict[str, Any]) -> None:
         """Load an uploaded script. On failure, show the error and keep the current script."""
         if not event["new"]:
             return

@@ -45,7 +45,7 @@ class SaveOpenPanel:
             tooltip=translate("keep.upload", lang),
             layout=widgets.Layout(width="auto"),
         )
-        self._upload.observe(self._uploaded, "value")
+        self._upload.observe(self._on_upload, "value")
         as_link = create_button(translate("keep.link", lang), self._make_link, icon="link")
         as_report = create_button(translate("keep.report", lang), self._make_report, icon="file-text-o")
         opens = create_button(translate("keep.open", lang), self._open_pasted, icon="folder-open-o")
@@ -112,12 +112,12 @@ class SaveOpenPanel:
 
         return tell
 
-    def _uploaded(self, event: dict[str, Any]) -> None:
+    def _on_upload(self, event: dict[str, Any]) -> None:
         for file in event["new"]:
             try:
                 text = decode_bytes(bytes(file["content"]))
             except UnknownEncodingError:
-                self._refuse(translate("keep.not_text", self._lang))
+                self._show_error(translate("keep.not_text", self._lang))
             else:
                 self._open(text)
         self._upload.value = ()
@@ -131,7 +131,7 @@ class SaveOpenPanel:
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
         if len(text) > MAX_MEBIBYTES * 2**20:
-            self._refuse(translate("keep.large", self._lang, most=MAX_MEBIBYTES))
+            self._show_error(translate("keep.large", self._lang, most=MAX_MEBIBYTES))
             return
         try:
             kept = decode_link(text) if is_link(text) else drop_partial_line(text.strip() + "\n")
@@ -140,15 +140,15 @@ class SaveOpenPanel:
         except ReplayError as error:
             session = error.partial_session
             if not session.history:
-                self._refuse(str(error))
+                self._show_error(str(error))
                 return
             opened = translate("keep.opened.part", self._lang, count=len(session.history), error=error)
         except (ValueError, CibError) as error:
-            self._refuse(str(error))
+            self._show_error(str(error))
             return
         self._controller.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
 
-    def _refuse(self, reason: str) -> None:
+    def _show_error(self, reason: str) -> None:
         update_traits(self._note, value=self._sheet(translate("keep.unreadable", self._lang, error=reason), "alert"))
 
 

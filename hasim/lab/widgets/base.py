@@ -125,9 +125,9 @@ class ClickableHtml(anywidget.AnyWidget):
     def __init__(self, picked: Callable[[str], None] | None = None) -> None:
         super().__init__()
         self._picked = picked
-        self.on_msg(lambda _, content, __: self.hear(content))
+        self.on_msg(lambda _, content, __: self.handle_message(content))
 
-    def hear(self, content: Any) -> None:
+    def handle_message(self, content: Any) -> None:
         """Handle a message from the browser about a click."""
         if self._picked is not None and "value" in content:
             self._picked(str(content["value"]))

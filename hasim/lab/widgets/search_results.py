@@ -89,7 +89,7 @@ def render_failover_table(rows: Sequence[FailoverRow], lang: str) -> str:
     return f"{table}<p>{escape(describe_harmless(rows, lang))}</p>"
 
 
-REFRESH_INTERVAL: Final = 0.3
+REFRESH_INTERVAL_SECONDS: Final = 0.3
 """The minimum number of seconds between progress updates."""
 
 
@@ -164,8 +164,8 @@ class SearchResultsBox:
         self._stop.focus()
 
     def show_progress(self) -> None:
-        """Refresh, at most every `REFRESH_INTERVAL` seconds while the search runs."""
-        if self._search.is_running and time.monotonic() - self._last < REFRESH_INTERVAL:
+        """Refresh, at most every `REFRESH_INTERVAL_SECONDS` seconds while the search runs."""
+        if self._search.is_running and time.monotonic() - self._last < REFRESH_INTERVAL_SECONDS:
             return
         if not self._in_view:  # The page has rendered the box by now, so focusing scrolls to it.
             self._in_view = True

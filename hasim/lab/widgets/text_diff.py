@@ -10,10 +10,10 @@ from hasim.views.palette import THEME
 
 MAX_MARKED_LENGTH = 1000
 """Changes within longer lines are not marked, because that takes quadratic time."""
-CONTEXT = 2
+CONTEXT_LINES = 2
 """The number of unchanged lines that are shown before and after a change."""
 MONOSPACE_STYLE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
-COLOURS = {
+COLORS = {
     "+": (THEME.accent_surface, THEME.accent),
     "-": (THEME.error_surface, THEME.error),
     " ": (THEME.background, THEME.text),
@@ -56,9 +56,12 @@ def _diff_line(old: str, new: str) -> list[DiffLine]:
 
 
 def render_diff(lines: list[DiffLine]) -> str:
-    """Render the changes with `CONTEXT` lines around each, or "" if there are none."""
+    """Render the changes with `CONTEXT_LINES` lines around each, or "" if there are none."""
     near = {
-        index + step for index, line in enumerate(lines) if line.sign != " " for step in range(-CONTEXT, CONTEXT + 1)
+        index + step
+        for index, line in enumerate(lines)
+        if line.sign != " "
+        for step in range(-CONTEXT_LINES, CONTEXT_LINES + 1)
     }
     parts: list[str] = []
     for shown, group in groupby(enumerate(lines), lambda pair: pair[0] in near):
@@ -67,7 +70,7 @@ def render_diff(lines: list[DiffLine]) -> str:
 
 
 def _render_line(line: DiffLine) -> str:
-    background, color = COLOURS[line.sign]
+    background, color = COLORS[line.sign]
     style = f"background:{background};color:{color};white-space:pre-wrap;overflow-wrap:anywhere"
     return f'<div style="{style}">{line.sign} {"".join(_iter_fragments(line))}</div>'
 

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
     from hasim.linux.network.state import Network
 
-SSH = 22
+SSH_PORT = 22
 _MAX_PROXIES = 2
 _PRIVATE_DOMAINS = (".arpa", ".example", ".internal", ".invalid", ".lab", ".lan", ".local", ".localdomain", ".test")
 
@@ -170,7 +170,7 @@ def connect(sim: MutableWorld, node: str, address: str, port: int) -> str | Conn
 
 def connect_ssh(sim: MutableWorld, node: str, address: str) -> str | ConnectFailure:
     """Return the machine that ssh from ``node`` reaches, or the reason for failure."""
-    target = connect(sim, node, address, SSH)
+    target = connect(sim, node, address, SSH_PORT)
     if isinstance(target, ConnectFailure) or find_pids(sim, target, "sshd"):
         return target
     return ConnectFailure.REFUSED

@@ -23,7 +23,7 @@ from hasim.linux.storage.disks import DISKS, PARTITIONS
 from hasim.util.fast_replace import replace
 
 SECOND_INTERFACE = "ens34"
-_BOOTED = -3_600_000
+_BOOT_TIME_MS = -3_600_000
 _DIRECTORIES = (
     "/boot /dev /etc/modules-load.d /etc/systemd/system /etc/sysctl.d /etc/modprobe.d /etc/sudoers.d /home /mnt /opt"
     " /etc/profile.d /proc /root /run /srv /sys /tmp /usr/bin /usr/sbin /usr/lib /usr/lib64 /usr/share /usr/libexec"
@@ -64,24 +64,24 @@ def create_bare_server(
     ``second`` is its address in a second network, if there is one. ``hosts`` maps the names of all machines to
     their addresses, for /etc/hosts; ``now`` (epoch seconds) is the modification time of the files.
     """
-    system = _base_system(dialect, os, now)
+    system = _build_base_system(dialect, os, now)
     known = "127.0.0.1   localhost\n" + "".join(
         f"{ip} {host} {host.partition('.')[0]}\n" if "." in host else f"{ip} {host}\n" for host, ip in hosts.items()
     )
     files = system.files.write("/etc/hostname", f"{name}\n", now=now).write("/etc/hosts", known, now=now)
-    interfaces = _interfaces(name, address, interface, prefix)
+    interfaces = _build_interfaces(name, address, interface, prefix)
     if second:
-        interfaces = (*interfaces, _interfaces(name, second, second_interface, second_prefix or prefix)[1])
+        interfaces = (*interfaces, _build_interfaces(name, second, second_interface, second_prefix or prefix)[1])
     machine = replace(system, name=name, files=files, gateway=gateway, interfaces=interfaces)
     return boot_machine(add_host_files(machine, now) if os.is_stock else machine)
 
 
 @lru_cache(maxsize=8)
-def _base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
+def _build_base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
     """Build the base system shared by all servers of a dialect. The result is cached because installation is slow."""
     selinux = SELinuxMode.ENFORCING if os.is_stock and os.family == "rhel" else SELinuxMode.DISABLED
-    machine = Machine("", dialect, os=os, files=_skeleton(os, selinux, now), selinux=selinux)
-    optional = _optional(dialect)
+    machine = Machine("", dialect, os=os, files=_build_skeleton(os, selinux, now), selinux=selinux)
+    optional = _list_optional_packages(dialect)
     for package in get_catalog(dialect, os):
         if package.repository == "base" and package.name not in optional:
             machine = manager.add_package(machine, package, now)
@@ -94,13 +94,13 @@ def _base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
     return machine.with_file(f"/root/{rpm_name}", rpm_text, now=now)
 
 
-def _optional(dialect: Dialect) -> set[str]:
+def _list_optional_packages(dialect: Dialect) -> set[str]:
     """Return the distribution's cluster packages, which are not installed initially."""
     ours = {package.name for package in get_catalog(dialect) if package.repository == "pacemaker"}
     return ours | {PCS, SBD}
 
 
-def _skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSystem:
+def _build_skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSystem:
     files = FileSystem()
     for path in (*_DIRECTORIES.split(), *_FAMILY_DIRECTORIES[os.family].split()):
         files = files.mkdir(path, now=now, parents=True)
@@ -135,7 +135,7 @@ def _skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSystem:
     return files
 
 
-def _interfaces(name: str, address: str, interface: str, prefix: int) -> tuple[NetworkInterface, ...]:
+def _build_interfaces(name: str, address: str, interface: str, prefix: int) -> tuple[NetworkInterface, ...]:
     numbers = [int(part) for part in address.split(".")]
     mac = "52:54:" + ":".join(f"{number:02x}" for number in numbers)
     broadcast = ".".join(map(str, _broadcast(numbers, prefix)))
@@ -153,16 +153,16 @@ def _broadcast(numbers: Sequence[int], prefix: int) -> list[int]:
 
 def boot_machine(machine: Machine) -> Machine:
     """Return the machine as it is an hour after boot, without simulating the boot."""
-    machine = replace(with_kernel(machine), booted=_BOOTED)
+    machine = replace(with_kernel(machine), booted=_BOOT_TIME_MS)
     for name in list_boot_units(machine.files):
         unit = machine.loaded[name]
         words = unit.get_commands("ExecStart")[0].words
         stem = words[0].rpartition("/")[2]
-        process = Process(machine.processes.next_pid, 1, stem, " ".join(words), started=_BOOTED, unit=name)
+        process = Process(machine.processes.next_pid, 1, stem, " ".join(words), started=_BOOT_TIME_MS, unit=name)
         machine = replace(
             machine,
             processes=machine.processes.add(process),
-            units={**machine.units, name: UnitState("active", "running", process.pid, since=_BOOTED)},
+            units={**machine.units, name: UnitState("active", "running", process.pid, since=_BOOT_TIME_MS)},
         )
     return with_boot_rules(machine)
 

@@ -73,7 +73,9 @@ CLUSTER_PACKAGES = ("pacemaker-all",)
 def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Package, ...]:
     """Return all packages of a dialect and OS profile. Those of the repository "base" are part of the base system."""
     cluster = [
-        p for column, repository in enumerate(("base", "pacemaker")) for p in _cluster(dialect, os, column, repository)
+        p
+        for column, repository in enumerate(("base", "pacemaker"))
+        for p in _build_cluster_packages(dialect, os, column, repository)
     ]
     # Keep only the latest version of each package, which is the version that the simulated tools report.
     if os.is_stock:
@@ -81,10 +83,10 @@ def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Pack
     else:  # DRBD does not depend on the repository that the lessons set up.
         cluster += [replace(package, repository="extras") for package in cluster if package.name == "drbd-utils"]
     generic = (
-        *_base_system(dialect, os),
-        _httpd(dialect, os),
+        *_build_base_system(dialect, os),
+        _build_httpd(dialect, os),
         *cluster,
-        *_repository(dialect),
+        *_build_repository_packages(dialect),
         *SERVERS,
         *list_daemon_packages(dialect, os),
         *list_postgres_packages(os),
@@ -96,7 +98,7 @@ def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Pack
 # -- the base system -----------------------------------------------------------------------------------------------
 
 
-def _daemon(
+def _build_daemon(
     name: str,
     unit: str,
     description: str,
@@ -117,7 +119,7 @@ def _daemon(
     )
 
 
-def _base_system(dialect: Dialect, os: OsProfile) -> list[Package]:
+def _build_base_system(dialect: Dialect, os: OsProfile) -> list[Package]:
     targets = {
         "network.target": "Network",
         "network-online.target": "Network is Online",
@@ -146,9 +148,9 @@ def _base_system(dialect: Dialect, os: OsProfile) -> list[Package]:
         for name, paths in BASE_PROGRAMS.items()
     ]
     daemons = [
-        _daemon("openssh-server", "sshd", "OpenSSH server daemon", "/usr/sbin/sshd", " -D"),
-        _daemon("cronie", "crond", "Command Scheduler", "/usr/sbin/crond", " -n", clients=("/usr/bin/crontab",)),
-        _daemon(
+        _build_daemon("openssh-server", "sshd", "OpenSSH server daemon", "/usr/sbin/sshd", " -D"),
+        _build_daemon("cronie", "crond", "Command Scheduler", "/usr/sbin/crond", " -n", clients=("/usr/bin/crontab",)),
+        _build_daemon(
             "NetworkManager",
             "NetworkManager",
             "Network Manager",
@@ -156,11 +158,11 @@ def _base_system(dialect: Dialect, os: OsProfile) -> list[Package]:
             " --no-daemon",
             clients=("/usr/bin/nmcli",),
         ),
-        _daemon("chrony", "chronyd", "NTP client/server", "/usr/sbin/chronyd"),
-        _firewalld(enabled=os.is_stock and os.family == "rhel"),
+        _build_daemon("chrony", "chronyd", "NTP client/server", "/usr/sbin/chronyd"),
+        _build_firewalld(enabled=os.is_stock and os.family == "rhel"),
     ]
     if dialect.has_rsyslog or os.is_stock:
-        daemons.append(_daemon("rsyslog", "rsyslog", "System Logging Service", "/usr/sbin/rsyslogd", " -n"))
+        daemons.append(_build_daemon("rsyslog", "rsyslog", "System Logging Service", "/usr/sbin/rsyslogd", " -n"))
     return [base, *programs, *daemons]
 
 
@@ -188,8 +190,8 @@ def _list_release_files(dialect: Dialect, os: OsProfile) -> dict[str, str]:
     return files
 
 
-def _firewalld(*, enabled: bool) -> Package:
-    return _daemon(
+def _build_firewalld(*, enabled: bool) -> Package:
+    return _build_daemon(
         "firewalld",
         "firewalld",
         "firewalld - dynamic firewall daemon",
@@ -200,7 +202,7 @@ def _firewalld(*, enabled: bool) -> Package:
     )
 
 
-def _httpd(dialect: Dialect, os: OsProfile) -> Package:
+def _build_httpd(dialect: Dialect, os: OsProfile) -> Package:
     if os.family != "rhel":
         return build_apache2(os)
     modules = {
@@ -237,18 +239,18 @@ def _httpd(dialect: Dialect, os: OsProfile) -> Package:
 # -- the cluster software ------------------------------------------------------------------------------------------
 
 
-def _cluster(dialect: Dialect, os: OsProfile, column: int, repository: str) -> list[Package]:
+def _build_cluster_packages(dialect: Dialect, os: OsProfile, column: int, repository: str) -> list[Package]:
     """Return the cluster packages of the distribution (``column`` 0) or of the cluster's repository (``column`` 1)."""
     builders: dict[str, Callable[[Dialect, str, str], list[Package]]] = {
-        "pacemaker": partial(_pacemaker, os=os),
-        "corosync": _corosync,
-        "resource-agents": _resource_agents,
-        "libqb": _libqb,
-        "crmsh": _crmsh,
-        "cluster-glue": _cluster_glue,
-        "pcs": _pcs,
-        "sbd": _sbd,
-        "drbd-utils": _drbd_utils,
+        "pacemaker": partial(_build_pacemaker, os=os),
+        "corosync": _build_corosync,
+        "resource-agents": _build_resource_agents,
+        "libqb": _build_libqb,
+        "crmsh": _build_crmsh,
+        "cluster-glue": _build_cluster_glue,
+        "pcs": _build_pcs,
+        "sbd": _build_sbd,
+        "drbd-utils": _build_drbd_utils,
     }
     return [
         package
@@ -258,7 +260,7 @@ def _cluster(dialect: Dialect, os: OsProfile, column: int, repository: str) -> l
     ]
 
 
-def _pacemaker(dialect: Dialect, version: str, repository: str, os: OsProfile) -> list[Package]:
+def _build_pacemaker(dialect: Dialect, version: str, repository: str, os: OsProfile) -> list[Package]:
     daemons = tuple(f"{os.get_daemon_directory(dialect)}/{name}" for name in DAEMONS[dialect])
     agents = tuple(f"/usr/lib/ocf/resource.d/pacemaker/{name}" for name in AGENTS["pacemaker"])
     state = ("cib", "pengine", "cores", "blackbox")
@@ -280,7 +282,7 @@ def _pacemaker(dialect: Dialect, version: str, repository: str, os: OsProfile) -
         directories=("/etc/pacemaker", *(f"/var/lib/pacemaker/{name}" for name in state), *logs),
         users=("hacluster:x:189:189:cluster user:/home/hacluster:/sbin/nologin",),
     )
-    program = "pacemaker_remoted" if dialect.has_early_daemons else "pacemaker-remoted"
+    program = "pacemaker_remoted" if dialect.uses_legacy_daemon_names else "pacemaker-remoted"
     remote = Package(
         "pacemaker-remote",
         version,
@@ -315,7 +317,7 @@ def _pacemaker(dialect: Dialect, version: str, repository: str, os: OsProfile) -
     return [main, remote, tools, libs, cluster_libs]
 
 
-def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
     is_old = dialect.has_corosync_2
     script = ("/usr/share/corosync/corosync",) if is_old else ()
     main = Package(
@@ -345,7 +347,7 @@ def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
     return [main, libs]
 
 
-def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_resource_agents(dialect: Dialect, version: str, repository: str) -> list[Package]:
     agents = tuple(f"/usr/lib/ocf/resource.d/heartbeat/{name}" for name in AGENTS["heartbeat"])
     summary = "Open Source HA Reusable Cluster Resource Scripts"
     target = {f"{_UNITS}/resource-agents-deps.target": unit_files.render_target("resource-agents dependencies")}
@@ -363,24 +365,24 @@ def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Pa
     return [package]
 
 
-def _libqb(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_libqb(dialect: Dialect, version: str, repository: str) -> list[Package]:
     return [
         Package("libqb", version, repository, size=96_000, summary="Library providing high performance logging and IPC")
     ]
 
 
-def _crmsh(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_crmsh(dialect: Dialect, version: str, repository: str) -> list[Package]:
     programs = ("/usr/sbin/crm",)
     summary = "High Availability cluster command-line interface"
     return [Package("crmsh", version, repository, "noarch", 740_000, summary, ("pacemaker-cli",), programs)]
 
 
-def _cluster_glue(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_cluster_glue(dialect: Dialect, version: str, repository: str) -> list[Package]:
     summary, programs = "Reusable cluster components", ("/usr/sbin/stonith",)
     return [Package("cluster-glue", version, repository, size=240_000, summary=summary, programs=programs)]
 
 
-def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package]:
     agents = tuple(f"/usr/lib/ocf/resource.d/linbit/{name}" for name in AGENTS["linbit"])
     return [
         Package(
@@ -396,7 +398,7 @@ def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package
     ]
 
 
-def _pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
     requires = ("corosync", "pacemaker", "pacemaker-cli")
     programs = ("/usr/sbin/pcs", "/usr/sbin/pcsd")
     daemon = unit_files.render_daemon("PCS GUI and remote configuration interface", "/usr/sbin/pcsd")
@@ -418,7 +420,7 @@ def _pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
     ]
 
 
-def _sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _build_sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
     return [
         Package(
             "sbd",
@@ -432,7 +434,7 @@ def _sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
     ]
 
 
-def _repository(dialect: Dialect) -> list[Package]:
+def _build_repository_packages(dialect: Dialect) -> list[Package]:
     """Return the package that installs the cluster's repository, and the one that requires all packages in it."""
     release, _, system = _VERSIONS[dialect]["pacemaker"][1].rpartition(".")
     version = f"{release}.1.{system}"

@@ -44,8 +44,8 @@ WantedBy=multi-user.target
 
 def render_pacemaker(dialect: Dialect) -> str:
     """Return pacemaker.service, which requires Corosync and has a stop timeout of 30 minutes."""
-    controller = "crmd" if dialect.has_early_daemons else "pacemaker-controld"
-    foreground = " -f" if dialect.has_early_daemons else ""
+    controller = "crmd" if dialect.uses_legacy_daemon_names else "pacemaker-controld"
+    foreground = " -f" if dialect.uses_legacy_daemon_names else ""
     return f"""\
 [Unit]
 Description=Pacemaker High Availability Cluster Manager

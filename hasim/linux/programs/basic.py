@@ -82,13 +82,13 @@ def parse_sleep_arguments(arguments: list[str]) -> float:
     if not arguments:
         raise CommandUsageError("sleep: missing operand\nTry 'sleep --help' for more information.")
     for argument in arguments:
-        duration = _FOREVER if argument in ("inf", "infinity") else _parse_seconds(argument)
+        duration = _FOREVER_SECONDS if argument in ("inf", "infinity") else _parse_seconds(argument)
         if duration is None:
             raise CommandUsageError(
                 f"sleep: invalid time interval '{argument}'\nTry 'sleep --help' for more information."
             )
         seconds += duration
-    return min(seconds, _FOREVER)
+    return min(seconds, _FOREVER_SECONDS)
 
 
 @command("nohup")
@@ -124,7 +124,7 @@ def env(context: MachineContext, arguments: list[str]) -> int:
 
 
 _WATCH_WIDTH = 72
-_FOREVER = 1e10
+_FOREVER_SECONDS = 1e10
 """A duration in seconds beyond the end of simulated time."""
 _UNITS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
 
@@ -141,7 +141,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 
     Raises Unsupported if the command took longer than that, since it cannot be stopped.
     """
-    parsed = getopt("timeout", arguments, "", idle="s= signal= k= kill-after=", permute=False)
+    parsed = getopt("timeout", arguments, "", ignored="s= signal= k= kill-after=", permute=False)
     if len(parsed.operands) < 2:
         return 125
     limit = _parse_seconds(parsed.operands[0])
@@ -158,7 +158,9 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 @command("watch")
 def watch(context: MachineContext, arguments: list[str]) -> int:
     """watch [-n SECONDS] [-t] COMMAND...: run the command once. A terminal repeats it on copies of the world."""
-    parsed = getopt("watch", arguments, "n:t", ("interval=", "no-title"), idle="c color d differences?", permute=False)
+    parsed = getopt(
+        "watch", arguments, "n:t", ("interval=", "no-title"), ignored="c color d differences?", permute=False
+    )
     given, text = parsed.get("n") or parsed.get("interval", "2"), " ".join(parsed.operands)
     interval = _parse_seconds(given)
     if interval is None:
@@ -230,7 +232,7 @@ def sh(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _run_shell(context: MachineContext, arguments: list[str], *, is_posix: bool) -> int:
-    parsed = getopt("bash", arguments, "c:exsun", idle="l login i", status=2, permute=False)
+    parsed = getopt("bash", arguments, "c:exsun", ignored="l login i", status=2, permute=False)
     state = context.fresh_state(context.node)
     prepare_script(state, context.environment, context.cwd, is_posix=is_posix)
     operands = list(parsed.operands)
@@ -298,7 +300,7 @@ def man(context: MachineContext, arguments: list[str]) -> int:
     raise Unsupported(f"the manual page {page}")
 
 
-_MOST, _PLACES = Decimal("1e30"), 30
+_MOST, _MAX_DECIMAL_PLACES = Decimal("1e30"), 30
 _TRY = "\nTry 'seq --help' for more information."
 
 
@@ -337,7 +339,7 @@ def _parse_number(text: str) -> Decimal:
         number = Decimal(text)
     except InvalidOperation:
         number = Decimal("nan")
-    if not number.is_finite() or abs(number) > _MOST or _count_decimals(number) > _PLACES:
+    if not number.is_finite() or abs(number) > _MOST or _count_decimals(number) > _MAX_DECIMAL_PLACES:
         raise CommandUsageError(f"seq: invalid floating point argument: '{text}'{_TRY}")
     return number
 

@@ -21,7 +21,7 @@ from hasim.linux.programs.real_names import reject_real_file
 from hasim.linux.shell import globbing
 from hasim.linux.time_formats import MONTHS, to_local_time
 
-_HALF_YEAR = 15_778_476
+_HALF_YEAR_SECONDS = 15_778_476
 _LETTERS = {FileType.FILE: "-", FileType.DIRECTORY: "d", FileType.LINK: "l", FileType.DEVICE: "c"}
 
 
@@ -38,7 +38,7 @@ def _format_mtime(context: MachineContext, mtime: float) -> str:
     """Format a modification time as ``ls -l`` does, with the time of day for a recent file and otherwise the year."""
     moment = to_local_time(mtime, context.sim.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
-    recent = context.now - _HALF_YEAR < mtime <= context.now
+    recent = context.now - _HALF_YEAR_SECONDS < mtime <= context.now
     return f"{day} {moment:%H:%M}" if recent else f"{day}  {moment.year}"
 
 
@@ -46,7 +46,7 @@ def _format_mtime(context: MachineContext, mtime: float) -> str:
 def ls(context: MachineContext, arguments: list[str]) -> int:
     """ls [-laAdRtrhFpS] [FILE...]: print one name per line, as the real ls does when writing to a pipe."""
     parsed = getopt(
-        "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), idle="1 color?", refused="i Z n o full-time", status=2
+        "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), ignored="1 color?", refused="i Z n o full-time", status=2
     )
     listing = _Listing(context, parsed)
     return listing.run(parsed.operands)

@@ -78,7 +78,7 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
         arguments,
         "aiprRvnt:",
         ("archive", "recursive", "verbose", "preserve?", "no-clobber"),
-        idle="f force",
+        ignored="f force",
         refused="u d b H L P",
     )
     sources, target, into = _resolve_targets(context, "cp", parsed)
@@ -96,7 +96,7 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
 @command("install")
 def install(context: MachineContext, arguments: list[str]) -> int:
     """install [-m MODE] [-o OWNER] [-g GROUP] SOURCE... DESTINATION | -d DIRECTORY...: copy files as executables."""
-    parsed = getopt("install", arguments, "dDm:o:g:", ("directory", "mode=", "owner=", "group="), idle="v p c")
+    parsed = getopt("install", arguments, "dDm:o:g:", ("directory", "mode=", "owner=", "group="), ignored="v p c")
     mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
     owner, group = parsed.get("o") or parsed.get("owner", "root"), parsed.get("g") or parsed.get("group", "root")
 
@@ -160,7 +160,7 @@ def _copy_entry(tree: FileSystem, source: str, goal: str, keep: bool, now: float
 @command("mv")
 def mv(context: MachineContext, arguments: list[str]) -> int:
     """mv [-fivn] SOURCE... DESTINATION"""
-    parsed = getopt("mv", arguments, "ivnt:", ("verbose", "no-clobber"), idle="f force", refused="interactive u b")
+    parsed = getopt("mv", arguments, "ivnt:", ("verbose", "no-clobber"), ignored="f force", refused="interactive u b")
     sources, target, into = _resolve_targets(context, "mv", parsed)
     status = 0
     for source in sources:
@@ -192,7 +192,7 @@ def mv(context: MachineContext, arguments: list[str]) -> int:
 def rm(context: MachineContext, arguments: list[str]) -> int:
     """rm [-rfvi] FILE..."""
     parsed = getopt(
-        "rm", arguments, "rRfivd", ("recursive", "force", "verbose", "dir"), idle="no-preserve-root", refused="I"
+        "rm", arguments, "rRfivd", ("recursive", "force", "verbose", "dir"), ignored="no-preserve-root", refused="I"
     )
     force = parsed.has("f", "force")
     if not parsed.operands and not force:
@@ -280,7 +280,7 @@ def rmdir(context: MachineContext, arguments: list[str]) -> int:
 @command("touch")
 def touch(context: MachineContext, arguments: list[str]) -> int:
     """touch [-c] FILE..."""
-    parsed = getopt("touch", arguments, "ca", idle="m", refused="t= d= r=")
+    parsed = getopt("touch", arguments, "ca", ignored="m", refused="t= d= r=")
     if not parsed.operands:
         raise CommandUsageError("touch: missing file operand\nTry 'touch --help' for more information.")
 

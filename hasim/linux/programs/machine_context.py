@@ -18,9 +18,9 @@ from hasim.linux.storage.mounting import propagate_changes
 from hasim.util.execution_budget import get_cached, spend
 from hasim.util.fast_replace import replace
 
-_DISK = 50_000_000
+_MAX_DISK_CHARACTERS = 50_000_000
 """The maximum total size of a machine's files, in characters."""
-_ENTRIES = 100
+_ENTRIES_PER_STEP = 100
 """The number of file system entries that can be copied per budget step."""
 
 T = TypeVar("T")
@@ -52,7 +52,7 @@ class MachineFiles:
 
     def change(self, tree: FileSystem) -> None:
         """Replace the machine's file system."""
-        spend(1 + len(tree.entries) // _ENTRIES)
+        spend(1 + len(tree.entries) // _ENTRIES_PER_STEP)
         before = self.tree
         if tree is not before:
             self.sim.machines[self.node] = replace(self.machine, files=tree)
@@ -66,13 +66,13 @@ class MachineFiles:
     def write(self, path: str, text: str) -> None:
         """Create or overwrite a file."""
         self._check_sysrq(path, text)
-        self._need_room(path, len(text))
+        self._check_free_space(path, len(text))
         self.change(self.tree.write(path, text, now=self.sim.now))
 
     def append(self, path: str, text: str) -> None:
         """Append text to a file, which is created if it is missing."""
         self._check_sysrq(path, text)
-        self._need_room(path, len(text))
+        self._check_free_space(path, len(text))
         self.change(self.tree.append(path, text, now=self.sim.now))
 
     def _check_sysrq(self, path: str, text: str) -> None:
@@ -82,14 +82,14 @@ class MachineFiles:
             if not self.machine.on:
                 raise PowerLostError(self.node)
 
-    def _need_room(self, path: str, size: int) -> None:
+    def _check_free_space(self, path: str, size: int) -> None:
         """Raise OSError if the disk lacks space for this many characters."""
         spend(1, size)
         used = get_cached(("disk", self.node), lambda: [self._used()])
         used[0] += size
-        if used[0] > _DISK:
+        if used[0] > _MAX_DISK_CHARACTERS:
             used[0] = self._used() + size
-            if used[0] > _DISK:
+            if used[0] > _MAX_DISK_CHARACTERS:
                 raise make_file_error(errno.ENOSPC, path)
 
     def _used(self) -> int:

@@ -89,7 +89,7 @@ class _Formatter:
     def _word(self) -> str:
         return self.words.pop(0) if self.words else ""
 
-    def _complain(self, text: str) -> None:
+    def _report_error(self, text: str) -> None:
         self.context.err(f"-bash: printf: {text}\n")
         self.status = 1
 
@@ -99,15 +99,15 @@ class _Formatter:
             raise Unsupported("printf %(...)T")
         if letter not in tuple("diouxXeEfFgGaAcsbq"):
             shown = letter or match[0]
-            self._complain(f"`{shown}': {'invalid' if letter else 'missing'} format character")
+            self._report_error(f"`{shown}': {'invalid' if letter else 'missing'} format character")
             raise _Stop
-        width = str(self._whole(self._word())) if width == "*" else width
-        precision = str(self._whole(self._word())) if precision == "*" else precision
+        width = str(self._parse_integer(self._word())) if width == "*" else width
+        precision = str(self._parse_integer(self._word())) if precision == "*" else precision
         spend(1, measure_format(width, precision))
         spec = f"%{flags}{width}{f'.{precision}' if point and not (precision or '').startswith('-') else ''}"
         value = self._word()
         if letter in "diouxX":
-            return self._integer(spec, flags, letter, self._whole(value))
+            return self._integer(spec, flags, letter, self._parse_integer(value))
         if letter in "eEfFgGaA":
             return f"{spec}{letter}" % self._float(value)
         return self._string(spec.replace("0", "", flags.count("0")), letter, value)
@@ -133,22 +133,22 @@ class _Formatter:
             return f"{spec}s" % f"0{value:o}" if value else f"{spec}d" % 0
         return f"{spec}{'d' if letter == 'u' else letter}" % value
 
-    def _whole(self, text: str) -> int:
+    def _parse_integer(self, text: str) -> int:
         """Return the integer prefix of an argument, printing an error if the argument is not an integer."""
         if text[:1] in ("'", '"') and len(text) > 1:
             return ord(text[1])
         match = _WHOLE.match(text)
         if match is None:
             if text:
-                self._complain(f"{text}: invalid number")
+                self._report_error(f"{text}: invalid number")
             return 0
         sign, digits = match.groups()
         octal = digits[0] == "0" and digits.isdecimal()
         if octal and set(digits) & set("89"):
-            self._complain(f"{text}: invalid octal number")
+            self._report_error(f"{text}: invalid octal number")
             digits = re.split("[89]", digits)[0]
         elif match.end() < len(text):
-            self._complain(f"{text}: invalid number")
+            self._report_error(f"{text}: invalid number")
         value = int(digits[:30], 8 if octal else 16 if digits[1:2] in ("x", "X") else 10)
         value = -value if sign == "-" else value
         if not -(2**63) <= value < 2**64:
@@ -160,7 +160,7 @@ class _Formatter:
             return ord(text[1])
         match = _FLOAT.match(text)
         if text and (match is None or match.end() < len(text)):
-            self._complain(f"{text}: invalid number")
+            self._report_error(f"{text}: invalid number")
         if match is None:
             return 0.0
         return float(int(match[0], 16)) if "x" in match[0].lower() else float(match[0])

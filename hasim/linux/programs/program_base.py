@@ -17,7 +17,7 @@ from hasim.linux.programs.registry import program
 from hasim.util.execution_budget import spend
 
 _LETTERS = re.compile("(.)(:?)")
-_CHARACTERS = 50
+_CHARACTERS_PER_STEP = 50
 """The number of characters of input that count as one step of work, for a program that reads line by line."""
 
 _UNREADABLE = {
@@ -96,7 +96,7 @@ def getopt(
     short: str,
     long: Sequence[str] = (),
     *,
-    idle: str = "",
+    ignored: str = "",
     refused: str = "",
     status: int = 1,
     permute: bool = True,
@@ -104,8 +104,8 @@ def getopt(
     """Parse options as GNU getopt does.
 
     In ``short``, a letter followed by ``:`` takes a value. In ``long``, a name followed by ``=`` takes a value, and one
-    followed by ``?`` may have one. ``idle`` and ``refused`` are further names of both kinds, separated by spaces and
-    marked by ``=`` and ``?``: options in ``idle`` are accepted without effect, those in ``refused`` raise Unsupported.
+    followed by ``?`` may have one. ``ignored`` and ``refused`` are further names of both kinds, separated by spaces and
+    marked by ``=`` and ``?``: options in ``ignored`` have no effect, and those in ``refused`` raise Unsupported.
     So does any other option, unless ``REAL_OPTIONS`` shows that the real program lacks it too.
     ``status`` is the exit status for a CommandUsageError. Without ``permute`` the options end at the first operand.
     """
@@ -114,7 +114,7 @@ def getopt(
         f"-{letter}": (letter, OptionArity.VALUE if mark else OptionArity.NOTHING)
         for letter, mark in _LETTERS.findall(short)
     }
-    for spec in (*long, *idle.split(), *refused.split()):
+    for spec in (*long, *ignored.split(), *refused.split()):
         option = spec.rstrip("=?")
         specs[f"-{option}" if len(option) == 1 else f"--{option}"] = option, marks.get(spec[-1], OptionArity.NOTHING)
     try:
@@ -162,7 +162,7 @@ def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> 
     for operand in operands or ["-"]:
         try:
             texts.append((operand, context.read_stdin() if operand == "-" else read(context, operand)))
-            spend(len(texts[-1][1]) // _CHARACTERS)
+            spend(len(texts[-1][1]) // _CHARACTERS_PER_STEP)
         except OSError as error:
             reject_real_file(context.tree, resolve_operand(context, operand))
             form = _UNREADABLE.get((name, context.tree.is_dir(resolve_operand(context, operand))), "{0}: {1}")

@@ -26,10 +26,10 @@ from hasim.linux.programs.storage.partitions import claim_device
 from hasim.linux.storage.device_paths import get_size, get_volume_key, is_system, resolve_device
 from hasim.linux.storage.mount_table import is_block_device
 
-_MAX_STORED = 65536
+_MAX_STORED_BYTES = 65536
 """The maximum number of bytes stored for a generated file."""
 _ALPHABET = string.ascii_letters + string.digits
-_DD_IDLE = {
+_DD_IGNORED_VALUES = {
     "conv": {"fsync", "fdatasync", "noerror"},
     "iflag": {"direct", "fullblock"},
     "oflag": {"direct", "dsync", "sync"},
@@ -40,8 +40,8 @@ _DD_IDLE = {
 
 def generate_data(context: MachineContext, device: str, size: int) -> str:
     """Return ``size`` bytes of /dev/zero or of a random device. Random data depends only on the session's inputs."""
-    if size > _MAX_STORED:
-        raise Unsupported(f"more than {_MAX_STORED} bytes of {device}")
+    if size > _MAX_STORED_BYTES:
+        raise Unsupported(f"more than {_MAX_STORED_BYTES} bytes of {device}")
     if device == "/dev/zero":
         return "\0" * size
     seed = f"{context.node} {context.sim.time} {len(context.tree.entries)} {len(context.shell.history)} {device}"
@@ -66,7 +66,7 @@ def dd(context: MachineContext, arguments: list[str]) -> int:
         name, equals, value = argument.partition("=")
         if not equals and not name.startswith("--"):
             raise CommandUsageError(f"dd: unrecognized operand '{argument}'\nTry 'dd --help' for more information.")
-        if name not in ("if", "of", "bs", "count") and not set(value.split(",")) <= _DD_IDLE.get(name, set()):
+        if name not in ("if", "of", "bs", "count") and not set(value.split(",")) <= _DD_IGNORED_VALUES.get(name, set()):
             raise Unsupported(f"dd {argument}")
         given[name] = value
     block = _parse_size("dd", given.get("bs", "512"))
@@ -99,7 +99,7 @@ def _copy_data(context: MachineContext, source: str, target: str, limit: int | N
     if any(is_block_device(context.machine, resolve_device(context.machine, path)) for path in (source, target)):
         raise Unsupported("dd with the contents of a block device")
     if source in ENDLESS_DEVICES and limit is not None:
-        text, size = generate_data(context, source, min(limit, _MAX_STORED) if target else limit), limit
+        text, size = generate_data(context, source, min(limit, _MAX_STORED_BYTES) if target else limit), limit
     else:
         data = (read(context, source) if source else context.read_stdin()).encode()[:limit]
         text, size = data.decode(errors="ignore"), len(data)
@@ -107,8 +107,8 @@ def _copy_data(context: MachineContext, source: str, target: str, limit: int | N
         context.out(text)
         return size
     context.files.write(target, text)
-    if source in ENDLESS_DEVICES and size > _MAX_STORED and context.tree.is_file(target):
-        context.report_notice(f"only the first {_MAX_STORED} bytes of {target} are stored")
+    if source in ENDLESS_DEVICES and size > _MAX_STORED_BYTES and context.tree.is_file(target):
+        context.report_notice(f"only the first {_MAX_STORED_BYTES} bytes of {target} are stored")
     return size
 
 

@@ -21,7 +21,7 @@ _Members = dict[str, FileEntry]
 @command("tar")
 def tar(context: MachineContext, arguments: list[str]) -> int:
     """tar -c|-t|-x [-v] [-f ARCHIVE] [-C DIRECTORY] [MEMBER...]; archives are not compressed."""
-    parsed = getopt("tar", _expand_old_options(arguments), "ctxvf:C:", idle="z j J p", status=2)
+    parsed = getopt("tar", _expand_old_options(arguments), "ctxvf:C:", ignored="z j J p", status=2)
     if sum(mode in parsed for mode in "ctx") != 1:
         raise CommandUsageError("tar: You must specify one of the '-Acdtrux', '--delete' or '--test-label' options", 2)
     if len(parsed.get_all("C")) > 1:

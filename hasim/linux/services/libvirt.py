@@ -25,7 +25,7 @@ SERVICE = "libvirtd.service"
 PROGRAM = "qemu-kvm"
 MOVED = "moved"
 """The process data key that marks a domain as migrated from another host while running."""
-SHUTDOWN = 4000
+SHUTDOWN_MS = 4000
 """Time in ms from a shutdown request until the virtual machine powers off."""
 
 

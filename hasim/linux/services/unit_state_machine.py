@@ -21,8 +21,8 @@ from hasim.util.fast_replace import replace
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
 
-_TIMEOUT = 90_000
-_RESTART_DELAY = 100
+_TIMEOUT_MS = 90_000
+_RESTART_DELAY_MS = 100
 _RESTARTS: Mapping[str, frozenset[str]] = {
     "always": frozenset({"success", "exit-code", "signal", "timeout"}),
     "on-success": frozenset({"success"}),
@@ -114,7 +114,7 @@ def _await_readiness(sim: MutableWorld, node: str, unit: UnitFile, launched: Lau
     if launched.ready or unit.type not in ("notify", "forking"):
         _mark_started(sim, node, unit)
     else:
-        _set_timer(sim, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT))
+        _set_timer(sim, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT_MS))
 
 
 def _run_oneshot(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
@@ -191,7 +191,7 @@ def begin_stop(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     others = [process.pid for process in _list_processes(sim, node, name) if process.pid != main]
     log_message(sim, node, f"Stopping {unit.description}...")
     _update_state(sim, node, name, active="deactivating", sub="stop-sigterm")
-    _set_timer(sim, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT))
+    _set_timer(sim, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT_MS))
     _run_all(sim, node, unit, "ExecStop", _read_environment(sim.machines[node].files, unit))
     mode = _get_kill_mode(unit)
     if mode == "none" and _list_processes(sim, node, name):
@@ -277,7 +277,7 @@ def _maybe_restart(sim: MutableWorld, node: str, unit: UnitFile, result: str) ->
     if result not in _RESTARTS.get(unit.get("Service", "Restart", "no"), frozenset()):
         return
     _update_state(sim, node, unit.name, active="activating", sub="auto-restart")
-    _set_timer(sim, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY))
+    _set_timer(sim, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY_MS))
 
 
 def cancel_restart(sim: MutableWorld, node: str, name: str) -> None:

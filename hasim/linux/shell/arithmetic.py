@@ -17,7 +17,7 @@ _LEVELS: tuple[tuple[str, ...], ...] = (
 _PRECEDENCE = {operator: level for level, operators in enumerate(_LEVELS) for operator in operators}
 _ASSIGNMENTS = frozenset({"=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "<<=", ">>="})
 _DIGITS = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_"
-_DEPTH = 500
+_MAX_DEPTH = 500
 """The maximum nesting depth of parentheses and of variables whose values are expressions. Bash allows 1024."""
 
 
@@ -70,7 +70,7 @@ class _Evaluator:
             self.tokens.append(rest)
             self.starts.append(self.text.index(rest, place))
 
-    def _fault(self, reason: str, back: int = 0, *, ended: bool = False) -> ShellArithmeticError:
+    def _build_error(self, reason: str, back: int = 0, *, ended: bool = False) -> ShellArithmeticError:
         """Build the error for the token `back` tokens ago. With `ended`, quote the text only up to there."""
         number = min(max(self.place - back, 0), len(self.starts) - 1)
         start = self.starts[number]
@@ -95,24 +95,26 @@ class _Evaluator:
         result = self._list()
         if self._peek():
             word = _is_name(self._peek()) or self._peek()[0].isdigit()
-            raise self._fault("syntax error in expression" if word else "syntax error: invalid arithmetic operator")
+            raise self._build_error(
+                "syntax error in expression" if word else "syntax error: invalid arithmetic operator"
+            )
         return result
 
     def _list(self) -> int:
-        result = self._assignment()
+        result = self._parse_assignment()
         while self._take(","):
-            result = self._assignment()
+            result = self._parse_assignment()
         return result
 
-    def _assignment(self) -> int:
+    def _parse_assignment(self) -> int:
         """Parse ``name = value``, ``name += value`` and the like, which are right-associative."""
         name = self._peek()
         following = self.tokens[self.place + 1] if self.place + 1 < len(self.tokens) else ""
         if not _is_name(name) or following not in _ASSIGNMENTS:
-            return self._choice()
+            return self._parse_ternary()
         self.place += 2
         self._deeper()
-        value = self._assignment()
+        value = self._parse_assignment()
         self.depth -= 1
         if following != "=":
             value = self._apply(following[:-1], self._value_of(name), value)
@@ -125,8 +127,8 @@ class _Evaluator:
 
     def _deeper(self) -> None:
         self.depth += 1
-        if self.depth > _DEPTH:
-            raise self._fault("expression recursion level exceeded")
+        if self.depth > _MAX_DEPTH:
+            raise self._build_error("expression recursion level exceeded")
 
     def _value_of(self, name: str) -> int:
         if self.idle:
@@ -134,28 +136,28 @@ class _Evaluator:
         text = self.variable(name) or "0"
         if re.fullmatch(r"-?[1-9]\d{0,17}|0", text):
             return int(text)
-        if self.depth >= _DEPTH:
-            raise self._fault("expression recursion level exceeded", 1)
+        if self.depth >= _MAX_DEPTH:
+            raise self._build_error("expression recursion level exceeded", 1)
         return _Evaluator(text, self.variable, self.assign, self.depth + 1).value()
 
-    def _choice(self) -> int:
-        condition = self._binary(0)
+    def _parse_ternary(self) -> int:
+        condition = self._parse_binary(0)
         if not self._take("?"):
             return condition
-        yes = self._part(bool(condition), self._list)
+        yes = self._parse_operand(bool(condition), self._list)
         if not self._take(":"):
-            raise self._fault("`:' expected for conditional expression")
-        no = self._part(not condition, self._choice)
+            raise self._build_error("`:' expected for conditional expression")
+        no = self._parse_operand(not condition, self._parse_ternary)
         return yes if condition else no
 
-    def _part(self, counts: bool, read: Callable[[], int]) -> int:
+    def _parse_operand(self, counts: bool, read: Callable[[], int]) -> int:
         """Read an operand; if `counts` is false, it is parsed without being evaluated."""
         self.idle += not counts
         value = read()
         self.idle -= not counts
         return value
 
-    def _binary(self, least: int) -> int:
+    def _parse_binary(self, least: int) -> int:
         """Parse operands joined by binary operators whose precedence is at least `least`."""
         left = self._power()
         following = self.tokens[self.place + 1 : self.place + 2]
@@ -167,17 +169,17 @@ class _Evaluator:
             operator = self._take(self._peek())
             if operator in ("&&", "||"):
                 counts = bool(left) == (operator == "&&")
-                right = self._part(counts, lambda level=level: self._binary(level + 1))  # type: ignore[misc]
+                right = self._parse_operand(counts, lambda level=level: self._parse_binary(level + 1))  # type: ignore[misc]
                 left = int(bool(right)) if counts else int(operator == "||")
             else:
-                left = self._apply(operator, left, self._binary(level + 1))
+                left = self._apply(operator, left, self._parse_binary(level + 1))
         return left
 
     def _apply(self, operator: str, left: int, right: int) -> int:
         if operator in ("/", "%") and right == 0:
             if self.idle:
                 return 0
-            raise self._fault("division by 0", 1)
+            raise self._build_error("division by 0", 1)
         if operator == "/":
             return wrap_int64(abs(left) // abs(right) * (1 if (left < 0) == (right < 0) else -1))
         if operator == "%":
@@ -192,7 +194,7 @@ class _Evaluator:
         return wrap_int64(results[operator]())
 
     def _power(self) -> int:
-        base = self._unary()
+        base = self._parse_unary()
         if not self._take("**"):
             return base
         self._deeper()
@@ -201,23 +203,23 @@ class _Evaluator:
         if exponent < 0:
             if self.idle:
                 return 0
-            raise self._fault("exponent less than 0", 1)
+            raise self._build_error("exponent less than 0", 1)
         return wrap_int64(pow(base, exponent, 2**64))
 
-    def _unary(self) -> int:
+    def _parse_unary(self) -> int:
         token = self._peek()
         if not token:
-            raise self._fault("syntax error: operand expected")
+            raise self._build_error("syntax error: operand expected")
         self.place += 1
         if token in ("++", "--") and _is_name(self._peek()):
             self.place += 1
             return self._step(self.tokens[self.place - 1], token, before=True)
         if token in ("-", "+", "!", "~", "++", "--"):
             self._deeper()
-            value = self._unary()
+            value = self._parse_unary()
             self.depth -= 1
             return wrap_int64({"-": -value, "!": int(not value), "~": ~value}.get(token, value))
-        return self._primary(token)
+        return self._parse_primary(token)
 
     def _step(self, name: str, operator: str, *, before: bool) -> int:
         old = self._value_of(name)
@@ -225,29 +227,29 @@ class _Evaluator:
         self._set(name, new)
         return new if before else old
 
-    def _primary(self, token: str) -> int:
+    def _parse_primary(self, token: str) -> int:
         if token == "(":
             self._deeper()
             value = self._list()
             self.depth -= 1
             if not self._take(")"):
-                raise self._fault("syntax error: missing `)'")
+                raise self._build_error("syntax error: missing `)'")
             return value
         if token[:1].isdigit():
-            return wrap_int64(self._number(token))
+            return wrap_int64(self._parse_number(token))
         if _is_name(token):
             if operator := self._take("++", "--"):
                 return self._step(token, operator, before=False)
             return self._value_of(token)
-        raise self._fault("syntax error: operand expected", 1)
+        raise self._build_error("syntax error: operand expected", 1)
 
-    def _number(self, token: str) -> int:
+    def _parse_number(self, token: str) -> int:
         """Return the value of a decimal, ``0x`` hexadecimal, ``0`` octal or ``base#digits`` number."""
         if "#" in token:
             written, _, digits = token.partition("#")
             base = int(written[:3])
             if not 2 <= base <= 64:
-                raise self._fault("invalid arithmetic base", 1, ended=True)
+                raise self._build_error("invalid arithmetic base", 1, ended=True)
         elif token[:2].lower() == "0x":
             base, digits = 16, token[2:]
         else:
@@ -256,7 +258,7 @@ class _Evaluator:
         for digit in digits.lower() if base <= 36 else digits:
             worth = _DIGITS.find(digit)
             if worth < 0 or worth >= base:
-                raise self._fault("value too great for base", 1, ended=True)
+                raise self._build_error("value too great for base", 1, ended=True)
             result = (result * base + worth) % 2**64
         return result
 

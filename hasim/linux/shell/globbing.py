@@ -9,7 +9,7 @@ from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.util.execution_budget import get_cached, spend
 from hasim.util.posix_regex import PatternError, PosixRegex, compile_pattern
 
-_BRACE = 20
+_STEPS_PER_BRACE_WORD = 20
 """The budget cost in steps of each word produced by brace expansion."""
 
 
@@ -124,7 +124,7 @@ def expand_braces(text: str) -> list[str]:
 def _joined(before: str, choices: list[str], rest: list[str]) -> Iterator[str]:
     for choice in choices:
         for tail in rest:
-            spend(_BRACE, len(before) + len(choice) + len(tail))
+            spend(_STEPS_PER_BRACE_WORD, len(before) + len(choice) + len(tail))
             yield before + choice + tail
 
 
@@ -156,7 +156,7 @@ def _choices(inner: str) -> list[str] | None:
         step = abs(int((run[3] or "1")[:20])) or 1
         width = max(len(run[1]), len(run[2])) if re.match(r"-?0\d", run[1]) or re.match(r"-?0\d", run[2]) else 0
         count = abs(last - first) // step + 1
-        spend(_BRACE * count, width * count)
+        spend(_STEPS_PER_BRACE_WORD * count, width * count)
         numbers = range(first, last + 1, step) if first <= last else range(first, last - 1, -step)
         return [f"{number:0{width}d}" for number in numbers]
     letters = re.fullmatch(r"([A-Za-z])\.\.([A-Za-z])(?:\.\.([-+]?\d+))?", inner)

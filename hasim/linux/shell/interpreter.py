@@ -32,7 +32,7 @@ from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxErr
 from hasim.util.execution_budget import enter_nested, get_cached, spend
 from hasim.util.posix_regex import PatternError, compile_pattern
 
-_COMMAND = 40
+_STEPS_PER_COMMAND = 40
 """The budget cost in steps of each command."""
 NOT_FOUND, NOT_EXECUTABLE = 127, 126
 _DECLARATIONS = frozenset({"local", "export", "declare", "typeset", "readonly"})
@@ -121,7 +121,7 @@ class ShellInterpreter:
             raise UnsupportedSyntaxError("commands in the background (&)")
         for index, item in enumerate(tree.items):
             try:
-                (self._start_background if index in tree.background else self._and_or)(item, streams)
+                (self._start_background if index in tree.background else self._run_and_or)(item, streams)
             except TerminalWait as wait:
                 wait.has_later_commands |= item is not tree.items[-1]
                 raise
@@ -142,7 +142,7 @@ class ShellInterpreter:
         self.run_subshell(start, streams)
         self.state.status = 0
 
-    def _and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
+    def _run_and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
         for index, (operator, pipeline) in enumerate((("", tree.first), *tree.rest)):
             if operator and (self.state.status == 0) != (operator == "&&"):
                 continue
@@ -150,7 +150,7 @@ class ShellInterpreter:
             is_condition = not last or pipeline.negated
             self.guarded += is_condition
             try:
-                self._pipeline(pipeline, streams)
+                self._run_pipeline(pipeline, streams)
             except TerminalWait as wait:
                 wait.has_later_commands |= not last
                 raise
@@ -160,21 +160,21 @@ class ShellInterpreter:
             if is_checked and self.state.status and syntax_tree.has_own_status(pipeline):
                 raise ShellExit(self.state.status)
 
-    def _pipeline(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> None:
+    def _run_pipeline(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> None:
         begun = self.host.now
         if not tree.commands:
             status = 0
         elif len(tree.commands) == 1:
             status = self.run_command(tree.commands[0], streams)
         else:
-            status = self._piped(tree, streams)
+            status = self._run_piped(tree, streams)
         self.state.status = int(status == 0) if tree.negated else status
         if tree.timed:
             if "TIMEFORMAT" in self.state.variables:
                 raise UnsupportedSyntaxError("the variable TIMEFORMAT")
             streams.err(_format_times(self.host.now - begun, tree.timed == "-p"))
 
-    def _piped(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> int:
+    def _run_piped(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> int:
         """Run the commands of a pipeline sequentially in subshells, passing each one's output to the next."""
         status, stdin = 0, streams.stdin
         failed = 0
@@ -219,14 +219,14 @@ class ShellInterpreter:
 
     def run_command(self, tree: syntax_tree.Command, streams: CommandStreams) -> int:
         """Run one command and return its status. If an expansion fails, the rest of the line is skipped, as in bash."""
-        spend(_COMMAND)
+        spend(_STEPS_PER_COMMAND)
         with self._report_errors(streams), enter_nested():
             if isinstance(tree, syntax_tree.SimpleCommand):
-                return self._simple(tree, streams)
+                return self._run_simple(tree, streams)
             if isinstance(tree, syntax_tree.FunctionDefinition):
                 self.state.functions[tree.name] = tree.body
                 return 0
-            return self._compound(tree, self._redirected(tree.redirects, streams))
+            return self._run_compound(tree, self._redirected(tree.redirects, streams))
         return 1
 
     @contextmanager
@@ -243,26 +243,26 @@ class ShellInterpreter:
             is_fatal = self.state.is_posix or isinstance(error, UnsetParameterError) or "errexit" in self.state.options
             raise (ShellExit if is_fatal and self.state.is_script else LineAborted)(1) from None
 
-    def _compound(self, tree: _Compound, streams: CommandStreams) -> int:
+    def _run_compound(self, tree: _Compound, streams: CommandStreams) -> int:
         if isinstance(tree, syntax_tree.CommandGroup):
             if tree.subshell:
                 return self.run_subshell(lambda inner, s: inner.run_sequence(tree.body, s), streams)
             return self.run_sequence(tree.body, streams)
         if isinstance(tree, syntax_tree.IfCommand):
-            return self._if(tree, streams)
+            return self._run_if(tree, streams)
         if isinstance(tree, syntax_tree.ForLoop):
-            return self._for(tree, streams)
+            return self._run_for(tree, streams)
         if isinstance(tree, syntax_tree.WhileLoop):
-            return self._while(tree, streams)
+            return self._run_while(tree, streams)
         if isinstance(tree, syntax_tree.CaseCommand):
-            return self._case(tree, streams)
+            return self._run_case(tree, streams)
         if isinstance(tree, syntax_tree.ConditionalCommand):
-            return self._conditional(tree, streams)
+            return self._run_conditional(tree, streams)
         if isinstance(tree, syntax_tree.ArithmeticCommand):
-            return self._calculated(lambda: int(self._expander(streams).calculate(tree.expression) == 0), streams)
-        return self._calculated(lambda: self._counting(tree, streams), streams)
+            return self._run_arithmetic(lambda: int(self._expander(streams).calculate(tree.expression) == 0), streams)
+        return self._run_arithmetic(lambda: self._run_arithmetic_for(tree, streams), streams)
 
-    def _calculated(self, command: Callable[[], int], streams: CommandStreams) -> int:
+    def _run_arithmetic(self, command: Callable[[], int], streams: CommandStreams) -> int:
         """Return the status of ``((...))``; an expression that cannot be evaluated gives 1 and an error message."""
         try:
             return command()
@@ -270,15 +270,17 @@ class ShellInterpreter:
             streams.err(f"{self.state.name}: ((: {fault}\n")
             return 1
 
-    def _conditional(self, tree: syntax_tree.ConditionalCommand, streams: CommandStreams) -> int:
+    def _run_conditional(self, tree: syntax_tree.ConditionalCommand, streams: CommandStreams) -> int:
         try:
-            return int(not self._true(tree.condition, self._expander(streams), streams))
+            return int(not self._evaluate_condition(tree.condition, self._expander(streams), streams))
         except PatternError:
             return 2
 
-    def _true(self, condition: syntax_tree.Condition, expander: WordExpander, streams: CommandStreams) -> bool:
+    def _evaluate_condition(
+        self, condition: syntax_tree.Condition, expander: WordExpander, streams: CommandStreams
+    ) -> bool:
         if isinstance(condition, syntax_tree.CompoundCondition):
-            holds = (self._true(part, expander, streams) for part in condition.parts)
+            holds = (self._evaluate_condition(part, expander, streams) for part in condition.parts)
             return not next(holds) if condition.operator == "!" else (any if condition.operator == "||" else all)(holds)
         left = expander.expand_text(condition.operands[0])
         if len(condition.operands) == 1:
@@ -301,7 +303,7 @@ class ShellInterpreter:
                 return False
         return evaluate_binary(self.host.tree, self.state.cwd, left, condition.operator, right)
 
-    def _counting(self, tree: syntax_tree.ArithmeticForLoop, streams: CommandStreams) -> int:
+    def _run_arithmetic_for(self, tree: syntax_tree.ArithmeticForLoop, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         expander.calculate(tree.start)
         first = True
@@ -313,22 +315,22 @@ class ShellInterpreter:
             first = False
             return expander.calculate(tree.condition) != 0 if tree.condition else True
 
-        return self._loop(another, tree.body, streams)
+        return self._run_loop(another, tree.body, streams)
 
-    def _if(self, tree: syntax_tree.IfCommand, streams: CommandStreams) -> int:
+    def _run_if(self, tree: syntax_tree.IfCommand, streams: CommandStreams) -> int:
         for condition, body in tree.clauses:
-            if self._holds(condition, streams):
+            if self._test_condition(condition, streams):
                 return self.run_sequence(body, streams)
         return self.run_sequence(tree.otherwise, streams)
 
-    def _holds(self, condition: syntax_tree.CommandList, streams: CommandStreams) -> bool:
+    def _test_condition(self, condition: syntax_tree.CommandList, streams: CommandStreams) -> bool:
         self.guarded += 1
         try:
             return self.run_sequence(condition, streams) == 0
         finally:
             self.guarded -= 1
 
-    def _for(self, tree: syntax_tree.ForLoop, streams: CommandStreams) -> int:
+    def _run_for(self, tree: syntax_tree.ForLoop, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         values = list(self.state.positional) if tree.words is None else expander.expand_fields(tree.words)
         remaining = iter(values)
@@ -339,12 +341,12 @@ class ShellInterpreter:
                 self.state.variables[tree.name] = value
             return value is not None
 
-        return self._loop(another, tree.body, streams)
+        return self._run_loop(another, tree.body, streams)
 
-    def _while(self, tree: syntax_tree.WhileLoop, streams: CommandStreams) -> int:
-        return self._loop(lambda: self._holds(tree.condition, streams) != tree.until, tree.body, streams)
+    def _run_while(self, tree: syntax_tree.WhileLoop, streams: CommandStreams) -> int:
+        return self._run_loop(lambda: self._test_condition(tree.condition, streams) != tree.until, tree.body, streams)
 
-    def _loop(self, another: Callable[[], bool], body: syntax_tree.CommandList, streams: CommandStreams) -> int:
+    def _run_loop(self, another: Callable[[], bool], body: syntax_tree.CommandList, streams: CommandStreams) -> int:
         self.loops += 1
         try:
             status = 0
@@ -360,7 +362,7 @@ class ShellInterpreter:
         finally:
             self.loops -= 1
 
-    def _case(self, tree: syntax_tree.CaseCommand, streams: CommandStreams) -> int:
+    def _run_case(self, tree: syntax_tree.CaseCommand, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         subject = expander.expand_text(tree.word)
         for choices, body in tree.clauses:
@@ -373,7 +375,7 @@ class ShellInterpreter:
 
     # -- simple commands ---------------------------------------------------------------------------------------
 
-    def _simple(self, tree: syntax_tree.SimpleCommand, streams: CommandStreams) -> int:
+    def _run_simple(self, tree: syntax_tree.SimpleCommand, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         self.substituted = 0
         words = self._unaliased(self._expand_words(tree.words, expander))
@@ -419,7 +421,7 @@ class ShellInterpreter:
             self.state.exported |= added
             try:
                 if name in self.state.functions:
-                    return self._function(words, streams)
+                    return self._run_function(words, streams)
                 return BUILTINS[name](self, words, streams)
             finally:
                 self.restore(old)
@@ -434,7 +436,7 @@ class ShellInterpreter:
             else:
                 self.state.variables[key] = value
 
-    def _function(self, words: list[str], streams: CommandStreams) -> int:
+    def _run_function(self, words: list[str], streams: CommandStreams) -> int:
         positional, self.state.positional = self.state.positional, words[1:]
         self.saved.append({})
         try:

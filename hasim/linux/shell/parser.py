@@ -18,15 +18,15 @@ class ConditionParser(ShellTokenReader):
 
     def parse_or(self) -> syntax_tree.Condition:
         """Parse a whole condition: parts joined by ``||``."""
-        parts = [self._both()]
+        parts = [self._parse_and()]
         while self._operator("||"):
-            parts.append(self._both())
+            parts.append(self._parse_and())
         return parts[0] if len(parts) == 1 else syntax_tree.CompoundCondition("||", tuple(parts))
 
-    def _both(self) -> syntax_tree.Condition:
-        parts = [self._negation()]
+    def _parse_and(self) -> syntax_tree.Condition:
+        parts = [self._parse_negation()]
         while self._operator("&&"):
-            parts.append(self._negation())
+            parts.append(self._parse_negation())
         return parts[0] if len(parts) == 1 else syntax_tree.CompoundCondition("&&", tuple(parts))
 
     def _operator(self, text: str) -> bool:
@@ -36,42 +36,42 @@ class ConditionParser(ShellTokenReader):
             self._skip_newlines()
         return matched
 
-    def _negation(self) -> syntax_tree.Condition:
+    def _parse_negation(self) -> syntax_tree.Condition:
         with enter_nested():
-            return self._one()
+            return self._parse_term()
 
-    def _one(self) -> syntax_tree.Condition:
+    def _parse_term(self) -> syntax_tree.Condition:
         if self.token.reserved == "!":
             self.advance()
-            return syntax_tree.CompoundCondition("!", (self._negation(),))
+            return syntax_tree.CompoundCondition("!", (self._parse_negation(),))
         if self._operator("("):
             inner = self.parse_or()
             if not self._operator(")"):
                 raise self.make_syntax_error()
             return inner
-        return self._primary()
+        return self._parse_primary()
 
-    def _primary(self) -> syntax_tree.Condition:
-        first = self._operand()
-        operator = _plain(first)
+    def _parse_primary(self) -> syntax_tree.Condition:
+        first = self._parse_operand()
+        operator = _get_literal_text(first)
         if operator in UNARY and self.token.word is not None and self.token.text != "]]":
-            return syntax_tree.SimpleCondition(operator, (self._operand(),))
+            return syntax_tree.SimpleCondition(operator, (self._parse_operand(),))
         text = self.token.text
         if text == "=~":
-            return syntax_tree.SimpleCondition("=~", (first, self._expression_word()))
+            return syntax_tree.SimpleCondition("=~", (first, self._parse_regex_word()))
         if text in BINARY:
             self.advance()
-            return syntax_tree.SimpleCondition(text, (first, self._operand()))
+            return syntax_tree.SimpleCondition(text, (first, self._parse_operand()))
         return syntax_tree.SimpleCondition("", (first,))
 
-    def _operand(self) -> syntax_tree.Word:
+    def _parse_operand(self) -> syntax_tree.Word:
         word = self.token.word
         if word is None or self.token.text == "]]":
             raise self.make_syntax_error()
         self.advance()
         return word
 
-    def _expression_word(self) -> syntax_tree.Word:
+    def _parse_regex_word(self) -> syntax_tree.Word:
         """Read the regular expression after ``=~``, in which parentheses and ``|`` are not operators of the shell."""
         self._skip_blanks()
         reader = word_parser.WordReader(self.text, self.place, self.parse)
@@ -81,7 +81,7 @@ class ConditionParser(ShellTokenReader):
         return word
 
 
-def _plain(word: syntax_tree.Word) -> str:
+def _get_literal_text(word: syntax_tree.Word) -> str:
     """Return a word's text if it is one unquoted literal, else ""."""
     part = word[0] if len(word) == 1 else None
     return part.text if isinstance(part, syntax_tree.LiteralText) and not part.quoted else ""
@@ -158,7 +158,7 @@ class _Parser(ConditionParser):
         if "\n" not in ends:
             self._skip_newlines()
         while not self._at_end(ends):
-            items.append(self._and_or())
+            items.append(self._parse_and_or())
             if self.token.text == "&" and self.token.word is None:
                 background.add(len(items) - 1)
             if self.token.word is None and self.token.text in (";", "&", "\n") and not self._at_end(ends):
@@ -175,16 +175,16 @@ class _Parser(ConditionParser):
             return token.text == "" or token.text in ends
         return token.reserved in ends
 
-    def _and_or(self) -> syntax_tree.AndOrList:
-        first = self._pipeline()
+    def _parse_and_or(self) -> syntax_tree.AndOrList:
+        first = self._parse_pipeline()
         rest: list[tuple[str, syntax_tree.Pipeline]] = []
         while self.token.word is None and self.token.text in ("&&", "||"):
             operator = self.advance().text
             self._skip_newlines()
-            rest.append((operator, self._pipeline()))
+            rest.append((operator, self._parse_pipeline()))
         return syntax_tree.AndOrList(first, tuple(rest))
 
-    def _pipeline(self) -> syntax_tree.Pipeline:
+    def _parse_pipeline(self) -> syntax_tree.Pipeline:
         negated, timed = False, ""
         while self.token.reserved in ("!", "time"):
             if self.advance().text == "!":
@@ -197,46 +197,48 @@ class _Parser(ConditionParser):
                 self.advance()
         if timed and self.token.word is None and self.token.text in ("", ";", "\n"):
             return syntax_tree.Pipeline((), negated, timed=timed)
-        commands, errors = [self._command()], []
+        commands, errors = [self._parse_command()], []
         while self.token.word is None and self.token.text in ("|", "|&"):
             errors.append(self.advance().text == "|&")
             self._skip_newlines()
-            commands.append(self._command())
+            commands.append(self._parse_command())
         return syntax_tree.Pipeline(tuple(commands), negated, (*errors, False), timed)
 
     # -- commands ----------------------------------------------------------------------------------------------
 
-    def _command(self) -> syntax_tree.Command:
+    def _parse_command(self) -> syntax_tree.Command:
         with enter_nested():
-            return self._any_command()
+            return self._parse_any_command()
 
-    def _any_command(self) -> syntax_tree.Command:
+    def _parse_any_command(self) -> syntax_tree.Command:
         token = self.token
         compound: dict[str, Callable[[], syntax_tree.Command]] = {
-            "if": self._if,
-            "for": self._for,
-            "while": self._while,
-            "until": self._while,
-            "case": self._case,
+            "if": self._parse_if,
+            "for": self._parse_for,
+            "while": self._parse_while,
+            "until": self._parse_while,
+            "case": self._parse_case,
         }
         if token.reserved in compound:
             return compound[token.reserved]()
         if token.word is not None and token.text == "select":
             raise word_parser.UnsupportedSyntaxError("the shell's select")
         if token.reserved == "[[":
-            return self._conditional()
+            return self._parse_conditional()
         if token.reserved == "function":
-            return self._function_word()
+            return self._parse_function_word()
         if token.word is None and token.text == "(" and self.text.startswith("((", token.start):
             if (end := word_parser.find_arithmetic_end(self.text, token.start + 2)) is not None:
-                return syntax_tree.ArithmeticCommand(self._arithmetic(token.start + 2, end), self._redirects())
+                return syntax_tree.ArithmeticCommand(
+                    self._parse_arithmetic(token.start + 2, end), self._parse_redirects()
+                )
         if token.reserved == "{" or (token.word is None and token.text == "("):
             return self._group()
         if token.reserved not in ("", "time") or (token.word is None and token.text not in REDIRECTIONS):
             raise self.make_syntax_error()
-        return self._simple()
+        return self._parse_simple()
 
-    def _simple(self) -> syntax_tree.Command:
+    def _parse_simple(self) -> syntax_tree.Command:
         assignments: list[syntax_tree.VariableAssignment] = []
         words: list[syntax_tree.Word] = []
         redirects: list[syntax_tree.Redirect] = []
@@ -245,10 +247,10 @@ class _Parser(ConditionParser):
                 if self.token.text == "(":
                     self._refuse_parenthesis(words, assignments)
                     if len(words) == 1 and not assignments and not redirects:
-                        return self._function(words[0])
+                        return self._parse_function(words[0])
                 if self.token.text not in REDIRECTIONS:
                     break
-                redirects.append(self._redirect())
+                redirects.append(self._parse_redirect())
             elif not words and (assignment := parse_assignment(self.token.word)):
                 self.advance()
                 is_array = self.token.text == "(" and self.text[self.token.start - 1] == "=" and not assignment.value
@@ -258,7 +260,7 @@ class _Parser(ConditionParser):
             else:
                 words.append(self.token.word)
                 self.advance()
-        bodies = tuple(self._finished(redirect) for redirect in redirects)
+        bodies = tuple(self._attach_document(redirect) for redirect in redirects)
         return syntax_tree.SimpleCommand(tuple(assignments), tuple(words), bodies)
 
     def _parse_elements(self) -> tuple[syntax_tree.Word, ...]:
@@ -286,14 +288,14 @@ class _Parser(ConditionParser):
         if len(words) > 1 and self.text[self.token.start - 1] in "!@*+?":
             raise word_parser.UnsupportedSyntaxError("extended glob patterns")
 
-    def _arithmetic(self, start: int, end: int) -> syntax_tree.Word:
+    def _parse_arithmetic(self, start: int, end: int) -> syntax_tree.Word:
         """Parse the expression between ``((`` and ``))`` and advance past it."""
         self.place = end + 2
         word = word_parser.WordReader(self.text[start:end], 0, self.parse).read_document()
         self.token = self._next()
         return word
 
-    def _redirect(self) -> syntax_tree.Redirect:
+    def _parse_redirect(self) -> syntax_tree.Redirect:
         token = self.advance()
         if self.text.startswith(("<(", ">("), token.start) or self.text.startswith(("<(", ">("), self.token.start):
             raise word_parser.UnsupportedSyntaxError("process substitution")
@@ -316,7 +318,7 @@ class _Parser(ConditionParser):
         self.advance()
         return redirect
 
-    def _finished(self, redirect: syntax_tree.Redirect) -> syntax_tree.Redirect:
+    def _attach_document(self, redirect: syntax_tree.Redirect) -> syntax_tree.Redirect:
         """Attach the here-document, if any, to a redirection."""
         if redirect.operator != "<<":
             return redirect
@@ -337,37 +339,37 @@ class _Parser(ConditionParser):
         self.text = self.text[: end + 1] + self.text[self.place :]
         self.place = kept
 
-    def _function(self, word: syntax_tree.Word) -> syntax_tree.Command:
+    def _parse_function(self, word: syntax_tree.Word) -> syntax_tree.Command:
         self.advance()
         if self.token.text != ")":
             raise self.make_syntax_error()
         self.advance()
         self._skip_newlines()
         name = "".join(part.text for part in word if isinstance(part, syntax_tree.LiteralText))
-        return syntax_tree.FunctionDefinition(name, self._command())
+        return syntax_tree.FunctionDefinition(name, self._parse_command())
 
-    def _function_word(self) -> syntax_tree.Command:
+    def _parse_function_word(self) -> syntax_tree.Command:
         self.advance()
         name = self.advance().text
         if self.token.text == "(":
             self.advance()
             self.advance()
         self._skip_newlines()
-        return syntax_tree.FunctionDefinition(name, self._command())
+        return syntax_tree.FunctionDefinition(name, self._parse_command())
 
-    def _conditional(self) -> syntax_tree.ConditionalCommand:
+    def _parse_conditional(self) -> syntax_tree.ConditionalCommand:
         self.advance()
         condition = self.parse_or()
         if self.token.text != "]]":
             raise self.make_syntax_error()
         self.advance()
-        return syntax_tree.ConditionalCommand(condition, self._redirects())
+        return syntax_tree.ConditionalCommand(condition, self._parse_redirects())
 
-    def _redirects(self) -> tuple[syntax_tree.Redirect, ...]:
+    def _parse_redirects(self) -> tuple[syntax_tree.Redirect, ...]:
         redirects = []
         while self.token.word is None and self.token.text in REDIRECTIONS:
-            redirects.append(self._redirect())
-        return tuple(self._finished(redirect) for redirect in redirects)
+            redirects.append(self._parse_redirect())
+        return tuple(self._attach_document(redirect) for redirect in redirects)
 
     def _group(self) -> syntax_tree.CommandGroup:
         opening = self.advance()
@@ -376,53 +378,53 @@ class _Parser(ConditionParser):
         if not body.items or (subshell and self.token.text != ")") or (not subshell and self.token.reserved != "}"):
             raise self.make_syntax_error()
         self.advance()
-        return syntax_tree.CommandGroup(body, subshell, self._redirects())
+        return syntax_tree.CommandGroup(body, subshell, self._parse_redirects())
 
-    def _if(self) -> syntax_tree.IfCommand:
+    def _parse_if(self) -> syntax_tree.IfCommand:
         clauses: list[tuple[syntax_tree.CommandList, syntax_tree.CommandList]] = []
         otherwise = syntax_tree.CommandList()
         while self.token.reserved in ("if", "elif"):
             self.advance()
-            condition = self._body("then")
+            condition = self._parse_body("then")
             self._expect("then")
-            clauses.append((condition, self._body("elif", "else", "fi")))
+            clauses.append((condition, self._parse_body("elif", "else", "fi")))
         if self.token.reserved == "else":
             self.advance()
-            otherwise = self._body("fi")
+            otherwise = self._parse_body("fi")
         self._expect("fi")
-        return syntax_tree.IfCommand(tuple(clauses), otherwise, self._redirects())
+        return syntax_tree.IfCommand(tuple(clauses), otherwise, self._parse_redirects())
 
-    def _body(self, *ends: str) -> syntax_tree.CommandList:
+    def _parse_body(self, *ends: str) -> syntax_tree.CommandList:
         body = self.parse_sequence(frozenset(ends))
         if not body.items:
             raise self.make_syntax_error()
         return body
 
-    def _loop(self) -> syntax_tree.CommandList:
+    def _parse_loop(self) -> syntax_tree.CommandList:
         self._expect("do")
-        body = self._body("done")
+        body = self._parse_body("done")
         self._expect("done")
         return body
 
-    def _counting(self) -> syntax_tree.ArithmeticForLoop:
+    def _parse_arithmetic_for(self) -> syntax_tree.ArithmeticForLoop:
         start = self.token.start + 2
         end = word_parser.find_arithmetic_end(self.text, start)
         pieces = self.text[start:end].split(";") if end is not None else []
         if end is None or len(pieces) != 3:
             raise self.make_syntax_error()
-        self._arithmetic(start, end)
+        self._parse_arithmetic(start, end)
         self._skip_separators()
         words = [word_parser.WordReader(piece, 0, self.parse).read_document() for piece in pieces]
-        return syntax_tree.ArithmeticForLoop(words[0], words[1], words[2], self._loop(), self._redirects())
+        return syntax_tree.ArithmeticForLoop(words[0], words[1], words[2], self._parse_loop(), self._parse_redirects())
 
     def _skip_separators(self) -> None:
         while self.token.word is None and self.token.text in (";", "\n"):
             self.advance()
 
-    def _for(self) -> syntax_tree.ForLoop | syntax_tree.ArithmeticForLoop:
+    def _parse_for(self) -> syntax_tree.ForLoop | syntax_tree.ArithmeticForLoop:
         self.advance()
         if self.token.word is None and self.text.startswith("((", self.token.start):
-            return self._counting()
+            return self._parse_arithmetic_for()
         name = self.advance().text
         words: list[syntax_tree.Word] | None = None
         self._skip_newlines()
@@ -433,14 +435,16 @@ class _Parser(ConditionParser):
                 words.append(self.token.word)
                 self.advance()
         self._skip_separators()
-        return syntax_tree.ForLoop(name, None if words is None else tuple(words), self._loop(), self._redirects())
+        return syntax_tree.ForLoop(
+            name, None if words is None else tuple(words), self._parse_loop(), self._parse_redirects()
+        )
 
-    def _while(self) -> syntax_tree.WhileLoop:
+    def _parse_while(self) -> syntax_tree.WhileLoop:
         until = self.advance().reserved == "until"
-        condition = self._body("do")
-        return syntax_tree.WhileLoop(condition, self._loop(), until, self._redirects())
+        condition = self._parse_body("do")
+        return syntax_tree.WhileLoop(condition, self._parse_loop(), until, self._parse_redirects())
 
-    def _case(self) -> syntax_tree.CaseCommand:
+    def _parse_case(self) -> syntax_tree.CaseCommand:
         self.advance()
         subject = self.advance().word
         if subject is None:
@@ -450,11 +454,11 @@ class _Parser(ConditionParser):
         self._skip_newlines()
         clauses = []
         while self.token.reserved != "esac":
-            clauses.append(self._clause())
+            clauses.append(self._parse_clause())
         self.advance()
-        return syntax_tree.CaseCommand(subject, tuple(clauses), self._redirects())
+        return syntax_tree.CaseCommand(subject, tuple(clauses), self._parse_redirects())
 
-    def _clause(self) -> tuple[tuple[syntax_tree.Word, ...], syntax_tree.CommandList]:
+    def _parse_clause(self) -> tuple[tuple[syntax_tree.Word, ...], syntax_tree.CommandList]:
         if self.token.text == "(" and self.token.word is None:
             self.advance()
         patterns: list[syntax_tree.Word] = []

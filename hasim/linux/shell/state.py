@@ -67,19 +67,19 @@ class CommandStreams:
     @property
     def out(self) -> Sink:
         """Standard output."""
-        return self.sinks.get(1, _nowhere)
+        return self.sinks.get(1, _discard_output)
 
     @property
     def err(self) -> Sink:
         """Standard error."""
-        return self.sinks.get(2, _nowhere)
+        return self.sinks.get(2, _discard_output)
 
     def with_sink(self, number: int, sink: Sink) -> CommandStreams:
         """Return a copy with one file descriptor replaced."""
         return CommandStreams(self.stdin, {**self.sinks, number: sink})
 
 
-def _nowhere(text: str) -> None:
+def _discard_output(text: str) -> None:
     """Discard output, as for a closed file descriptor."""
 
 

@@ -67,30 +67,30 @@ class WordReader:
         """Read the word at the current position, up to a character in ``ends``."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] not in ends:
-            parts += self._piece()
-        return _joined(parts)
+            parts += self._read_piece()
+        return _merge_literals(parts)
 
     def read_document(self) -> syntax_tree.Word:
         """Read the whole text as a here-document body, in which expansions apply and quotes are literal."""
-        return _joined(self._quoted_parts(None))
+        return _merge_literals(self._read_quoted_parts(None))
 
-    def _piece(self) -> list[syntax_tree.Part]:
+    def _read_piece(self) -> list[syntax_tree.Part]:
         char = self.text[self.place]
         if char == "'":
-            return [self._single()]
+            return [self._read_single_quoted()]
         if char == '"':
             self.place += 1
-            return self._quoted_parts('"') or [syntax_tree.LiteralText("", True)]
+            return self._read_quoted_parts('"') or [syntax_tree.LiteralText("", True)]
         if char == "\\":
             return self._escape()
         if char == "$":
-            return self._dollar(False)
+            return self._read_dollar(False)
         if char == "`":
-            return [self._backquotes(False)]
+            return [self._read_backquotes(False)]
         self.place += 1
         return [syntax_tree.LiteralText(char)]
 
-    def _single(self) -> syntax_tree.LiteralText:
+    def _read_single_quoted(self) -> syntax_tree.LiteralText:
         end = self.text.find("'", self.place + 1)
         if end < 0:
             raise make_unmatched_error("'")
@@ -102,7 +102,7 @@ class WordReader:
         self.place += 2
         return [] if following == "\n" else [syntax_tree.LiteralText(following or "\\", True)]
 
-    def _quoted_parts(self, quote: str | None) -> list[syntax_tree.Part]:
+    def _read_quoted_parts(self, quote: str | None) -> list[syntax_tree.Part]:
         """Read the text up to the closing double quote or, with ``quote`` None, all text as in a here-document."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text):
@@ -116,9 +116,9 @@ class WordReader:
                 if following != "\n":
                     parts.append(syntax_tree.LiteralText(following, True))
             elif char == "$":
-                parts += self._dollar(True)
+                parts += self._read_dollar(True)
             elif char == "`":
-                parts.append(self._backquotes(True))
+                parts.append(self._read_backquotes(True))
             else:
                 parts.append(syntax_tree.LiteralText(char, True))
                 self.place += 1
@@ -126,7 +126,7 @@ class WordReader:
             raise make_unmatched_error(quote)
         return parts
 
-    def _dollar(self, quoted: bool) -> list[syntax_tree.Part]:
+    def _read_dollar(self, quoted: bool) -> list[syntax_tree.Part]:
         start = self.place
         rest = self.text[start + 1 : start + 3]
         if rest.startswith("(("):
@@ -136,15 +136,15 @@ class WordReader:
                 self.place = end + 2
                 return [syntax_tree.ArithmeticExpansion(inner, quoted)]
         if rest.startswith("("):
-            return [self._substitution(quoted)]
+            return [self._read_substitution(quoted)]
         if rest.startswith("{"):
-            return [self._braced(quoted)]
+            return [self._read_braced(quoted)]
         if rest.startswith("'") and not quoted:
             self.place += 1
-            return [self._ansi()]
+            return [self._read_ansi_c_string()]
         if rest.startswith('"') and not quoted:
             self.place += 2
-            return self._quoted_parts('"')
+            return self._read_quoted_parts('"')
         name = _NAME.match(self.text, start + 1)
         if name is None:
             self.place += 1
@@ -152,11 +152,11 @@ class WordReader:
         self.place = name.end()
         return [syntax_tree.ParameterExpansion(name.group(), quoted)]
 
-    def _substitution(self, quoted: bool) -> syntax_tree.CommandSubstitution:
+    def _read_substitution(self, quoted: bool) -> syntax_tree.CommandSubstitution:
         body, self.place = self.parse(self.text, self.place + 2, True)
         return syntax_tree.CommandSubstitution(body, quoted)
 
-    def _backquotes(self, quoted: bool) -> syntax_tree.CommandSubstitution:
+    def _read_backquotes(self, quoted: bool) -> syntax_tree.CommandSubstitution:
         match = re.compile(r"(?:[^`\\]|\\.)*", re.DOTALL).match(self.text, self.place + 1)
         end = match.end() if match else self.place
         if end >= len(self.text):
@@ -165,7 +165,7 @@ class WordReader:
         self.place = end + 1
         return syntax_tree.CommandSubstitution(self.parse(body, 0, False)[0], quoted)
 
-    def _braced(self, quoted: bool) -> syntax_tree.ParameterExpansion:
+    def _read_braced(self, quoted: bool) -> syntax_tree.ParameterExpansion:
         start = self.place
         self.place += 2
         if indirect := _INDIRECT.match(self.text, self.place):
@@ -189,7 +189,7 @@ class WordReader:
         else:
             operator = next((o for o in _PARAMETER_OPERATORS if self.text.startswith(o, self.place)), "")
             self.place += len(operator)
-            argument = self._argument(quoted and operator[-1] in "-=+?") if operator else ()
+            argument = self._read_argument(quoted and operator[-1] in "-=+?") if operator else ()
         if not self.text.startswith("}", self.place):
             raise (
                 make_unmatched_error("}")
@@ -199,7 +199,7 @@ class WordReader:
         self.place += 1
         return syntax_tree.ParameterExpansion(name.group(), quoted, operator, argument, subscript)
 
-    def _argument(self, quoted: bool) -> syntax_tree.Word:
+    def _read_argument(self, quoted: bool) -> syntax_tree.Word:
         """Read the word after an operator; if it is ``quoted``, single quotes and most backslashes are literal."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] != "}":
@@ -207,10 +207,10 @@ class WordReader:
                 parts.append(syntax_tree.LiteralText(self.text[self.place], True))
                 self.place += 1
             else:
-                parts += self._piece()
-        return _joined(parts)
+                parts += self._read_piece()
+        return _merge_literals(parts)
 
-    def _ansi(self) -> syntax_tree.LiteralText:
+    def _read_ansi_c_string(self) -> syntax_tree.LiteralText:
         """Read ``$'...'``, with C's escapes."""
         text, self.place = "", self.place + 1
         while self.place < len(self.text) and self.text[self.place] != "'":
@@ -226,7 +226,7 @@ class WordReader:
         return syntax_tree.LiteralText(text, True)
 
 
-def _joined(parts: list[syntax_tree.Part]) -> syntax_tree.Word:
+def _merge_literals(parts: list[syntax_tree.Part]) -> syntax_tree.Word:
     """Return the parts as a word, with adjacent literals of the same quoting merged."""
     result: list[syntax_tree.Part] = []
     for part in parts:

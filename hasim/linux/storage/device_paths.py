@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import (
+    DEFAULT_SIZE_MIB,
     DISKS,
     DRBD_MEMBER,
-    EXTENT,
-    SHARED,
+    EXTENT_MIB,
+    SHARED_DISKS,
     SYSTEM,
     SYSTEM_PARTITION,
-    USUAL_SIZE,
     Volume,
     VolumeGroup,
     get_parent_disk,
@@ -62,8 +62,8 @@ def explain_missing_disk(machine: Machine, device: str) -> str:
     if not machine.os.name or not match or machine.files.exists(disk := match["disk"]):
         return ""
     return (
-        f"\nhasim: the simulated hardware has no {disk}. The data disks are {' and '.join(SHARED)} (shared) and"
-        f" /dev/sdd (local); use one of them, or give it this name on each node: ln -s {SHARED[-1]} {disk}"
+        f"\nhasim: the simulated hardware has no {disk}. The data disks are {' and '.join(SHARED_DISKS)} (shared) and"
+        f" /dev/sdd (local); use one of them, or give it this name on each node: ln -s {SHARED_DISKS[-1]} {disk}"
     )
 
 
@@ -134,9 +134,9 @@ def get_size(sim: MutableWorld, node: str, device: str) -> int:
     key = get_volume_key(sim, node, path)
     if key.startswith("lv:"):
         group, _, name = key[3:].rpartition("/")
-        return sim.storage.groups[group].volumes[name] * EXTENT
+        return sim.storage.groups[group].volumes[name] * EXTENT_MIB
     partition = sim.storage.list_partitions(node, get_parent_disk(path)).get(path)
-    return partition.size if partition else DISKS.get(path, USUAL_SIZE)
+    return partition.size if partition else DISKS.get(path, DEFAULT_SIZE_MIB)
 
 
 def is_system_group(group: VolumeGroup) -> bool:

@@ -14,22 +14,22 @@ from types import MappingProxyType
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.util.fast_replace import replace
 
-EXTENT = 4
+EXTENT_MIB = 4
 """The size of a physical extent in MiB, LVM's default; all sizes here are in MiB."""
 DISKS: Mapping[str, int] = MappingProxyType(
     {"/dev/sda": 65536, "/dev/sdb": 10240, "/dev/sdc": 10240, "/dev/sdd": 10240}
 )
-SHARED = ("/dev/sdb", "/dev/sdc")
+SHARED_DISKS = ("/dev/sdb", "/dev/sdc")
 """The disks that are attached to all machines."""
 SYSTEM = "/dev/sda"
-USUAL_SIZE = 10240
+DEFAULT_SIZE_MIB = 10240
 """The default size of a device."""
 SYSTEM_PARTITION = "/dev/sda2"
 """The partition with the root file system or the system volume group."""
 DRBD_MEMBER = "drbd-pv"
 """The prefix of the key of a physical volume on a DRBD device."""
 LVM_MEMBER = "LVM2_member"
-EMPTY: Mapping[str, FileEntry] = MappingProxyType({"": FileEntry(FileType.DIRECTORY, mode=0o755)})
+EMPTY_FILE_SYSTEM: Mapping[str, FileEntry] = MappingProxyType({"": FileEntry(FileType.DIRECTORY, mode=0o755)})
 """The contents of a new file system."""
 
 
@@ -78,7 +78,7 @@ class Volume:
     fstype: str = ""
     uuid: str = ""
     label: str = ""
-    files: Mapping[str, FileEntry] = field(default_factory=lambda: EMPTY)
+    files: Mapping[str, FileEntry] = field(default_factory=lambda: EMPTY_FILE_SYSTEM)
     options: Mapping[str, str] = field(default_factory=dict)
 
 
@@ -119,7 +119,7 @@ class VolumeGroup:
 
 def count_extents(size: int) -> int:
     """Return the number of extents on a physical volume of `size` MiB."""
-    return (size - 1) // EXTENT
+    return (size - 1) // EXTENT_MIB
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +152,7 @@ class DiskStorage:
     def is_shared(self, path: str) -> bool:
         """Return whether a disk or partition is attached to all machines."""
         disk = get_parent_disk(path)
-        return disk in SHARED and disk not in self.local
+        return disk in SHARED_DISKS and disk not in self.local
 
     def get_key(self, machine: str, path: str) -> str:
         """Return the key of a machine's disk or partition."""

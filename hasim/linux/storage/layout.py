@@ -16,7 +16,7 @@ from hasim.linux.storage.disks import (
     INITIAL_TABLES,
     LVM_MEMBER,
     PARTITIONS,
-    SHARED,
+    SHARED_DISKS,
     SYSTEM,
     SYSTEM_PARTITION,
     DiskStorage,
@@ -47,8 +47,8 @@ def _list_aliases(path: str) -> list[str]:
     names = [(f"/dev/vd{letter}", ""), (f"/dev/xvd{letter}", "")]
     names += [(f"/dev/nvme{index}n1", "p"), (f"/dev/nvme0n{index + 1}", "p")]
     names += [(f"{BY_ID}/scsi-3{serial}", "-part"), (f"{BY_ID}/wwn-0x{serial}", "-part")]
-    if disk in SHARED:
-        names += [(f"{MAPPER}mpath{'ab'[SHARED.index(disk)]}", separator) for separator in ("", "p", "-part")]
+    if disk in SHARED_DISKS:
+        names += [(f"{MAPPER}mpath{'ab'[SHARED_DISKS.index(disk)]}", separator) for separator in ("", "p", "-part")]
     return [f"{name}{separator}{number}" if number else name for name, separator in names]
 
 

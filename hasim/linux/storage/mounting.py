@@ -27,7 +27,7 @@ from hasim.linux.storage.device_paths import (
     read_volume,
     resolve_device,
 )
-from hasim.linux.storage.disks import EMPTY, LVM_MEMBER, MountedVolume, Volume
+from hasim.linux.storage.disks import EMPTY_FILE_SYSTEM, LVM_MEMBER, MountedVolume, Volume
 from hasim.linux.storage.drbd import open_device
 from hasim.linux.storage.nfs import find_export, find_server, is_serving, list_exports
 from hasim.util.fast_replace import replace
@@ -236,7 +236,9 @@ def _replace_tree(files: FileSystem, top: str, tree: Mapping[str, FileEntry]) ->
     """Return the file system with a directory tree replaced."""
     start = top.rstrip("/") + "/"
     kept = {path: entry for path, entry in files.entries.items() if path != top and not path.startswith(start)}
-    return FileSystem({**kept, **{top.rstrip("/") + path: entry for path, entry in (tree or EMPTY).items()}})
+    return FileSystem(
+        {**kept, **{top.rstrip("/") + path: entry for path, entry in (tree or EMPTY_FILE_SYSTEM).items()}}
+    )
 
 
 def propagate_changes(sim: MutableWorld, node: str, before: FileSystem) -> None:

@@ -168,7 +168,7 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)
-    sbd, device = options.sbd, None if options.dialect.has_early_daemons else conf.device
+    sbd, device = options.sbd, None if options.dialect.uses_legacy_daemon_names else conf.device
     if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
         raise CibError(
             f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "

@@ -83,7 +83,7 @@ class ToolSpec:
 
     def get_options(self, dialect: Dialect) -> tuple[Option, ...]:
         """Return the tool's options with the spellings of one dialect."""
-        if not dialect.has_early_options:
+        if not dialect.accepts_legacy_options:
             return self.options
         return tuple(replace(option, more=option.more + option.old) for option in self.options)
 
@@ -113,13 +113,15 @@ def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[
 
 def _list_release_options(name: str, dialect: Dialect) -> list[str]:
     """Return the real options that a tool has in this dialect but not in Pacemaker 2.1.5."""
-    table = _EARLY_OPTIONS if dialect.has_early_options else _LATER_OPTIONS if dialect.has_later_options else {}
+    table = (
+        _EARLY_OPTIONS if dialect.accepts_legacy_options else _LATER_OPTIONS if dialect.accepts_newer_options else {}
+    )
     return table.get(name, "").split()
 
 
 def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
     """Return whether an unambiguous prefix of a long option is accepted: getopt accepts it, GLib's parser does not."""
-    return context.dialect.has_early_options or tool.parser_style is ParserStyle.C
+    return context.dialect.accepts_legacy_options or tool.parser_style is ParserStyle.C
 
 
 def report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageError) -> int:

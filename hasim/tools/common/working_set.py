@@ -32,8 +32,8 @@ def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPoli
     Pacemaker 2.1.5 looks for fail counts without the operation in their names (`fail-count-<resource>`) if the feature
     set that the CIB names is below 3.0.13.
     """
-    policy = PACEMAKER_2_1 if dialect.reads_early_histories and not live else PACEMAKER_3_0
-    old_names = dialect.reads_plain_failcounts and cib.feature_set < _OPERATIONS_NAMED_SINCE
+    policy = PACEMAKER_2_1 if dialect.reads_legacy_histories and not live else PACEMAKER_3_0
+    old_names = dialect.reads_legacy_failcounts and cib.feature_set < _OPERATIONS_NAMED_SINCE
     return replace(policy, failures_name_operation=not old_names)
 
 
@@ -44,7 +44,7 @@ def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = Tru
     release would read it.
     """
     policy = make_unpack_policy(cib, dialect, live=live)
-    if dialect.reads_early_histories:
+    if dialect.reads_legacy_histories:
         cib = _upgrade_legacy_histories(cib)
     return unpack_cluster(cib, now, policy=policy)
 

@@ -211,7 +211,7 @@ def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
 
 
 def _serialize(context: ProgramContext, element: Element) -> str:
-    return write_xml(element, own_writer=context.dialect.writes_own_xml)
+    return write_xml(element, builtin_writer=context.dialect.uses_builtin_xml_writer)
 
 
 def _get_section(cib: Cib, scope: str) -> Element | None:
@@ -226,7 +226,7 @@ def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
 
 def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
     """Return the error for a refused request. On a live cluster, 2.1.5 also names the request."""
-    if context.dialect.has_early_messages:
+    if context.dialect.uses_legacy_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
         return _CibadminError(f"Call {call} failed (-6): {reason}", status)
     named = f" {call}" if context.cluster.live and context.dialect.shows_refused_requests else ""
@@ -336,7 +336,7 @@ def _store(context: ProgramContext, cib: Cib, call: str) -> None:
     if cib.root.get("validate-with") not in known or find_schema_violations(cib):
         if context.cluster.live and context.dialect.shows_refused_requests:
             context.out(write_xml(cib.root))  # Print the rejected CIB.
-        old = context.dialect.has_early_messages
+        old = context.dialect.uses_legacy_messages
         text = "Call failed" if old else _make_request_error(context, "", call).text.removesuffix(": ")
         raise _CibadminError(f"{text}: Update does not conform to the configured schema", 78)
     context.cluster.replace(cib, client="cibadmin", user=context.user)

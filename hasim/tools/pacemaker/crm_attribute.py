@@ -142,7 +142,7 @@ def _get_scope(parsed: ParsedArgs) -> str:
 
 
 def _report_missing(context: ProgramContext) -> int:
-    if context.dialect.has_early_messages:
+    if context.dialect.uses_legacy_messages:
         return context.fail("Error performing operation: No such device or address", 6)
     return context.fail("crm_attribute: Error performing operation: No such device or address", _MISSING)
 

@@ -45,7 +45,7 @@ def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
     patch = _compare(old, new, parsed)
     if patch is None:
         return 0
-    context.out(write_xml(patch, own_writer=True))
+    context.out(write_xml(patch, builtin_writer=True))
     return 1
 
 
@@ -77,7 +77,7 @@ def _patch(context: ProgramContext, old: Element, patch: Element) -> int:
     try:
         if wanted is not None and wanted != _get_version(old):
             raise PatchError("version")
-        context.out(write_xml(apply_patchset(old, patch), own_writer=True))
+        context.out(write_xml(apply_patchset(old, patch), builtin_writer=True))
     except PatchError:
         return context.fail("Could not apply patch: Application of update diff failed", 1)
     return 0

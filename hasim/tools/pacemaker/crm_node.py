@@ -37,7 +37,7 @@ def crm_node(context: ProgramContext, parsed: ParsedArgs) -> int:
     try:
         return _run(context, commands[-1], parsed)
     except NotConnectedError:
-        if context.dialect.has_early_messages:
+        if context.dialect.uses_legacy_messages:
             return context.fail("Could not connect to cluster", 1)
         return context.fail("error: Could not connect to controller: Connection refused", 102)
 

@@ -79,11 +79,11 @@ def _query(context: ProgramContext, command: str) -> int:
         return _report_missing_file(context, name)
     shadow = Cib.parse(context.files.read(path))
     if command == "display":
-        context.out(write_xml(shadow.root, own_writer=True))
+        context.out(write_xml(shadow.root, builtin_writer=True))
         return 0
     patch = create_patchset(context.cluster.query().root, shadow.root)
     if patch is not None:
-        context.out(write_xml(patch, own_writer=True))
+        context.out(write_xml(patch, builtin_writer=True))
     return 0 if patch is None else 1
 
 

@@ -102,14 +102,14 @@ def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
     if duplicates:
         verdict = "Errors found during check: config not valid"
         lines += [_format_line("is_op_dup", "error", text, dialect) for text in duplicates]
-        return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
+        return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
     to_delete = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
     if not to_delete:
         return lines, status
-    fencer = "pe_fence_node" if dialect.has_early_daemons else "schedule_fencing"
+    fencer = "pe_fence_node" if dialect.uses_legacy_daemon_names else "schedule_fencing"
     lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
     verdict = "Warnings found during check: config may not be valid"
-    return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
+    return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
 
 
 def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
@@ -127,7 +127,7 @@ def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
 
 
 def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
-    if dialect.has_early_messages:
+    if dialect.uses_legacy_messages:
         return f"{level:>8}: {function}:\t{text}"
     return f"({function}) \t{level}: {text}"
 

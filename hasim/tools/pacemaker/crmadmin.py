@@ -49,7 +49,7 @@ def crmadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _report_not_connected(context: ProgramContext, daemon: str) -> int:
-    if context.dialect.has_early_messages:
+    if context.dialect.uses_legacy_messages:
         return context.fail("Could not connect to CRMd: Transport endpoint is not connected", 1)
     context.err(f"error: Could not connect to {daemon}: Connection refused\n")
     return context.fail("error: Command failed: Connection refused", 102)
@@ -87,7 +87,7 @@ def _show_status(context: ProgramContext, parsed: ParsedArgs) -> int:
     parsed.content.append(Element("crmd", {"node_name": node, "state": state, "result": "ok"}))
     if "quiet" in parsed:
         context.out(f"{state}\n")
-    elif context.dialect.has_early_messages:
+    elif context.dialect.uses_legacy_messages:
         context.out(f"Status of crmd@{node}: {state} (ok)\n")
     else:
         context.out(f"Controller on {node} in state {state}: ok\n")

@@ -81,7 +81,7 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         issues.append(("main", "error", "CIB did not pass schema validation"))
     else:
         issues = list(_collect_issues(cib))
-    if dialect.has_early_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
+    if dialect.uses_legacy_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
         issues = [issue for issue in issues if issue[0] != "set_group_flag"]
     lines = [_format_line(*issue, dialect) for issue in issues]
     doubtful = any(
@@ -93,13 +93,13 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         last = "Warnings found during check: config may not be valid"
     else:
         return lines, 0
-    return [*lines, last if dialect.has_early_messages else f"crm_verify: {last}"], 78
+    return [*lines, last if dialect.uses_legacy_messages else f"crm_verify: {last}"], 78
 
 
 def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
     if not function:
         return text
-    if dialect.has_early_messages:
+    if dialect.uses_legacy_messages:
         return f"{level:>8}: {function}:\t{text}"
     return f"({function}) \t{level}: {text}"
 

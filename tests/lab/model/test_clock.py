@@ -97,7 +97,7 @@ def test_clock_does_not_advance_while_cell_runs(board: Board, wait: Wait, monkey
         wait(board, 60)
     assert board.session.time == 0
     wait(board, 0.5)
-    assert board.session.time == clock.MAX_TICK
+    assert board.session.time == clock.MAX_TICK_SECONDS
 
 
 def test_clock_pauses_after_inactivity(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -59,14 +59,14 @@ def test_filters_select_matching_events(
 def test_event_click_seeks_and_marks_later_events_undone(board: Board, panel: EventsPanel) -> None:
     every = list(iter_event_rows(board.session))
     first = next(each for each in every if each.record.kind == "fail-count")
-    panel._table.hear({"value": str(first.moment)})
+    panel._table.handle_message({"value": str(first.moment)})
     assert len(board.session.history) == first.moment
     view = board.session.view()
     assert view is not None
     assert view.failcounts == {"httpd": {"node1": 1}}
     assert shown(panel) == len(every)
     assert "(undone)" in panel._table.html
-    panel._table.hear({"value": str(every[-1].moment)})
+    panel._table.handle_message({"value": str(every[-1].moment)})
     assert "(undone)" not in panel._table.html
 
 

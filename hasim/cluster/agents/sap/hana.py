@@ -7,20 +7,19 @@ from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
+from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.agents.simple import StateFileAgent
 from hasim.cluster.daemons import attributes
 from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import can_reach_peer
 from hasim.linux.process import TERM, Process, kill, spawn
 
-QUICK, START, STOP, TAKEOVER = 300, 20_000, 8000, 12_000
-ARGUMENTS = 2
+CHECK_MS, START_MS, STOP_MS, TAKEOVER_MS = 300, 20_000, 8000, 12_000
 PROGRAM = "hdbnameserver"
 PRIMARY, SECONDARY, UNREGISTERED = "primary", "sync", "none"
 """Database replication modes. After a takeover, the former primary must be registered before it can replicate."""
 SCORES = {PRIMARY: "150", SECONDARY: "100", UNREGISTERED: "-9000"}
-CUT_OFF = "-INFINITY"
+DISCONNECTED_SCORE = "-INFINITY"
 """The promotion score of a secondary that is not receiving data from its primary."""
 
 
@@ -53,7 +52,7 @@ class HanaAgent(ResourceAgent):
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         missing = next((name for name in ("SID", "InstanceNumber") if not call.parameters.get(name)), None)
-        return ActionResult(ARGUMENTS, f"Please set parameter {missing}", QUICK) if missing else None
+        return ActionResult(INVALID_ARGUMENTS, f"Please set parameter {missing}", CHECK_MS) if missing else None
 
     def _publish(self, call: AgentCall, name: str, value: str | None) -> None:
         system = call.parameters["SID"].lower()
@@ -77,9 +76,9 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
         """Update the attributes."""
         lacking = self._validate(call)
         if lacking or not self._is_up(call):
-            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
+            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
         self._publish_roles(call)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start publishing the attributes."""
@@ -87,12 +86,12 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
         if not lacking:
             self._set(call, True)
             self._publish_roles(call)
-        return lacking or ActionResult(OK, after=QUICK)
+        return lacking or ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop publishing the attributes."""
         self._set(call, False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
 
 @register_agent("ocf:suse:SAPHana", "ocf:heartbeat:SAPHana")
@@ -130,7 +129,7 @@ class SapHana(HanaAgent):
         synced = mode == PRIMARY or (mode == SECONDARY and self._is_in_sync(call))
         state = "PRIM" if mode == PRIMARY else "SOK" if synced else "SFAIL"
         self._publish(call, "sync_state", state)
-        score = SCORES[mode] if synced or mode == UNREGISTERED else CUT_OFF
+        score = SCORES[mode] if synced or mode == UNREGISTERED else DISCONNECTED_SCORE
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)
 
     def _is_in_sync(self, call: AgentCall) -> bool:
@@ -153,10 +152,10 @@ class SapHana(HanaAgent):
         """Report the state and role of the database, and update the promotion score."""
         lacking = self._validate(call)
         if lacking or not self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
+            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not call.probe:
             self._update_status(call)
-        return ActionResult(PROMOTED if self.is_promoted(call.machine, call.parameters) else OK, after=QUICK)
+        return ActionResult(PROMOTED if self.is_promoted(call.machine, call.parameters) else OK, after=CHECK_MS)
 
     def _set_mode(self, call: AgentCall, mode: str) -> None:
         path = get_mode_path(call.parameters["SID"])
@@ -166,13 +165,13 @@ class SapHana(HanaAgent):
         """Start the database, first registering a former primary if AUTOMATED_REGISTER allows it."""
         lacking = self._validate(call)
         if lacking or self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         replaced = self._mode(call) in (PRIMARY, UNREGISTERED) and self._find_primary(call) != ""
         if replaced:
             self._set_mode(call, SECONDARY if is_true(call.parameters.get("AUTOMATED_REGISTER")) else UNREGISTERED)
         self._launch(call, primary=False)
         self._update_status(call)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _launch(self, call: AgentCall, *, primary: bool) -> None:
         system = call.parameters["SID"]
@@ -194,30 +193,30 @@ class SapHana(HanaAgent):
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the database, performing a takeover if it is the secondary."""
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if self._mode(call) == UNREGISTERED:
-            return ActionResult(ERROR, after=QUICK)
+            return ActionResult(ERROR, after=CHECK_MS)
         taken = self._mode(call) != PRIMARY
         self._set_mode(call, PRIMARY)
         self._terminate(call)
         self._launch(call, primary=True)
         self._update_status(call)
-        return ActionResult(OK, after=TAKEOVER if taken else QUICK)
+        return ActionResult(OK, after=TAKEOVER_MS if taken else CHECK_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the database."""
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         self._terminate(call)
         self._launch(call, primary=False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the database."""
         running = self.is_running(call.machine, call.parameters)
         self._terminate(call)
-        return ActionResult(OK, after=STOP if running else QUICK)
+        return ActionResult(OK, after=STOP_MS if running else CHECK_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)

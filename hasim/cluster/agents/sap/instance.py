@@ -8,14 +8,12 @@ from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_RUNNING, OK
 from hasim.cluster.daemons import attributes
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, Process, kill, spawn
 
-QUICK, START, STOP = 250, 6000, 4000
-ARGUMENTS = 2
-"""The exit status for a malformed parameter."""
+CHECK_MS, START_MS, STOP_MS = 250, 6000, 4000
 PROFILE = re.compile(r"([A-Z][A-Z0-9]{2})_([A-Z]\w*\d\d)_([A-Za-z][\w-]*)")
 """The name of an instance profile, consisting of the system ID, the numbered instance, and the virtual host name."""
 
@@ -45,12 +43,12 @@ class SapAgent(ResourceAgent):
         name = call.parameters.get("InstanceName", "")
         if PROFILE.fullmatch(name):
             return None
-        return ActionResult(ARGUMENTS, f"'{name}' is not the name of an instance profile", QUICK)
+        return ActionResult(INVALID_ARGUMENTS, f"'{name}' is not the name of an instance profile", CHECK_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the process is running."""
         up = self.is_running(call.machine, call.parameters)
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process."""
@@ -61,7 +59,7 @@ class SapAgent(ResourceAgent):
             profile = call.parameters.get("START_PROFILE") or f"/usr/sap/{system}/SYS/profile/{name}"
             user = f"{system.lower()}adm"
             spawn(call.sim, call.node, self.program, f"{self.program} pf={profile}", user=user, data={"instance": name})
-        return lacking or ActionResult(OK, after=START)
+        return lacking or ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the process."""
@@ -70,7 +68,7 @@ class SapAgent(ResourceAgent):
         if process is not None and not lacking:
             kill(call.sim, call.node, process.pid, TERM)
         left = self.is_running(call.machine, call.parameters)
-        return lacking or ActionResult(ERROR if left else OK, after=STOP if process else QUICK)
+        return lacking or ActionResult(ERROR if left else OK, after=STOP_MS if process else CHECK_MS)
 
 
 @register_agent("ocf:heartbeat:SAPInstance")

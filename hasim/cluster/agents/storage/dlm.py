@@ -13,7 +13,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
 from hasim.linux.storage.lvm import get_locks, read_setting, write_setting
 
-QUICK, START, STOP = 80, 1100, 1100
+CHECK_MS, START_MS, STOP_MS = 80, 1100, 1100
 DLM, LOCKD = "dlm_controld", "lvmlockd"
 
 
@@ -31,21 +31,21 @@ class Controld(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the daemon is running."""
-        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon. Fails if fencing is disabled."""
         if self.is_running(call.machine, call.parameters):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._is_fencing_enabled(call):
-            return ActionResult(NOT_CONFIGURED, after=QUICK)
+            return ActionResult(NOT_CONFIGURED, after=CHECK_MS)
         daemon = call.parameters.get("daemon") or DLM
         if call.machine.find_file(f"/usr/sbin/{daemon}") is None:
-            return ActionResult(NOT_RUNNING, after=START)
+            return ActionResult(NOT_RUNNING, after=START_MS)
         corosync = call.sim.stacks[call.node].corosync
         data = {"cluster": corosync.conf.cluster_name} if corosync else {}
         spawn(call.sim, call.node, daemon, f"{daemon} {call.parameters.get('args') or '-s 0'}", data=data)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _is_fencing_enabled(self, call: AgentCall) -> bool:
         return is_true(get_cluster_option(call.sim, call.node, "stonith-enabled", "true"))
@@ -53,7 +53,7 @@ class Controld(ResourceAgent):
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         shared = any(
             name == call.node and attachment.fstype == "gfs2"
             for (name, _), attachment in call.sim.storage.attached.items()
@@ -62,7 +62,7 @@ class Controld(ResourceAgent):
             return ActionPending("locks", 1000)
         for pid in find_pids(call.sim, call.node, call.parameters.get("daemon") or DLM):
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)
 
 
 @register_agent("ocf:heartbeat:lvmlockd")
@@ -82,13 +82,15 @@ class Lvmlockd(ResourceAgent):
             (name for name in (LOCKD, "dlm_tool") if call.machine.find_file(f"/usr/sbin/{name}") is None), None
         )
         return (
-            ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", QUICK) if missing else None
+            ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", CHECK_MS)
+            if missing
+            else None
         )
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the daemon is running."""
         up = self.is_running(call.machine, call.parameters)
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Set use_lvmlockd and start the daemon, which requires a running lock manager."""
@@ -97,10 +99,10 @@ class Lvmlockd(ResourceAgent):
             return lacking
         self._enable(call)
         if not find_pids(call.sim, call.node, DLM):
-            return ActionResult(NOT_CONFIGURED, "DLM is not running. Is it configured?", QUICK)
+            return ActionResult(NOT_CONFIGURED, "DLM is not running. Is it configured?", CHECK_MS)
         if not self.is_running(call.machine, call.parameters):
             spawn(call.sim, call.node, LOCKD, f"{LOCKD} -p /run/lvmlockd.pid -A 1 -g dlm")
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def _enable(self, call: AgentCall) -> None:
         if read_setting(call.machine, "use_lvmlockd", "0") != "1":
@@ -110,9 +112,9 @@ class Lvmlockd(ResourceAgent):
         """Stop the daemon. Fails while a volume in a shared volume group is active."""
         lacking = self._validate(call)
         if lacking or not self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         if any("=" in lock for lock in get_locks(call.machine)):
-            return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP)
+            return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP_MS)
         for pid in find_pids(call.sim, call.node, LOCKD):
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.linux.machine import Machine
 from hasim.linux.process import find_pids
 from hasim.linux.storage import lvm
@@ -14,9 +14,7 @@ from hasim.linux.storage.device_paths import can_reach, get_mapper_path, list_re
 from hasim.linux.storage.disks import VolumeGroup
 from hasim.util.fast_replace import replace
 
-QUICK, START, STOP = 120, 450, 300
-ARGUMENTS = 2
-"""The exit status for a machine configuration that is inconsistent with the parameters."""
+CHECK_MS, START_MS, STOP_MS = 120, 450, 300
 
 
 def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
@@ -51,10 +49,10 @@ class LvmActivate(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check for active volumes. At depth 10, also read from a volume, which fails without a path to the disk."""
         if not self._is_active(call):
-            return ActionResult(NOT_RUNNING if call.probe else ERROR, after=QUICK)
+            return ActionResult(NOT_RUNNING if call.probe else ERROR, after=CHECK_MS)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if level not in ("0", "10"):
-            return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", CHECK_MS)
         group = next(
             (
                 candidate
@@ -64,15 +62,15 @@ class LvmActivate(ResourceAgent):
             None,
         )
         lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
-        return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
+        return ActionResult(ERROR if level == "10" and lost else OK, after=CHECK_MS)
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Return an error if the parameters are invalid."""
         mode = call.parameters.get("activation_mode") or "exclusive"
         if not call.parameters.get("vgname"):
-            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
+            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", CHECK_MS)
         if mode not in ("shared", "exclusive"):
-            return ActionResult(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", CHECK_MS)
         return None
 
     def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
@@ -81,15 +79,15 @@ class LvmActivate(ResourceAgent):
         try:
             group = lvm.get_group(call.sim, call.node, name, others=True)
         except lvm.LvmError:
-            return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", QUICK)
+            return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", CHECK_MS)
         if wanted != "tagging" and wanted != self._mode(group):
             text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
-            return ActionResult(NOT_CONFIGURED, text, QUICK)
+            return ActionResult(NOT_CONFIGURED, text, CHECK_MS)
         if not group.volumes:
-            return ActionResult(NOT_CONFIGURED, f"Volume group [{name}] doesn't contain any logical volume!", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Volume group [{name}] doesn't contain any logical volume!", CHECK_MS)
         volume = call.parameters.get("lvname")
         if volume and volume not in group.volumes:
-            return ActionResult(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", CHECK_MS)
         return self._check_setup(call, group) or group
 
     def _mode(self, group: VolumeGroup) -> str:
@@ -99,14 +97,16 @@ class LvmActivate(ResourceAgent):
         """Return an error if lvm.conf or the daemons do not match the access mode."""
         mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
         if mode == "system_id" and not lvm.get_system_id(machine):
-            return ActionResult(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
+            return ActionResult(INVALID_ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", CHECK_MS)
         if mode == "lvmlockd" and lvm.read_setting(machine, "use_lvmlockd", "0") != "1":
             real = lvm.read_setting(machine, "use_lvmlockd", "0")
-            return ActionResult(ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", QUICK)
+            return ActionResult(
+                INVALID_ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", CHECK_MS
+            )
         if mode == "lvmlockd" and not find_pids(call.sim, call.node, "lvmlockd"):
-            return ActionResult(ERROR, "lvmlockd daemon is not running!", QUICK)
+            return ActionResult(ERROR, "lvmlockd daemon is not running!", CHECK_MS)
         if mode == "tagging" and (text := check_volume_list(machine, group, call.parameters.get("tag") or "pacemaker")):
-            return ActionResult(ARGUMENTS, text, QUICK)
+            return ActionResult(INVALID_ARGUMENTS, text, CHECK_MS)
         return None
 
     def start(self, call: AgentCall) -> ActionOutcome:
@@ -115,7 +115,7 @@ class LvmActivate(ResourceAgent):
         if isinstance(group, ActionResult):
             return group
         if self._is_active(call):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         group = self._claim_group(call, group)
         shared = call.parameters.get("activation_mode") == "shared"
         named = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
@@ -123,8 +123,8 @@ class LvmActivate(ResourceAgent):
             for volume in self._volumes(call, group):
                 lvm.activate(call.sim, call.node, group, volume, shared=shared)
         except lvm.LvmError:
-            return ActionResult(ERROR, f"{named}: failed to activate.", START)
-        return ActionResult(OK, after=START)
+            return ActionResult(ERROR, f"{named}: failed to activate.", START_MS)
+        return ActionResult(OK, after=START_MS)
 
     def _volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
         return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
@@ -149,21 +149,21 @@ class LvmActivate(ResourceAgent):
         if misread:
             return misread
         if not self._is_active(call):
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         name = call.parameters["vgname"]
         group = next(
             (candidate for candidate in list_reachable_groups(call.sim, call.node) if candidate.name == name), None
         )
         named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
         if group is None or lvm.is_foreign(call.machine, group):
-            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP_MS)
         try:
             for volume in self._volumes(call, group):
                 lvm.deactivate(call.sim, call.node, group, volume)
         except lvm.LvmError:
-            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP_MS)
         self._release_group(call, group)
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)
 
     def _release_group(self, call: AgentCall, group: VolumeGroup) -> None:
         if call.parameters.get("vg_access_mode") == "tagging":
@@ -175,4 +175,4 @@ class LvmActivate(ResourceAgent):
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Run the same checks as the start action."""
         result = self._validate(call) or self._group(call)
-        return result if isinstance(result, ActionResult) else ActionResult(OK, after=QUICK)
+        return result if isinstance(result, ActionResult) else ActionResult(OK, after=CHECK_MS)

@@ -8,7 +8,7 @@ from typing import ClassVar
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
-from hasim.cluster.agents.storage.lvm_activate import QUICK, START, STOP, check_volume_list
+from hasim.cluster.agents.storage.lvm_activate import CHECK_MS, START_MS, STOP_MS, check_volume_list
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
 from hasim.linux.storage import lvm
@@ -54,38 +54,38 @@ class Lvm(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the group is active and, if it is exclusive, has the cluster's tag."""
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         group = self._find_group(call)
         if group and (tag := self._get_tag(call, group)) and tag not in group.tags:
-            return ActionResult(ERROR, f'WARNING: {group.name} is active without the cluster tag, "{tag}"', QUICK)
-        return ActionResult(OK, after=QUICK)
+            return ActionResult(ERROR, f'WARNING: {group.name} is active without the cluster tag, "{tag}"', CHECK_MS)
+        return ActionResult(OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Tag the group if it is exclusive, and activate its volumes."""
         name, group = call.parameters.get("volgrpname"), self._find_group(call)
         if not name:
-            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
+            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", CHECK_MS)
         if group is None or lvm.is_foreign(call.machine, group):
-            return ActionResult(ERROR, f"Volume group [{name}] does not exist or contains error!", QUICK)
+            return ActionResult(ERROR, f"Volume group [{name}] does not exist or contains error!", CHECK_MS)
         if tag := self._get_tag(call, group):
             if problem := check_volume_list(call.machine, group, tag):
-                return ActionResult(ERROR, problem, QUICK)
+                return ActionResult(ERROR, problem, CHECK_MS)
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset({tag})))
         for volume in () if group.lock_type else group.volumes:
             if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
                 lvm.activate(call.sim, call.node, group, volume)
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(ERROR, f"LVM: {name} did not activate correctly", START)
-        return ActionResult(OK, after=START)
+            return ActionResult(ERROR, f"LVM: {name} did not activate correctly", START_MS)
+        return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Deactivate the volumes and remove the tag; fails if a volume is in use."""
         group = self._find_group(call)
         if group and not _deactivate(call, group):
-            return ActionResult(ERROR, f"LVM: {group.name} did not stop correctly", STOP)
+            return ActionResult(ERROR, f"LVM: {group.name} did not stop correctly", STOP_MS)
         if group and self._get_tag(call, group):
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset()))
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)
 
 
 @register_agent("ocf:heartbeat:clvm")
@@ -105,23 +105,23 @@ class Clvm(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the daemon is running."""
-        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon, which needs the lock manager, and activate the clustered groups."""
         if not find_pids(call.sim, call.node, "dlm_controld"):
-            return ActionResult(ERROR, after=START)
+            return ActionResult(ERROR, after=START_MS)
         if not self.is_running(call.machine, call.parameters):
             spawn(call.sim, call.node, CLVMD, f"/usr/sbin/{CLVMD}")
         for group in self._list_groups(call) if is_true(call.parameters.get("activate_vgs", "true")) else ():
             for volume in group.volumes:
                 lvm.activate(call.sim, call.node, group, volume)
-        return ActionResult(OK, after=START)
+        return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Deactivate the clustered groups and stop the daemon; fails if a volume is in use."""
         if not all(_deactivate(call, group) for group in self._list_groups(call)):
-            return ActionResult(ERROR, after=STOP)
+            return ActionResult(ERROR, after=STOP_MS)
         for pid in find_pids(call.sim, call.node, CLVMD):
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(OK, after=STOP)
+        return ActionResult(OK, after=STOP_MS)

@@ -15,10 +15,10 @@ from hasim.linux.services import systemd
 from hasim.linux.storage.mount_table import MountEntry, add_mount, find_mount, remove_mount
 from hasim.linux.storage.nfs import SERVER, NfsExport, export, is_serving, list_exports, set_exports, unexport
 
-QUICK, LOOK = 80, 400
-INFO = "/var/lib/nfs"
+CHECK_MS, POLL_INTERVAL_MS = 80, 400
+STATE_DIRECTORY = "/var/lib/nfs"
 """The NFS server's state directory, on which the agent mounts a directory from the shared file system."""
-HELPERS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
+HELPER_UNITS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
 
 
 @register_agent("ocf:heartbeat:nfsserver")
@@ -38,42 +38,42 @@ class NfsServer(ResourceAgent):
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         if systemd.get_unit_file(call.machine, SERVER) is None:
-            return ActionResult(NOT_INSTALLED, "No init script or systemd unit file detected for nfs server", QUICK)
+            return ActionResult(NOT_INSTALLED, "No init script or systemd unit file detected for nfs server", CHECK_MS)
         if call.parameters.get("nfs_shared_infodir") and "CRM_meta_clone" in call.request.meta:
             text = "This RA does not support clone mode when a shared info directory is in use."
-            return ActionResult(NOT_CONFIGURED, text, QUICK)
+            return ActionResult(NOT_CONFIGURED, text, CHECK_MS)
         return None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the server and the lock daemon."""
         lacking = self._validate(call)
         if lacking or not is_serving(call.machine):
-            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
-        if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(HELPERS[0]):
-            return ActionResult(ERROR, "rpc-statd is not running", QUICK)
-        return ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
+        if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(HELPER_UNITS[0]):
+            return ActionResult(ERROR, "rpc-statd is not running", CHECK_MS)
+        return ActionResult(OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the shared state directory and start the units. Fails if the directory cannot be created."""
         lacking = self._validate(call)
         if lacking or (is_serving(call.machine) and not call.phase):
-            return lacking or ActionResult(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=CHECK_MS)
         if not call.phase:
             self._bind(call)
             set_exports(call.sim, call.node, [])
-            for unit in ("rpcbind.service", *HELPERS, SERVER):
+            for unit in ("rpcbind.service", *HELPER_UNITS, SERVER):
                 systemd.start(call.sim, call.node, unit)
-            return ActionPending("look", LOOK)
+            return ActionPending("look", POLL_INTERVAL_MS)
         if systemd.get_state(call.machine, SERVER).active == "failed":
-            return ActionResult(ERROR, "Failed to start NFS server", QUICK)
-        return ActionResult(OK, after=QUICK) if is_serving(call.machine) else ActionPending("look", LOOK)
+            return ActionResult(ERROR, "Failed to start NFS server", CHECK_MS)
+        return ActionResult(OK, after=CHECK_MS) if is_serving(call.machine) else ActionPending("look", POLL_INTERVAL_MS)
 
     def _bind(self, call: AgentCall) -> None:
         folder = call.parameters.get("nfs_shared_infodir", "").rstrip("/")
-        if folder and find_mount(call.machine, INFO) is None:
+        if folder and find_mount(call.machine, STATE_DIRECTORY) is None:
             machine = call.machine.with_file(f"{folder}/rmtab", "", now=call.sim.now)
             machine = machine.with_file(f"{folder}/v4recovery/.keep", "", now=call.sim.now)
-            call.set_machine(add_mount(machine, MountEntry(folder, INFO, "none", "rw,bind"), call.sim.now))
+            call.set_machine(add_mount(machine, MountEntry(folder, STATE_DIRECTORY, "none", "rw,bind"), call.sim.now))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the units and unmount the shared state directory."""
@@ -81,16 +81,16 @@ class NfsServer(ResourceAgent):
         if lacking:
             return lacking
         if not call.phase:
-            for unit in (SERVER, *HELPERS):
+            for unit in (SERVER, *HELPER_UNITS):
                 if call.machine.is_active(unit):
                     systemd.stop(call.sim, call.node, unit)
-            return ActionPending("look", LOOK)
+            return ActionPending("look", POLL_INTERVAL_MS)
         if is_serving(call.machine):
-            return ActionPending("look", LOOK)
-        bound = find_mount(call.machine, INFO)
+            return ActionPending("look", POLL_INTERVAL_MS)
+        bound = find_mount(call.machine, STATE_DIRECTORY)
         if bound is not None:
             call.set_machine(remove_mount(call.machine, bound, call.sim.now))
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
 
 @register_agent("ocf:heartbeat:exportfs")
@@ -116,12 +116,12 @@ class Exportfs(StateFileAgent):
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Run the checks that precede any action; a directory may be missing where it is not exported."""
         if missing := [name for name in ("directory", "fsid", "clientspec") if name not in call.parameters]:
-            return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", CHECK_MS)
         missing = [
             directory for directory in self._directories(call.parameters) if not call.machine.files.is_dir(directory)
         ]
         if missing and call.request.operation not in ("stop", "monitor"):
-            return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", CHECK_MS)
         if call.machine.find_file("/usr/sbin/exportfs") is None:
             return self._invalid(call, NOT_INSTALLED, "exportfs: required binary not installed")
         if missing:
@@ -130,15 +130,15 @@ class Exportfs(StateFileAgent):
 
     def _invalid(self, call: AgentCall, rc: int, reason: str) -> ActionResult:
         if call.request.operation == "stop":
-            return ActionResult(OK, after=QUICK)
+            return ActionResult(OK, after=CHECK_MS)
         if call.request.operation == "monitor":
-            return ActionResult(NOT_RUNNING, after=QUICK) if call.probe else ActionResult(ERROR, reason, QUICK)
-        return ActionResult(rc, reason, QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS) if call.probe else ActionResult(ERROR, reason, CHECK_MS)
+        return ActionResult(rc, reason, CHECK_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the directories are exported."""
         up = self._is_up(call) and self.is_running(call.machine, call.parameters)
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Export the directories, each with a distinct fsid."""
@@ -156,7 +156,7 @@ class Exportfs(StateFileAgent):
             options = ",".join((*words, f"fsid={fsid}"))
             export(call.sim, call.node, NfsExport(directory, call.parameters["clientspec"], options))
         self._set(call, True)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the exports, optionally waiting for the clients' leases to expire."""
@@ -168,7 +168,7 @@ class Exportfs(StateFileAgent):
         for directory in self._directories(call.parameters):
             unexport(call.sim, call.node, directory, call.parameters["clientspec"])
         self._set(call, False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
 
 @register_agent("ocf:heartbeat:nfsnotify")
@@ -181,26 +181,30 @@ class Nfsnotify(StateFileAgent):
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the clients were notified and the lock daemon is still running."""
-        return super().is_running(machine, parameters) and machine.is_active(HELPERS[0])
+        return super().is_running(machine, parameters) and machine.is_active(HELPER_UNITS[0])
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Fail if the lock daemon has restarted since the clients were notified."""
         if not self._is_up(call):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         text = "rpc.statd is no longer running, sm-notify needs to re-notify clients"
-        return ActionResult(OK, after=QUICK) if call.machine.is_active(HELPERS[0]) else ActionResult(ERROR, text, QUICK)
+        return (
+            ActionResult(OK, after=CHECK_MS)
+            if call.machine.is_active(HELPER_UNITS[0])
+            else ActionResult(ERROR, text, CHECK_MS)
+        )
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Notify the clients. Requires a running lock daemon."""
-        if not call.machine.is_active(HELPERS[0]):
-            return ActionResult(NOT_RUNNING, after=QUICK)
+        if not call.machine.is_active(HELPER_UNITS[0]):
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not self._is_up(call):
             source = call.parameters.get("source_host") or "the default address"
             syslog(call.sim, call.node, "sm-notify", f"clients are notified with the source {source}")
             self._set(call, True)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file."""
         self._set(call, False)
-        return ActionResult(OK, after=QUICK)
+        return ActionResult(OK, after=CHECK_MS)

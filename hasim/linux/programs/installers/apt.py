@@ -14,7 +14,7 @@ from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, 
 _FAILURE = 100
 _READING = "Reading package lists... Done\nBuilding dependency tree... Done\nReading state information... Done\n"
 _LONG = ("yes", "assume-yes", "purge", "installed", "upgradable")
-_IDLE = (
+_IGNORED_OPTIONS = (
     "q quiet f fix-broken m fix-missing o= t= V no-install-recommends install-recommends no-install-suggests"
     " allow-unauthenticated allow-downgrades force-yes reinstall autoremove"
 )
@@ -26,7 +26,9 @@ _UNSIMULATED_VERBS = """
 @command("apt", "apt-get", "apt-cache")
 def apt(context: MachineContext, arguments: list[str]) -> int:
     """apt [-y] install|remove|purge|update|upgrade|search|list|show|policy ..."""
-    parsed = getopt("apt", arguments, "y", _LONG, idle=_IDLE, refused="s simulate dry-run d", status=_FAILURE)
+    parsed = getopt(
+        "apt", arguments, "y", _LONG, ignored=_IGNORED_OPTIONS, refused="s simulate dry-run d", status=_FAILURE
+    )
     verb, *names = parsed.operands or ["help"]
     if verb in _UNSIMULATED_VERBS.split():
         raise Unsupported(f"apt {verb}")

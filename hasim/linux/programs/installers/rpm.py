@@ -37,7 +37,7 @@ def rpm(context: MachineContext, arguments: list[str]) -> int:
         arguments,
         "qalicfUFehpRE:",
         _LONG,
-        idle="v verbose nosignature replacepkgs",
+        ignored="v verbose nosignature replacepkgs",
         refused="V qf= queryformat=",
     )
     if "import" in parsed:

@@ -15,7 +15,7 @@ from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, 
 
 _RULE = "=" * 80
 _LONG = ("assumeyes", "assumeno", "enablerepo=", "disablerepo=", "exclude=", "installed", "available")
-_IDLE = (
+_IGNORED_OPTIONS = (
     "C d= e= q quiet v verbose nogpgcheck best nobest allowerasing skip-broken refresh setopt= releasever= repo="
     " disableexcludes= showduplicates noplugins security all enabled"
 )
@@ -67,7 +67,9 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
         return context.report_no_effect(f"dnf {verb}")
     if verb == "repoquery":
         return run_repoquery(context, [word for word in arguments if word != verb])
-    parsed = getopt("yum", arguments, "yx:", _LONG, idle=_IDLE, refused="version disableexcludes= downloadonly")
+    parsed = getopt(
+        "yum", arguments, "yx:", _LONG, ignored=_IGNORED_OPTIONS, refused="version disableexcludes= downloadonly"
+    )
     verb, *names = parsed.operands or ["help"]
     if verb == "module":
         verb, *names = (name.partition(":")[0] for name in names)
@@ -91,7 +93,7 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
 def run_repoquery(context: MachineContext, arguments: list[str]) -> int:
     """repoquery [--installed] [--requires|--list|--whatrequires|--whatprovides] [NAME...]"""
     long = ("requires", "list", "whatrequires", "whatprovides", "installed")
-    parsed = getopt("repoquery", arguments, "Rl", long, idle="a all q quiet resolve")
+    parsed = getopt("repoquery", arguments, "Rl", long, ignored="a all q quiet resolve")
     known = transaction.list_installed(context) if "installed" in parsed else transaction.list_offered(context)
     if "whatrequires" in parsed:
         found = [p for p in transaction.filter_packages(known, ()) if set(p.requires) & set(parsed.operands)]

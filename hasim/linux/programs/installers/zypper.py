@@ -14,7 +14,7 @@ from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, 
 _NOT_FOUND = 104
 _READING = "Loading repository data...\nReading installed packages...\n"
 _PATTERN_PREFIX = "patterns-ha-"
-_IDLE = (
+_IGNORED_OPTIONS = (
     "q quiet v verbose l auto-agree-with-licenses f force force-resolution no-recommends recommends no-gpg-checks"
     " gpg-auto-import-keys no-refresh allow-unsigned-rpm s details u clean-deps r= repo= from="
 )
@@ -36,7 +36,7 @@ def zypper(context: MachineContext, arguments: list[str]) -> int:
     if verb in _REPOSITORY_VERBS.split():
         return context.report_no_effect(f"zypper {verb}")
     long = ("non-interactive", "no-confirm", "type=", "installed-only")
-    parsed = getopt("zypper", arguments, "nyt:i", long, idle=_IDLE, refused="D dry-run", status=2)
+    parsed = getopt("zypper", arguments, "nyt:i", long, ignored=_IGNORED_OPTIONS, refused="D dry-run", status=2)
     verb, *names = parsed.operands or ["help"]
     if verb in _UNSIMULATED_VERBS.split():
         raise Unsupported(f"zypper {verb}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib import Unsupported
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import UnixProgram, command, getopt
-from hasim.linux.storage.disks import SHARED
+from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.linux.storage.iscsi import SESSIONS
 from hasim.linux.storage.lvm import get_locks, read_setting, write_setting
 
@@ -17,7 +17,7 @@ _NO_OBJECTS = 21
 @command("lvmconfig")
 def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
     """lvmconfig SECTION/NAME...: print settings of lvm.conf."""
-    for path in getopt("lvmconfig", arguments, "", idle="type= typeconfig=", status=3).operands:
+    for path in getopt("lvmconfig", arguments, "", ignored="type= typeconfig=", status=3).operands:
         name = path.rpartition("/")[2]
         value = read_setting(context.machine, name)
         if not value:
@@ -31,7 +31,7 @@ def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
 def lvmconf(context: MachineContext, arguments: list[str]) -> int:
     """lvmconf --enable-halvm|--enable-cluster|--disable-halvm|--disable-cluster: set the locking type in lvm.conf."""
     modes = ("enable-halvm", "enable-cluster", "disable-halvm", "disable-cluster")
-    parsed = getopt("lvmconf", arguments, "", modes, idle="services startstopservices mirrorservice")
+    parsed = getopt("lvmconf", arguments, "", modes, ignored="services startstopservices mirrorservice")
     if not parsed.has(*modes):
         return context.fail("usage: lvmconf <command>")
     settings = {
@@ -48,7 +48,7 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
     """iscsiadm -m discovery|node|session: accept any portal and target; the shared disks are attached anyway."""
     long = ("mode=", "portal=", "targetname=", "login")
     idle = "t= type= o= op= n= name= v= value= P= print= I= interface= D discover R rescan"
-    parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, idle=idle, refused="u U= logout")
+    parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, ignored=idle, refused="u U= logout")
     mode, files = parsed.get("m") or parsed.get("mode"), context.tree
     if mode not in ("discovery", "discoverydb", "node", "session"):
         raise Unsupported(f"iscsiadm -m {mode}")
@@ -69,7 +69,7 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
     elif not parsed.has("n", "name"):
         context.out(f"{portal},1 {target}\n")
     context.sim.machines[context.node] = machine
-    disks = " and ".join(disk for disk in SHARED if context.sim.storage.is_shared(disk)) or "none"
+    disks = " and ".join(disk for disk in SHARED_DISKS if context.sim.storage.is_shared(disk)) or "none"
     return context.report_no_effect(f"iSCSI (disks that all nodes share already: {disks})")
 
 
@@ -97,6 +97,8 @@ def _build_idle_program(name: str) -> UnixProgram:
 
 
 # Devices appear on all machines at once, there is no initial RAM disk, and file systems need no tuning.
-_IDLE_PROGRAMS = "dracut mkinitrd update-initramfs partprobe partx udevadm rescan-scsi-bus.sh vgimportdevices tune2fs"
-for _name in _IDLE_PROGRAMS.split():
+_NO_EFFECT_PROGRAMS = (
+    "dracut mkinitrd update-initramfs partprobe partx udevadm rescan-scsi-bus.sh vgimportdevices tune2fs"
+)
+for _name in _NO_EFFECT_PROGRAMS.split():
     command(_name)(_build_idle_program(_name))

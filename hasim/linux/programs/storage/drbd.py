@@ -21,7 +21,7 @@ from hasim.util.fast_replace import replace
 
 _FAILED = 17
 """The exit status for a change that the device refuses."""
-_IDLE = "verbose v max-peers= all-volumes resync-rate= c-plan-ahead= c-max-rate= c-min-rate="
+_IGNORED_OPTIONS = "verbose v max-peers= all-volumes resync-rate= c-plan-ahead= c-max-rate= c-min-rate="
 _REFUSED = """
     apply-al attach check-resize detach dump-md dump-xml forget-peer get-gi hidden-commands outdate
     pause-sync resize resource-options resume-sync show-gi wait-con-int wipe-md
@@ -34,7 +34,9 @@ def drbdadm(context: MachineContext, arguments: list[str]) -> int:
     """drbdadm create-md|up|adjust|down|primary|secondary|connect|disconnect|status|role|dump|... RESOURCE|all"""
     long = ("force", "overwrite-data-of-peer", "discard-my-data", "clear-bitmap", "allow-two-primaries?", "version")
     words = [word for word in arguments if word != "--"]  # DRBD 8.3 puts the options of the backend after "--"
-    parsed = getopt("drbdadm", words, "oV", long, idle=_IDLE, refused="dry-run d stacked S config-file= c= protocol=")
+    parsed = getopt(
+        "drbdadm", words, "oV", long, ignored=_IGNORED_OPTIONS, refused="dry-run d stacked S config-file= c= protocol="
+    )
     if parsed.has("V", "version"):
         version = context.machine.packages.get("drbd-utils", "9.25.0").partition("-")[0]
         context.out(f"DRBD_KERNEL_VERSION={_get_version(context)}\nDRBDADM_VERSION={version}\n")

@@ -45,7 +45,7 @@ _FAILED = 32
 def mount(context: MachineContext, arguments: list[str]) -> int:
     """mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY; without arguments, lists the mounts made since the boot."""
     parsed = getopt(
-        "mount", arguments, "at:o:r", ("all", "types=", "options=", "bind", "read-only"), idle="v verbose n l"
+        "mount", arguments, "at:o:r", ("all", "types=", "options=", "bind", "read-only"), ignored="v verbose n l"
     )
     if len(parsed.operands) > 1:
         return _mount(context, parsed.operands, parsed.get("t") or parsed.get("types"), _options(parsed.options))
@@ -99,7 +99,7 @@ def _mount(context: MachineContext, operands: list[str], kind: str, options: str
 @command("umount")
 def umount(context: MachineContext, arguments: list[str]) -> int:
     """umount [-f] [-l] DIRECTORY|DEVICE..."""
-    parsed = getopt("umount", arguments, "l", ("lazy",), idle="f force")
+    parsed = getopt("umount", arguments, "l", ("lazy",), ignored="f force")
     if not parsed.operands:
         raise CommandUsageError("umount: bad usage\nTry 'umount --help' for more information.")
     return max(_unmount(context, name, lazy=parsed.has("l", "lazy")) for name in parsed.operands)
@@ -147,7 +147,7 @@ def format_device(
     return uuid
 
 
-_BLOCK = 4096
+_BLOCK_BYTES = 4096
 
 
 def _validate_device(context: MachineContext, name: str, device: str, force: bool) -> str:
@@ -178,15 +178,15 @@ def _validate_device(context: MachineContext, name: str, device: str, force: boo
 @command("mkfs.xfs")
 def mkfs_xfs(context: MachineContext, arguments: list[str]) -> int:
     """mkfs.xfs [-f] [-L LABEL] DEVICE"""
-    parsed = getopt("mkfs.xfs", arguments, "fL:", idle="q K N b= d= i= l= m= n= r= s=")
+    parsed = getopt("mkfs.xfs", arguments, "fL:", ignored="q K N b= d= i= l= m= n= r= s=")
     if not parsed.operands:
         raise CommandUsageError("no device name given in argument list")
     device = parsed.operands[0]
     path = _validate_device(context, "mkfs.xfs", device, "f" in parsed)
     format_device(context.sim, context.node, path, "xfs", label=parsed.get("L"))
-    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK
+    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK_BYTES
     context.out(f"meta-data={device:<22} isize=512    agcount=4, agsize={-(-blocks // 4)} blks\n")
-    context.out(f"data     =                       bsize={_BLOCK}   blocks={blocks}, imaxpct=25\n")
+    context.out(f"data     =                       bsize={_BLOCK_BYTES}   blocks={blocks}, imaxpct=25\n")
     return 0
 
 
@@ -199,13 +199,13 @@ def mkfs_ext3(context: MachineContext, arguments: list[str]) -> int:
 @command("mkfs.ext4", "mke2fs")
 def mkfs_ext4(context: MachineContext, arguments: list[str]) -> int:
     """mkfs.ext4 [-F] [-L LABEL] DEVICE"""
-    parsed = getopt("mkfs.ext4", arguments, "FL:jt:", idle="q v b= c D E= g= G= i= I= J= m= M= N= O= U=")
+    parsed = getopt("mkfs.ext4", arguments, "FL:jt:", ignored="q v b= c D E= g= G= i= I= J= m= M= N= O= U=")
     if not parsed.operands:
         raise CommandUsageError("Usage: mkfs.ext4 [-L volume-label] [-F] device")
     path = _validate_device(context, "mkfs.ext4", parsed.operands[0], force=True)
     fstype = parsed.get("t", "ext3" if "j" in parsed else "ext4")
     uuid = format_device(context.sim, context.node, path, fstype, label=parsed.get("L"))
-    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK
+    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK_BYTES
     context.out(f"Creating filesystem with {blocks} 4k blocks and {blocks // 4} inodes\nFilesystem UUID: {uuid}\n")
     context.out("Writing superblocks and filesystem accounting information: done\n\n")
     return 0
@@ -214,7 +214,7 @@ def mkfs_ext4(context: MachineContext, arguments: list[str]) -> int:
 @command("mkfs.gfs2")
 def mkfs_gfs2(context: MachineContext, arguments: list[str]) -> int:
     """mkfs.gfs2 -j JOURNALS -p lock_dlm -t CLUSTER:NAME DEVICE"""
-    parsed = getopt("mkfs.gfs2", arguments, "j:p:t:O", idle="q K D J= b= r= c= o=")
+    parsed = getopt("mkfs.gfs2", arguments, "j:p:t:O", ignored="q K D J= b= r= c= o=")
     protocol, table = parsed.get("p", "lock_dlm"), parsed.get("t")
     if not parsed.operands:
         raise CommandUsageError("No device specified. Use -h for help")
@@ -258,7 +258,7 @@ def mkfs(context: MachineContext, arguments: list[str]) -> int:
 @command("wipefs")
 def wipefs(context: MachineContext, arguments: list[str]) -> int:
     """wipefs [-a] [-f] DEVICE...: show or remove the signatures of file systems and physical volumes."""
-    parsed = getopt("wipefs", arguments, "af", ("all", "force"), idle="q quiet n no-act")
+    parsed = getopt("wipefs", arguments, "af", ("all", "force"), ignored="q quiet n no-act")
     for device in parsed.operands:
         path = resolve_device(context.machine, device)
         if not is_block_device(context.machine, path):

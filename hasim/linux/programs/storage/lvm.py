@@ -15,7 +15,7 @@ from hasim.linux.programs.storage.partitions import claim_device
 from hasim.linux.storage import device_paths
 from hasim.linux.storage.disks import (
     DRBD_MEMBER,
-    EXTENT,
+    EXTENT_MIB,
     LVM_MEMBER,
     PartitionTable,
     Volume,
@@ -42,7 +42,7 @@ from hasim.linux.storage.mount_table import is_block_device
 from hasim.util.fast_replace import replace
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
-UNITS = {"": 1, "m": 1, "g": 1024, "t": 1024 * 1024, "k": 1 / 1024, "e": EXTENT}
+UNITS = {"": 1, "m": 1, "g": 1024, "t": 1024 * 1024, "k": 1 / 1024, "e": EXTENT_MIB}
 
 Verb = Callable[[MachineContext, list[str]], None]
 _verbs: dict[str, Verb] = {}
@@ -94,9 +94,9 @@ def lvm(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _parse_options(
-    name: str, arguments: list[str], short: str, long: Sequence[str] = (), idle: str = ""
+    name: str, arguments: list[str], short: str, long: Sequence[str] = (), ignored: str = ""
 ) -> ParsedOptions:
-    return getopt(name, arguments, short, long, idle=f"{YES} {idle}", status=3)
+    return getopt(name, arguments, short, long, ignored=f"{YES} {ignored}", status=3)
 
 
 def _print_message(context: MachineContext, text: str) -> None:
@@ -181,7 +181,9 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
 @_register_command("lvmdevices")
 def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
     """lvmdevices [--adddev DEVICE]: list the devices that LVM uses, which are all reachable devices."""
-    parsed = _parse_options("lvmdevices", arguments, "", ["adddev=", "deldev="], idle="addpvid= delpvid= check update")
+    parsed = _parse_options(
+        "lvmdevices", arguments, "", ["adddev=", "deldev="], ignored="addpvid= delpvid= check update"
+    )
     device = parsed.get("adddev")
     if device and not is_block_device(context.machine, device_paths.resolve_device(context.machine, device)):
         raise LvmError(f"No device found for {device}.")
@@ -194,8 +196,8 @@ def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
 def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     """vgcreate [--setautoactivation y|n] [--shared] [--systemid ID] NAME DEVICE..."""
     long = ["setautoactivation=", "shared", "systemid=", "addtag=", "locktype=", "clustered="]
-    idle = "physicalextentsize= lock-opt= lockopt= A= autobackup="
-    parsed = _parse_options("vgcreate", arguments, "s:c:p:l:", long, idle=idle)
+    ignored = "physicalextentsize= lock-opt= lockopt= A= autobackup="
+    parsed = _parse_options("vgcreate", arguments, "s:c:p:l:", long, ignored=ignored)
     if len(parsed.operands) < 2:
         raise _make_syntax_error("vgcreate")
     name, *devices = parsed.operands
@@ -262,7 +264,7 @@ def vgchange(context: MachineContext, arguments: list[str]) -> None:
     long = ["activate=", "systemid=", "setautoactivation=", "addtag=", "deltag=", "lockstart", "lockstop", "locktype="]
     arguments = [re.sub("^--lock-(start|stop)$", r"--lock\1", word) for word in arguments]
     parsed = _parse_options(
-        "vgchange", arguments, "a:", long, idle="partial P sysinit ignorelockingfailure lock-opt= lockopt= nolocking"
+        "vgchange", arguments, "a:", long, ignored="partial P sysinit ignorelockingfailure lock-opt= lockopt= nolocking"
     )
     names = parsed.operands or [
         candidate.name for candidate in device_paths.list_reachable_groups(context.sim, context.node)
@@ -386,8 +388,8 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
 def lvcreate(context: MachineContext, arguments: list[str]) -> None:
     """lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP: create a logical volume. Only linear volumes are simulated."""
     long = ["size=", "extents=", "name=", "activate=", "setautoactivation="]
-    idle = "zero= Z= wipesignatures= W= addtag= contiguous= type= stripes= i= stripesize= I="
-    parsed = _parse_options("lvcreate", arguments, "L:l:n:a:", long, idle=idle)
+    ignored = "zero= Z= wipesignatures= W= addtag= contiguous= type= stripes= i= stripesize= I="
+    parsed = _parse_options("lvcreate", arguments, "L:l:n:a:", long, ignored=ignored)
     if not parsed.operands:
         raise _make_syntax_error("lvcreate")
     if parsed.get("type", "linear") not in ("linear", "striped"):
@@ -419,9 +421,9 @@ def _parse_size(context: MachineContext, text: str) -> int:
     if not match:
         raise LvmError(f"Invalid argument for --size: {text}\n  Error during parsing of command line.", 3)
     size = float(match[1]) * UNITS[match[2]]
-    extents = int(-(-size // EXTENT))
-    if extents * EXTENT != size:
-        _print_message(context, f"Rounding up size to full physical extent {extents * EXTENT:.2f} MiB")
+    extents = int(-(-size // EXTENT_MIB))
+    if extents * EXTENT_MIB != size:
+        _print_message(context, f"Rounding up size to full physical extent {extents * EXTENT_MIB:.2f} MiB")
     return extents
 
 
@@ -446,7 +448,7 @@ def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup,
 @_register_command("lvchange")
 def lvchange(context: MachineContext, arguments: list[str]) -> None:
     """lvchange -ay|-an GROUP[/NAME]...: activate or deactivate logical volumes."""
-    parsed = _parse_options("lvchange", arguments, "a:", ["activate="], idle="partial P K ignoreactivationskip")
+    parsed = _parse_options("lvchange", arguments, "a:", ["activate="], ignored="partial P K ignoreactivationskip")
     mode = parsed.get("a") or parsed.get("activate")
     if not mode or not parsed.operands:
         raise _make_syntax_error("lvchange")
@@ -504,5 +506,5 @@ def lvextend(context: MachineContext, arguments: list[str]) -> None:
 
 
 def _format_mib(extents: int) -> str:
-    size = extents * EXTENT
+    size = extents * EXTENT_MIB
     return f"{size:.2f} MiB" if size < 1024 else f"{size / 1024:.2f} GiB"

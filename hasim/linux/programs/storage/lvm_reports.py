@@ -9,7 +9,7 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import ParsedOptions, command, getopt
 from hasim.linux.storage.device_paths import can_reach, get_size, list_reachable_groups, resolve_device
-from hasim.linux.storage.disks import DRBD_MEMBER, EXTENT, LVM_MEMBER, VolumeGroup, count_extents
+from hasim.linux.storage.disks import DRBD_MEMBER, EXTENT_MIB, LVM_MEMBER, VolumeGroup, count_extents
 from hasim.linux.storage.lvm import LvmError, format_foreign_error, get_group, is_active, is_foreign, is_open
 
 UNITS = (("t", 1024 * 1024), ("g", 1024), ("m", 1))
@@ -25,7 +25,7 @@ class ReportRow:
     device: str = ""
 
     @property
-    def known(self) -> VolumeGroup:
+    def volume_group(self) -> VolumeGroup:
         """The row's volume group, which must be set."""
         assert self.group is not None
         return self.group
@@ -51,22 +51,22 @@ def format_size(mib: int) -> str:
 
 
 def _vg_attr(row: ReportRow) -> str:
-    return "wz--ns" if row.known.lock_type else "wz--nc" if row.known.clustered else "wz--n-"
+    return "wz--ns" if row.volume_group.lock_type else "wz--nc" if row.volume_group.clustered else "wz--n-"
 
 
 def _lv_attr(row: ReportRow) -> str:
-    context, group = row.context, row.known
+    context, group = row.context, row.volume_group
     active = is_active(context.machine, group, row.volume)
     busy = active and is_open(context.sim, context.node, group, row.volume)
     return f"-wi-{'a' if active else '-'}{'o' if busy else '-'}----"
 
 
 def _active(row: ReportRow) -> str:
-    return "active" if is_active(row.context.machine, row.known, row.volume) else ""
+    return "active" if is_active(row.context.machine, row.volume_group, row.volume) else ""
 
 
 def _devices(row: ReportRow) -> str:
-    group, first = row.known, 0
+    group, first = row.volume_group, 0
     for name in group.volumes:
         if name == row.volume:
             break
@@ -76,7 +76,7 @@ def _devices(row: ReportRow) -> str:
 
 def _pv_size(row: ReportRow) -> int:
     size = get_size(row.context.sim, row.context.node, row.device)
-    return count_extents(size) * EXTENT if row.group else size
+    return count_extents(size) * EXTENT_MIB if row.group else size
 
 
 def _pv_free(row: ReportRow) -> int:
@@ -86,29 +86,31 @@ def _pv_free(row: ReportRow) -> int:
     used = sum(row.group.volumes.values())
     for volume_key, extents in row.group.places.items():
         if volume_key.rpartition(":")[2] == row.device:
-            return (extents - min(used, extents)) * EXTENT
+            return (extents - min(used, extents)) * EXTENT_MIB
         used -= min(used, extents)
     return 0
 
 
 GROUP_FIELDS: Mapping[str, ReportColumn] = {
     "vg_name": ReportColumn("VG", lambda row: row.group.name if row.group else ""),
-    "pv_count": ReportColumn("#PV", lambda row: str(len(row.known.places)), right=True),
-    "lv_count": ReportColumn("#LV", lambda row: str(len(row.known.volumes)), right=True),
+    "pv_count": ReportColumn("#PV", lambda row: str(len(row.volume_group.places)), right=True),
+    "lv_count": ReportColumn("#LV", lambda row: str(len(row.volume_group.volumes)), right=True),
     "snap_count": ReportColumn("#SN", lambda row: "0", right=True),
     "vg_attr": ReportColumn("Attr", _vg_attr, 6),
-    "vg_size": ReportColumn("VSize", lambda row: format_size(row.known.extents * EXTENT), right=True),
-    "vg_free": ReportColumn("VFree", lambda row: format_size(row.known.free * EXTENT), right=True),
-    "vg_systemid": ReportColumn("System ID", lambda row: row.known.system_id),
-    "vg_tags": ReportColumn("VG Tags", lambda row: ",".join(sorted(row.known.tags))),
-    "vg_uuid": ReportColumn("VG UUID", lambda row: row.known.uuid),
-    "vg_lock_type": ReportColumn("LockType", lambda row: row.known.lock_type),
-    "vg_autoactivation": ReportColumn("AutoAct", lambda row: "enabled" if row.known.autoactivation else ""),
+    "vg_size": ReportColumn("VSize", lambda row: format_size(row.volume_group.extents * EXTENT_MIB), right=True),
+    "vg_free": ReportColumn("VFree", lambda row: format_size(row.volume_group.free * EXTENT_MIB), right=True),
+    "vg_systemid": ReportColumn("System ID", lambda row: row.volume_group.system_id),
+    "vg_tags": ReportColumn("VG Tags", lambda row: ",".join(sorted(row.volume_group.tags))),
+    "vg_uuid": ReportColumn("VG UUID", lambda row: row.volume_group.uuid),
+    "vg_lock_type": ReportColumn("LockType", lambda row: row.volume_group.lock_type),
+    "vg_autoactivation": ReportColumn("AutoAct", lambda row: "enabled" if row.volume_group.autoactivation else ""),
 }
 VOLUME_FIELDS: Mapping[str, ReportColumn] = {
     "lv_name": ReportColumn("LV", lambda row: row.volume),
     "lv_attr": ReportColumn("Attr", _lv_attr, 10),
-    "lv_size": ReportColumn("LSize", lambda row: format_size(row.known.volumes[row.volume] * EXTENT), right=True),
+    "lv_size": ReportColumn(
+        "LSize", lambda row: format_size(row.volume_group.volumes[row.volume] * EXTENT_MIB), right=True
+    ),
     "pool_lv": ReportColumn("Pool", lambda row: "", 4),
     "origin": ReportColumn("Origin", lambda row: "", 6),
     "data_percent": ReportColumn("Data%", lambda row: "", 6),
@@ -118,7 +120,7 @@ VOLUME_FIELDS: Mapping[str, ReportColumn] = {
     "copy_percent": ReportColumn("Cpy%Sync", lambda row: "", 8),
     "convert_lv": ReportColumn("Convert", lambda row: "", 7),
     "lv_active": ReportColumn("Active", _active),
-    "lv_path": ReportColumn("Path", lambda row: f"/dev/{row.known.name}/{row.volume}"),
+    "lv_path": ReportColumn("Path", lambda row: f"/dev/{row.volume_group.name}/{row.volume}"),
     "devices": ReportColumn("Devices", _devices),
 }
 DEVICE_FIELDS: Mapping[str, ReportColumn] = {
@@ -208,7 +210,7 @@ def _build_report(report: str) -> Callable[[MachineContext, list[str]], int]:
         idle = "quiet q verbose v config= nolocking ignorelockingfailure partial P all a"
         refused = "units= select= S= sort= O= rows nameprefixes reportformat= segments unquoted"
         long = ["options=", "noheadings", "foreign", "separator=", "shared"]
-        parsed = getopt(report, arguments, "o:", long, idle=idle, refused=refused, status=3)
+        parsed = getopt(report, arguments, "o:", long, ignored=idle, refused=refused, status=3)
         try:
             fields = _parse_columns(report, [*parsed.get_all("o"), *parsed.get_all("options")])
             rows = [[_format_cell(field, row) for field in fields] for row in _list_rows(context, report, parsed)]
@@ -249,12 +251,12 @@ def _format_mib(mib: int) -> str:
 @command("vgdisplay")
 def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
     """vgdisplay [NAME...]: print the properties of the volume groups that the machine may use."""
-    parsed = getopt("vgdisplay", arguments, "", idle="foreign v", status=3)
+    parsed = getopt("vgdisplay", arguments, "", ignored="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "vgs", parsed))
     except LvmError as error:
         return context.fail(f"  {error}", error.status)
-    for group in (row.known for row in rows):
+    for group in (row.volume_group for row in rows):
         used = group.extents - group.free
         pairs = {
             "VG Name": group.name,
@@ -264,11 +266,11 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
             "VG Status": "resizable",
             "Cur LV": str(len(group.volumes)),
             "Cur PV": str(len(group.places)),
-            "VG Size": _format_mib(group.extents * EXTENT),
-            "PE Size": f"{EXTENT}.00 MiB",
+            "VG Size": _format_mib(group.extents * EXTENT_MIB),
+            "PE Size": f"{EXTENT_MIB}.00 MiB",
             "Total PE": str(group.extents),
-            "Alloc PE / Size": f"{used} / {_format_mib(used * EXTENT) if used else '0   '}",
-            "Free  PE / Size": f"{group.free} / {_format_mib(group.free * EXTENT) if group.free else '0   '}",
+            "Alloc PE / Size": f"{used} / {_format_mib(used * EXTENT_MIB) if used else '0   '}",
+            "Free  PE / Size": f"{group.free} / {_format_mib(group.free * EXTENT_MIB) if group.free else '0   '}",
             "VG UUID": group.uuid,
         }
         context.out("  --- Volume group ---\n")
@@ -279,20 +281,20 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
 @command("lvdisplay")
 def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
     """lvdisplay [GROUP[/NAME]...]: print the properties of logical volumes."""
-    parsed = getopt("lvdisplay", arguments, "", idle="foreign v", status=3)
+    parsed = getopt("lvdisplay", arguments, "", ignored="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "lvs", parsed))
     except LvmError as error:
         return context.fail(f"  {error}", error.status)
     for row in rows:
-        group, extents = row.known, row.known.volumes[row.volume]
+        group, extents = row.volume_group, row.volume_group.volumes[row.volume]
         pairs = {
             "LV Path": f"/dev/{group.name}/{row.volume}",
             "LV Name": row.volume,
             "VG Name": group.name,
             "LV Write Access": "read/write",
             "LV Status": "available" if _active(row) else "NOT available",
-            "LV Size": _format_mib(extents * EXTENT),
+            "LV Size": _format_mib(extents * EXTENT_MIB),
             "Current LE": str(extents),
         }
         context.out("  --- Logical volume ---\n")
@@ -303,13 +305,13 @@ def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
 @command("pvdisplay")
 def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
     """pvdisplay [DEVICE...]: print the properties of physical volumes."""
-    for row in _list_rows(context, "pvs", getopt("pvdisplay", arguments, "", idle="foreign v", status=3)):
+    for row in _list_rows(context, "pvs", getopt("pvdisplay", arguments, "", ignored="foreign v", status=3)):
         pairs = {
             "PV Name": row.device,
             "VG Name": row.group.name if row.group else "",
             "PV Size": _format_mib(_pv_size(row)),
-            "Total PE": _pv_size(row) // EXTENT if row.group else 0,
-            "Free PE": _pv_free(row) // EXTENT if row.group else 0,
+            "Total PE": _pv_size(row) // EXTENT_MIB if row.group else 0,
+            "Free PE": _pv_free(row) // EXTENT_MIB if row.group else 0,
         }
         context.out(f"  --- {'' if row.group else 'NEW '}Physical volume ---\n")
         context.out("".join(f"  {name:<21} {value}\n" for name, value in pairs.items()) + "   \n")
@@ -319,7 +321,7 @@ def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
 @command("pvscan")
 def pvscan(context: MachineContext, arguments: list[str]) -> int:
     """pvscan: list the physical volumes. Every machine sees changes at once, so there is nothing to refresh."""
-    parsed = getopt("pvscan", arguments, "", idle="cache a= activate= v", status=3)
+    parsed = getopt("pvscan", arguments, "", ignored="cache a= activate= v", status=3)
     for row in () if parsed.has("cache") else _list_rows(context, "pvs", parsed):
         group = f"VG {row.group.name}" if row.group else ""
         context.out(f"  PV {row.device}   {group:<18} lvm2 [{_format_mib(_pv_size(row))}]\n")
@@ -329,7 +331,7 @@ def pvscan(context: MachineContext, arguments: list[str]) -> int:
 @command("vgscan")
 def vgscan(context: MachineContext, arguments: list[str]) -> int:
     """vgscan: list the volume groups."""
-    getopt("vgscan", arguments, "", idle="cache mknodes v", status=3)
+    getopt("vgscan", arguments, "", ignored="cache mknodes v", status=3)
     for group in list_reachable_groups(context.sim, context.node):
         if not is_foreign(context.machine, group):
             context.out(f'  Found volume group "{group.name}" using metadata type lvm2\n')
@@ -339,9 +341,9 @@ def vgscan(context: MachineContext, arguments: list[str]) -> int:
 @command("lvscan")
 def lvscan(context: MachineContext, arguments: list[str]) -> int:
     """lvscan: list the logical volumes and whether they are active."""
-    getopt("lvscan", arguments, "", idle="cache a all v", status=3)
+    getopt("lvscan", arguments, "", ignored="cache a all v", status=3)
     for row in _list_rows(context, "lvs", ParsedOptions()):
-        size = _format_mib(row.known.volumes[row.volume] * EXTENT)
+        size = _format_mib(row.volume_group.volumes[row.volume] * EXTENT_MIB)
         state = "ACTIVE" if _active(row) else "inactive"
-        context.out(f"  {state:<17} '/dev/{row.known.name}/{row.volume}' [{size}] inherit\n")
+        context.out(f"  {state:<17} '/dev/{row.volume_group.name}/{row.volume}' [{size}] inherit\n")
     return 0

@@ -15,7 +15,7 @@ from hasim.linux.storage.mount_table import is_block_device
 from hasim.util.fast_replace import replace
 
 _MIB = 1024 * 1024
-_SECTORS = 2048
+_SECTORS_PER_MIB = 2048
 """The number of sectors in 1 MiB."""
 _UNITS = {"b": 1, "s": 512, "kb": 10**3, "mb": 10**6, "gb": 10**9, "kib": 1024, "mib": _MIB, "gib": 1024 * _MIB}
 _POSITION = re.compile(r"(-?\d{1,20}(?:\.\d+)?)(%|s|b|[kmg](?:i?b)?)?", re.IGNORECASE)
@@ -182,7 +182,7 @@ def _run_parted_commands(editor: TableEditor, words: list[str]) -> None:
 @command("parted")
 def parted(context: MachineContext, arguments: list[str]) -> int:
     """parted [-s] DISK [mklabel TYPE | mkpart NAME START END | set N lvm on | rm N | print]..., or parted -l"""
-    parsed = getopt("parted", arguments, "l", ("list",), idle="s script a= align=")
+    parsed = getopt("parted", arguments, "l", ("list",), ignored="s script a= align=")
     if parsed.has("l", "list"):
         context.out("".join(_format_parted_table(TableEditor(context, "parted", disk)) for disk in DISKS))
         return 0
@@ -227,14 +227,16 @@ def _format_binary(mib: int, *, long: bool = False) -> str:
 
 def _format_fdisk_table(editor: TableEditor) -> str:
     size = editor.size
-    lines = [f"Disk {editor.disk}: {_format_binary(size, long=True)}, {size * _MIB} bytes, {size * _SECTORS} sectors"]
+    lines = [
+        f"Disk {editor.disk}: {_format_binary(size, long=True)}, {size * _MIB} bytes, {size * _SECTORS_PER_MIB} sectors"
+    ]
     lines.append("Units: sectors of 1 * 512 = 512 bytes")
     if editor.table.label:
         lines.append(f"Disklabel type: {editor.table.label.replace('msdos', 'dos')}")
     if editor.table.partitions:
         lines += ["", f"{'Device':<9} {'Start':>9} {'End':>9} {'Sectors':>9}  Size Type"]
     for part in editor.table.partitions:
-        first, count = part.start * _SECTORS, part.size * _SECTORS
+        first, count = part.start * _SECTORS_PER_MIB, part.size * _SECTORS_PER_MIB
         extent = f"{first:>9} {first + count - 1:>9} {count:>9} {_format_binary(part.size):>5}"
         lines.append(f"{editor.disk}{part.number} {extent} Linux{' LVM' if part.lvm else ''}")
     return "\n".join(lines) + "\n\n"
@@ -265,8 +267,8 @@ def _add_partition(editor: TableEditor, ask: Ask) -> None:
         if (ask("Select (default p): ") or "").strip() == "e":
             raise Unsupported("extended partitions")
     number = _ask_number(ask, "Partition number", editor.next_number)
-    first = (ask(f"First sector (default {editor.next_start * _SECTORS}): ") or "").strip()
-    last = (ask(f"Last sector or +size{{K,M,G}} (default {editor.size * _SECTORS - 1}): ") or "").strip()
+    first = (ask(f"First sector (default {editor.next_start * _SECTORS_PER_MIB}): ") or "").strip()
+    last = (ask(f"Last sector or +size{{K,M,G}} (default {editor.size * _SECTORS_PER_MIB - 1}): ") or "").strip()
     code = ask("Hex code or GUID (Enter = 8300): ") if editor.program == "gdisk" else ""
     editor.add_sectors(number, first, last)
     editor.change(str(number), lvm=_is_lvm_type(code))
@@ -336,7 +338,7 @@ def _run_dialog(editor: TableEditor, label: str) -> int:
 @command("fdisk")
 def fdisk(context: MachineContext, arguments: list[str]) -> int:
     """fdisk DISK, with the commands d, g, n, o, p, q, t and w; or fdisk -l [DISK...]"""
-    parsed = getopt("fdisk", arguments, "l", ("list",), idle="c u")
+    parsed = getopt("fdisk", arguments, "l", ("list",), ignored="c u")
     if parsed.has("l", "list"):
         return _list_tables(context, "fdisk", parsed.operands)
     return _run_dialog(_open_disk(context, "fdisk", parsed.operands), "msdos")
@@ -361,7 +363,7 @@ def run_cfdisk(context: MachineContext, arguments: list[str]) -> int:
 def run_sgdisk(context: MachineContext, arguments: list[str]) -> int:
     """sgdisk [-Z] [-o] [-n NUMBER:START:END] [-t NUMBER:CODE] [-d NUMBER] [-p] DISK"""
     long = ("zap-all", "clear", "new=", "typecode=", "delete=", "print")
-    parsed = getopt("sgdisk", arguments, "Zon:t:d:p", long, idle="g mbrtogpt c= change-name=")
+    parsed = getopt("sgdisk", arguments, "Zon:t:d:p", long, ignored="g mbrtogpt c= change-name=")
     editor, latest = _open_disk(context, "sgdisk", parsed.operands), 0
     for name, value in parsed.options:
         # 0 selects the default of a field.
@@ -387,7 +389,7 @@ def run_sgdisk(context: MachineContext, arguments: list[str]) -> int:
 @command("sfdisk")
 def run_sfdisk(context: MachineContext, arguments: list[str]) -> int:
     """sfdisk DISK, with lines of START,SIZE,TYPE or start=,size=,type= on standard input; or sfdisk -l [DISK...]"""
-    parsed = getopt("sfdisk", arguments, "l", ("list",), idle="f force q quiet", refused="d dump J json a append")
+    parsed = getopt("sfdisk", arguments, "l", ("list",), ignored="f force q quiet", refused="d dump J json a append")
     if parsed.has("l", "list"):
         return _list_tables(context, "sfdisk", parsed.operands)
     editor = _open_disk(context, "sfdisk", parsed.operands)

@@ -43,7 +43,7 @@ def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | 
     return host, port, answer
 
 
-_CURL_IDLE = "k insecure L location A= user-agent= 4 connect-timeout= noproxy= retry="
+_CURL_IGNORED_OPTIONS = "k insecure L location A= user-agent= 4 connect-timeout= noproxy= retry="
 _CURL_REFUSED = "H= header= X= request= d= data= u="
 
 
@@ -62,7 +62,9 @@ def curl(context: MachineContext, arguments: list[str]) -> int:
         "write-out=",
         "max-time=",
     )
-    parsed = getopt("curl", arguments, "sSfIiOvo:w:m:", long, idle=_CURL_IDLE, refused=_CURL_REFUSED, status=2)
+    parsed = getopt(
+        "curl", arguments, "sSfIiOvo:w:m:", long, ignored=_CURL_IGNORED_OPTIONS, refused=_CURL_REFUSED, status=2
+    )
     if not parsed.operands:
         raise CommandUsageError("curl: try 'curl --help' or 'curl --manual' for more information", 2)
     status = 0
@@ -136,7 +138,12 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
     """wget [-q] [-O FILE|-] URL"""
     long = ("quiet", "output-document=", "spider", "timeout=")
     parsed = getopt(
-        "wget", arguments, "qO:P:T:", long, idle="t= tries= no-check-certificate v no-verbose no-proxy", refused="S n"
+        "wget",
+        arguments,
+        "qO:P:T:",
+        long,
+        ignored="t= tries= no-check-certificate v no-verbose no-proxy",
+        refused="S n",
     )
     if not parsed.operands:
         raise CommandUsageError("wget: missing URL\nUsage: wget [OPTION]... [URL]...")

@@ -25,7 +25,7 @@ _LONG = (
     "identifier=",
     "priority=",
 )
-_IDLE = "x catalog e pager-end a all l full no-pager"
+_IGNORED_OPTIONS = "x catalog e pager-end a all l full no-pager"
 _REFUSED = "k dmesg o= output="
 _PRIORITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug")
 
@@ -33,7 +33,7 @@ _PRIORITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "de
 @command("journalctl")
 def journalctl(context: MachineContext, arguments: list[str]) -> int:
     """journalctl [-u UNIT] [-n LINES] [-r] [-f] [-b] [-S TIME] [-U TIME] [-g PATTERN] [-p PRIORITY] [-t TAG]"""
-    parsed = getopt("journalctl", arguments, "u:n:frbqS:U:g:p:t:", _LONG, idle=_IDLE, refused=_REFUSED)
+    parsed = getopt("journalctl", arguments, "u:n:frbqS:U:g:p:t:", _LONG, ignored=_IGNORED_OPTIONS, refused=_REFUSED)
     journal = split_lines(str(context.machine.journal))
     lines = _filter_by_unit(context, parsed, _filter_by_time(context, parsed, journal))
     lines = _filter_by_content(parsed, lines)

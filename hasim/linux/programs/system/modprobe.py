@@ -13,7 +13,7 @@ _UNRELATED = ("br_netfilter", "dm_", "ip_", "ipmi_", "iscsi_", "nf_", "overlay",
 @command("modprobe")
 def modprobe(context: MachineContext, arguments: list[str]) -> int:
     """modprobe [-r] MODULE [PARAMETER=VALUE...]"""
-    parsed = getopt("modprobe", arguments, "rv", ("remove",), idle="q quiet f", refused="a n")
+    parsed = getopt("modprobe", arguments, "rv", ("remove",), ignored="q quiet f", refused="a n")
     if not parsed.operands:
         raise CommandUsageError("modprobe: ERROR: missing parameters. See -h.")
     name = parsed.operands[0].replace("-", "_")

@@ -35,7 +35,7 @@ def _get_version(context: MachineContext, node: str) -> str:
 def _parse_client_options(name: str, arguments: list[str], short: str, long: Sequence[str]) -> ParsedOptions:
     # The password is either attached to the option or prompted for.
     words = [word for word in arguments if not word.startswith("-p")]
-    return getopt(name, words, f"h:P:S:V{short}", (*_CONNECTION_OPTIONS, *long), idle=_ACCOUNT_OPTIONS)
+    return getopt(name, words, f"h:P:S:V{short}", (*_CONNECTION_OPTIONS, *long), ignored=_ACCOUNT_OPTIONS)
 
 
 def _connect(context: MachineContext, parsed: ParsedOptions) -> ServerConnection:

@@ -280,18 +280,18 @@ def run_netplan(context: MachineContext, arguments: list[str]) -> int:
     return context.report_no_effect("netplan")
 
 
-_PACKET = 50
+_STEPS_PER_PACKET = 50
 """The budget cost in steps of each packet."""
-_HEADERS = 28
+_HEADER_BYTES = 28
 """The size of a packet's headers in bytes."""
-_SCREEN = 4
+_DEFAULT_PING_COUNT = 4
 """The number of packets that ping sends without ``-c``. The real program would run indefinitely."""
 
 
 @command("ping")
 def ping(context: MachineContext, arguments: list[str]) -> int:
     """ping [-c COUNT] [-i INTERVAL] [-W TIMEOUT] [-w DEADLINE] [-q] [-n] [-s SIZE] HOST"""
-    parsed = getopt("ping", arguments, "c:i:W:w:qs:n", idle="4 t= v", refused="I= b f 6", status=2)
+    parsed = getopt("ping", arguments, "c:i:W:w:qs:n", ignored="4 t= v", refused="I= b f 6", status=2)
     if not parsed.operands:
         raise CommandUsageError("Usage: ping [-c count] [-i interval] [-W timeout] [-w deadline] [-q] destination", 2)
     host = parsed.operands[-1]
@@ -309,11 +309,11 @@ def ping(context: MachineContext, arguments: list[str]) -> int:
     endless = (
         str(round(_parse_seconds(parsed.get("w")) / _parse_seconds(parsed.get("i") or "1")))
         if "w" in parsed
-        else str(_SCREEN)
+        else str(_DEFAULT_PING_COUNT)
     )
     count = parse_integer("ping", parsed.get("c") or endless, "bad number of packets to transmit", 2)
     size = parse_integer("ping", parsed.get("s") or "56", "bad packet size", 2)
-    context.out(f"PING {host} ({address}) {size}({size + _HEADERS}) bytes of data.\n")
+    context.out(f"PING {host} ({address}) {size}({size + _HEADER_BYTES}) bytes of data.\n")
     return _send_packets(context, parsed, host, address, count)
 
 
@@ -327,7 +327,7 @@ def _send_packets(context: MachineContext, parsed: ParsedOptions, host: str, add
     received, errors, number = 0, 0, 0
     while number < count and (deadline is None or context.sim.time < deadline):
         number += 1
-        spend(_PACKET)
+        spend(_STEPS_PER_PACKET)
         if can_ping(context.sim, context.node, address):
             received += 1
             if "q" not in parsed:

@@ -61,7 +61,7 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
 def initdb(context: MachineContext, arguments: list[str]) -> int:
     """initdb [-D DIRECTORY]: initialize a data directory."""
     parsed = getopt(
-        "initdb", arguments, "D:", ("pgdata=",), idle="E= k data-checksums encoding= locale= U= A= X= no-locale"
+        "initdb", arguments, "D:", ("pgdata=",), ignored="E= k data-checksums encoding= locale= U= A= X= no-locale"
     )
     data = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata") or "".join(parsed.operands[:1]))
     if not _create(context, data):
@@ -78,7 +78,7 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
         arguments,
         "h:D:R",
         ("pgdata=", "host="),
-        idle="U= X= x P c= p= w v W C S= progress xlog xlog-method= wal-method= username= checkpoint= verbose",
+        ignored="U= X= x P c= p= w v W C S= progress xlog xlog-method= wal-method= username= checkpoint= verbose",
     )
     host, data = (
         parsed.get("h") or parsed.get("host"),
@@ -109,7 +109,7 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
 @command("pg_ctl")
 def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
     """pg_ctl start|stop|restart|reload|status|promote [-D DIRECTORY]"""
-    parsed = getopt("pg_ctl", arguments, "D:", ("pgdata=",), idle="w W l= m= t= o= s mode= timeout=")
+    parsed = getopt("pg_ctl", arguments, "D:", ("pgdata=",), ignored="w W l= m= t= o= s mode= timeout=")
     data, verb = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")), (parsed.operands or [""])[0]
     running = postgres.find_server(context.machine, data)
     if verb == "restart":
@@ -169,7 +169,7 @@ _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
 @command("psql")
 def psql(context: MachineContext, arguments: list[str]) -> int:
     """psql -c QUERY: answer pg_is_in_recovery() and list the standbys. CREATE and the like have no effect."""
-    parsed = getopt("psql", arguments, "c:At", ("command=",), idle="U= d= h= p= X q w")
+    parsed = getopt("psql", arguments, "c:At", ("command=",), ignored="U= d= h= p= X q w")
     text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
     handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
     is_change = re.match(r"(?i)(create|alter|drop|grant)\s+(?!system\b)", text)

@@ -28,7 +28,7 @@ _HEADINGS = {
 }  # fmt: skip
 
 
-_COMM = 15
+_COMM_LENGTH = 15
 """The length to which the kernel truncates a process name."""
 
 
@@ -99,7 +99,7 @@ def _parse_ps_options(arguments: Sequence[str]) -> tuple[str, list[str], list[st
 
 def _comm(process: Process) -> str:
     """Return a process name truncated to the length that the kernel stores."""
-    return process.name[:_COMM]
+    return process.name[:_COMM_LENGTH]
 
 
 def _state(process: Process) -> str:
@@ -163,7 +163,7 @@ def _format_cell(context: MachineContext, process: Process, name: str) -> str:
 @command("pidof")
 def pidof(context: MachineContext, arguments: list[str]) -> int:
     """pidof [-s] NAME...: list process IDs, newest first."""
-    parsed = getopt("pidof", arguments, "so:", idle="x c")
+    parsed = getopt("pidof", arguments, "so:", ignored="x c")
     names = {operand.rpartition("/")[2] for operand in parsed.operands}
     pids = [str(process.pid) for process in reversed(_list_processes(context)) if process.name in names]
     omitted = {pid for value in parsed.get_all("o") for pid in value.split(",")}
@@ -189,9 +189,9 @@ def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) ->
     except re.error:
         raise CommandUsageError(f"{name}: invalid regular expression", 2) from None
     pattern_text = parsed.operands[0] if parsed.operands else ""
-    if len(pattern_text) > _COMM and not parsed.has("f", "full") and not context.dialect.has_centos_7_programs:
+    if len(pattern_text) > _COMM_LENGTH and not parsed.has("f", "full") and not context.dialect.has_centos_7_programs:
         context.err(
-            f"{name}: pattern that searches for process name longer than {_COMM} characters will result in zero"
+            f"{name}: pattern that searches for process name longer than {_COMM_LENGTH} characters will result in zero"
         )
         context.err(f" matches\nTry `{name} -f' option to match against the complete command line.\n")
     pid_file = parsed.get("F") or parsed.get("pidfile")
@@ -279,7 +279,7 @@ def pkill(context: MachineContext, arguments: list[str]) -> int:
 def killall(context: MachineContext, arguments: list[str]) -> int:
     """killall [-SIGNAL] [-q] NAME..."""
     rest, signal = _extract_signal(arguments)
-    parsed = getopt("killall", rest, "qvw", idle="e")
+    parsed = getopt("killall", rest, "qvw", ignored="e")
     if signal is None:
         raise CommandUsageError("killall: unknown signal; killall -l lists signals.", 1)
     _check_freeze(context, (process for process in _list_processes(context) if process.name in parsed.operands), signal)
@@ -292,7 +292,7 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
                 context.err(f"Killed {name}({process.pid}) with signal {signal}\n")
         if "w" in parsed:
             pids = [process.pid for process in matches]
-            context.wait_until(lambda pids=pids: not any(map(context.machine.find_process, pids)), _PATIENCE)  # type: ignore[misc]
+            context.wait_until(lambda pids=pids: not any(map(context.machine.find_process, pids)), _MAX_WAIT_SECONDS)  # type: ignore[misc]
         if not matches:
             status = 1
             if "q" not in parsed:
@@ -318,7 +318,7 @@ def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
     return True
 
 
-_PATIENCE = 600.0
+_MAX_WAIT_SECONDS = 600.0
 """The number of seconds that ``killall -w`` waits. The real program would wait indefinitely."""
 _KILL_USAGE = "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]"
 

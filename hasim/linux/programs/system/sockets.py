@@ -51,7 +51,7 @@ def _select_sockets(context: MachineContext, parsed: ParsedOptions) -> list[_Soc
 @command("ss")
 def ss(context: MachineContext, arguments: list[str]) -> int:
     """ss [-tulap]"""
-    parsed = getopt("ss", arguments, "tulap", ("tcp", "udp", "listening", "all"), idle="n numeric 4 w")
+    parsed = getopt("ss", arguments, "tulap", ("tcp", "udp", "listening", "all"), ignored="n numeric 4 w")
     if parsed.operands:
         raise Unsupported("ss filters")
     form = "{0:<6}" * (parsed.has("t", "tcp") == parsed.has("u", "udp")) + "{1:<7}{2:<7}{3:<7}{4:>21} {5:>17} {6}\n"
@@ -66,7 +66,7 @@ def ss(context: MachineContext, arguments: list[str]) -> int:
 @command("netstat")
 def netstat(context: MachineContext, arguments: list[str]) -> int:
     """netstat [-tulap]"""
-    parsed = getopt("netstat", arguments, "tulap", ("tcp", "udp", "listening", "all"), idle="n numeric 4 inet")
+    parsed = getopt("netstat", arguments, "tulap", ("tcp", "udp", "listening", "all"), ignored="n numeric 4 inet")
     form = "{0:<5} {1:>6} {1:>6} {2:<23} {3:<23} {4:<11} " + "{5}" * ("p" in parsed) + "\n"
     header = form.format("Proto", "Recv-Q", "Local Address", "Foreign Address", "State", "PID/Program name")
     context.out("Active Internet connections\n" + header.replace("Q Recv", "Q Send"))
@@ -95,7 +95,7 @@ def lsof(context: MachineContext, arguments: list[str]) -> int:
 @command("nc", "ncat")
 def nc(context: MachineContext, arguments: list[str]) -> int:
     """nc -z [-v] HOST PORT: test whether a TCP port is open."""
-    parsed = getopt("nc", arguments, "zv", idle="w= n 4")
+    parsed = getopt("nc", arguments, "zv", ignored="w= n 4")
     if "z" not in parsed or len(parsed.operands) != 2 or not parsed.operands[1].isdecimal():
         raise Unsupported("nc, other than nc -z HOST PORT")
     host, port = parsed.operands

@@ -6,7 +6,7 @@ import re
 
 from hasim.cib import Unsupported
 from hasim.linux.filesystem import FileSystem, FileType, normalize_path
-from hasim.linux.network.reachability import SSH, ConnectFailure, connect_ssh, resolve
+from hasim.linux.network.reachability import SSH_PORT, ConnectFailure, connect_ssh, resolve
 from hasim.linux.programs.machine_context import MachineContext, MachineFiles
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.shell.globbing import is_match
@@ -15,7 +15,7 @@ from hasim.linux.shell.tty import TERMINAL_HINT, LoginRequest, TerminalWait
 from hasim.util.fast_replace import replace
 
 KEY_DIRECTORY = "/root/.ssh"
-_SSH_IDLE = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o= p="
+_SSH_IGNORED_OPTIONS = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o= p="
 _SSH_REFUSED = "b= D= f G g J= L= M N O= Q= R= s V W= w="
 _NO_ROUTE_SECONDS = 3.0
 
@@ -40,20 +40,20 @@ def connect_to_host(context: MachineContext, host: str) -> LoginRequest:
             raise FenceDeviceLoginError(f"logging in to {host}, which only answers fence agents")
         if target is ConnectFailure.NO_ROUTE:
             context.wait(_NO_ROUTE_SECONDS)
-        raise CommandUsageError(f"ssh: connect to host {host} port {SSH}: {target}", 255)
+        raise CommandUsageError(f"ssh: connect to host {host} port {SSH_PORT}: {target}", 255)
     return LoginRequest(target, host, address)
 
 
 @command("ssh")
 def ssh(context: MachineContext, arguments: list[str]) -> int:
     """ssh [OPTION...] [USER@]HOST [COMMAND...]: run a command in a new shell on the host, or log in."""
-    parsed = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
+    parsed = getopt("ssh", arguments, "", ignored=_SSH_IGNORED_OPTIONS, refused=_SSH_REFUSED, status=255, permute=False)
     if not parsed.operands:
         raise CommandUsageError("usage: ssh [user@]host [command]", 255)
     host, *words = parsed.operands
-    later = getopt("ssh", words, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
+    later = getopt("ssh", words, "", ignored=_SSH_IGNORED_OPTIONS, refused=_SSH_REFUSED, status=255, permute=False)
     words = later.operands
-    if (port := later.get("p") or parsed.get("p", str(SSH))) != str(SSH):
+    if (port := later.get("p") or parsed.get("p", str(SSH_PORT))) != str(SSH_PORT):
         raise Unsupported(f"ssh -p {port}")
     login = connect_to_host(context, host)
     if context.terminal and not words:
@@ -71,7 +71,7 @@ def ssh(context: MachineContext, arguments: list[str]) -> int:
 @command("scp")
 def scp(context: MachineContext, arguments: list[str]) -> int:
     """scp [-rpq] SOURCE... TARGET, each a path or [USER@]HOST:PATH"""
-    parsed = getopt("scp", arguments, "rp", idle="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
+    parsed = getopt("scp", arguments, "rp", ignored="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
     if len(parsed.operands) < 2:
         raise CommandUsageError("usage: scp [-346BCpqrv] [[user@]host1:]file1 ... [[user@]host2:]file2")
     return _transfer(context, parsed.operands, "r" in parsed, "p" in parsed)
@@ -81,7 +81,7 @@ def scp(context: MachineContext, arguments: list[str]) -> int:
 def rsync(context: MachineContext, arguments: list[str]) -> int:
     """rsync [-arp] SOURCE... TARGET. A source that ends with a slash refers to the contents of the directory."""
     idle = "v verbose z compress h P progress q A X H l t o g e= rsh="
-    parsed = getopt("rsync", arguments, "arp", ("archive",), idle=idle, refused="delete exclude= n dry-run u")
+    parsed = getopt("rsync", arguments, "arp", ("archive",), ignored=idle, refused="delete exclude= n dry-run u")
     if len(parsed.operands) < 2:
         raise CommandUsageError("Usage: rsync [OPTION]... SRC [SRC]... [USER@]HOST:DEST")
     flags = parsed.has("a", "archive", "r"), parsed.has("a", "archive", "p")

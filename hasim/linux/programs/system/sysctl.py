@@ -11,7 +11,7 @@ from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 @command("sysctl")
 def sysctl(context: MachineContext, arguments: list[str]) -> int:
     """sysctl [-nq] [-w] NAME[=VALUE]... | -p [FILE...] | --system | -a"""
-    parsed = getopt("sysctl", arguments, "anpq", ("system", "load?"), idle="w write e ignore")
+    parsed = getopt("sysctl", arguments, "anpq", ("system", "load?"), ignored="w write e ignore")
     words = parsed.operands
     if parsed.has("p", "load", "system"):
         paths = kernel.list_conf_files(context.tree) if "system" in parsed else words or [parsed.get("load")]

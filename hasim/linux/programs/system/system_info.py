@@ -77,7 +77,7 @@ def hostname(context: MachineContext, arguments: list[str]) -> int:
 @command("hostnamectl")
 def hostnamectl(context: MachineContext, arguments: list[str]) -> int:
     """hostnamectl [status | hostname [NAME] | set-hostname NAME]"""
-    parsed = getopt("hostnamectl", arguments, "", ("static",), idle="transient")
+    parsed = getopt("hostnamectl", arguments, "", ("static",), ignored="transient")
     verb, *names = parsed.operands or ["status"]
     if verb in ("hostname", "set-hostname") and len(names) == 1:
         return _set_hostname(context, names[0])
@@ -194,7 +194,7 @@ def _format_bytes(size: int, unit: str, dialect: Dialect) -> str:
 @command("logger")
 def logger(context: MachineContext, arguments: list[str]) -> int:
     """logger [-t TAG] TEXT..."""
-    parsed = getopt("logger", arguments, "t:", ("tag=",), idle="p= priority=", refused="i s")
+    parsed = getopt("logger", arguments, "t:", ("tag=",), ignored="p= priority=", refused="i s")
     tag = parsed.get("t") or parsed.get("tag", context.user)
     syslog(context.sim, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())
     return 0

@@ -74,7 +74,7 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         arguments,
         "qat:p:n:fs:",
         _LONG,
-        idle="l full no-pager",
+        ignored="l full no-pager",
         refused="no-legend plain H= M= o= output= user",
     )
     verb, *names = parsed.operands or ["list-units"]
@@ -501,21 +501,21 @@ def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:
 @command("reboot")
 def reboot(context: MachineContext, arguments: list[str]) -> int:
     """reboot [-f]"""
-    parsed = getopt("reboot", arguments, "f", ("force",), idle="n", refused="p w")
+    parsed = getopt("reboot", arguments, "f", ("force",), ignored="n", refused="p w")
     return _shut_down(context, True, parsed.has("f", "force"))
 
 
 @command("poweroff", "halt")
 def poweroff(context: MachineContext, arguments: list[str]) -> int:
     """poweroff [-f]"""
-    parsed = getopt("poweroff", arguments, "f", ("force",), idle="n p", refused="w")
+    parsed = getopt("poweroff", arguments, "f", ("force",), ignored="n p", refused="w")
     return _shut_down(context, False, parsed.has("f", "force"))
 
 
 @command("shutdown")
 def shutdown(context: MachineContext, arguments: list[str]) -> int:
     """shutdown [-h|-r] now"""
-    parsed = getopt("shutdown", arguments, "r", ("reboot",), idle="h H P halt poweroff", refused="c k")
+    parsed = getopt("shutdown", arguments, "r", ("reboot",), ignored="h H P halt poweroff", refused="c k")
     if parsed.operands[:1] not in (["now"], ["+0"], ["0"]):
         raise CommandUsageError("shutdown: not simulated by hasim: any time other than 'now'", 3)
     return _shut_down(context, parsed.has("r", "reboot"), False)

@@ -51,7 +51,7 @@ def _read_new_password(context: MachineContext, *, once: bool) -> str | None:
 @command("chpasswd")
 def chpasswd(context: MachineContext, arguments: list[str]) -> int:
     """chpasswd: read USER:PASSWORD lines from standard input. Nothing is changed if any line is invalid."""
-    getopt("chpasswd", arguments, "", idle="c= crypt-method= m md5", refused="e encrypted")
+    getopt("chpasswd", arguments, "", ignored="c= crypt-method= m md5", refused="e encrypted")
     machine = context.machine
     for number, line in enumerate(split_lines(context.read_stdin()), 1):
         user, colon, password = line.partition(":")
@@ -113,7 +113,12 @@ def groupadd(context: MachineContext, arguments: list[str]) -> int:
 def useradd(context: MachineContext, arguments: list[str]) -> int:
     """useradd [-rM] [-u UID] [-g GROUP] [-G GROUPS] [-c COMMENT] [-d HOME] [-s SHELL] USER"""
     parsed = getopt(
-        "useradd", arguments, "rMu:g:G:c:d:s:", ("system",), idle="m create-home U disabled-password gecos=", status=2
+        "useradd",
+        arguments,
+        "rMu:g:G:c:d:s:",
+        ("system",),
+        ignored="m create-home U disabled-password gecos=",
+        status=2,
     )
     name, is_system = _get_name("useradd", parsed), parsed.has("r", "system")
     if name in read_table(context.machine, PASSWD):
@@ -228,7 +233,7 @@ def _run_as(context: MachineContext, row: list[str], words: list[str], *, is_log
 @command("sudo")
 def sudo(context: MachineContext, arguments: list[str]) -> int:
     """sudo [-u USER] [-i|-s] [NAME=VALUE...] [COMMAND...]"""
-    parsed = getopt("sudo", arguments, "u:is", ("user=", "login"), idle="E H n S preserve-env?", permute=False)
+    parsed = getopt("sudo", arguments, "u:is", ("user=", "login"), ignored="E H n S preserve-env?", permute=False)
     if not parsed.operands and not parsed.has("i", "s", "login"):
         raise CommandUsageError("usage: sudo [-EHn] [-u user] [-i | -s] [command]")
     name = parsed.get("u") or parsed.get("user", "root")
@@ -243,7 +248,7 @@ def su(context: MachineContext, arguments: list[str]) -> int:
     """su [-] [USER] [-c COMMAND], or runuser -u USER COMMAND..."""
     if arguments[:1] == ["-u"]:
         return sudo(context, arguments)
-    parsed = getopt("su", [word for word in arguments if word != "-"], "c:l", ("command=", "login"), idle="s= m p")
+    parsed = getopt("su", [word for word in arguments if word != "-"], "c:l", ("command=", "login"), ignored="s= m p")
     name, text = next(iter(parsed.operands), "root"), parsed.get("c") or parsed.get("command")
     row = _get_user(context, name, f"su: user {name} does not exist")
     is_login = "-" in arguments or parsed.has("l", "login")

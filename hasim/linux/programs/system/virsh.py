@@ -20,7 +20,9 @@ _URI = "qemu:///system"
 def virsh(context: MachineContext, arguments: list[str]) -> int:
     """virsh list|start|shutdown|destroy|define|undefine|create|domstate|dumpxml|migrate|suspend|resume|uri [DOMAIN]"""
     long = ("all", "live", "name", "inactive", "persistent", "undefinesource", "quiet", "unsafe")
-    parsed = getopt("virsh", arguments, "q", long, idle="connect= c= verbose p2p tunnelled security-info domain= mode=")
+    parsed = getopt(
+        "virsh", arguments, "q", long, ignored="connect= c= verbose p2p tunnelled security-info domain= mode="
+    )
     verb, *rest = parsed.operands or [""]
     if verb not in _VERBS:
         raise Unsupported(f"virsh {verb}".strip())
@@ -92,7 +94,7 @@ def _get_active_domain(context: MachineContext, rest: Sequence[str]) -> str:
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _get_active_domain(context, rest)
-    context.sim.schedule(libvirt.SHUTDOWN, DomainShutdownDue(name), context.node)
+    context.sim.schedule(libvirt.SHUTDOWN_MS, DomainShutdownDue(name), context.node)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 

@@ -17,7 +17,7 @@ from hasim.linux.programs.text.awk_values import (
 )
 from hasim.util.execution_budget import spend
 
-_STATEMENT = 2
+_STEPS_PER_STATEMENT = 2
 """The budget cost in steps of each statement."""
 
 Expression = Callable[[AwkRuntime], Value]
@@ -54,7 +54,7 @@ def build_sequence(body: list[Statement]) -> Statement:
 
     def statement(run: AwkRuntime) -> None:
         for statement in body:
-            spend(_STATEMENT)
+            spend(_STEPS_PER_STATEMENT)
             statement(run)
 
     return statement
@@ -81,7 +81,7 @@ def build_loop(
         unasked = body_first
         while unasked or is_true(condition(run)):
             unasked = False
-            spend(_STATEMENT)
+            spend(_STEPS_PER_STATEMENT)
             try:
                 body(run)
             except LoopExit as jump:
@@ -98,7 +98,7 @@ def build_for_in(name: str, array: str, body: Statement) -> Statement:
 
     def statement(run: AwkRuntime) -> None:
         for key in list(run.get_array(array)):
-            spend(_STATEMENT)
+            spend(_STEPS_PER_STATEMENT)
             run.variables[name] = InputText(key)
             try:
                 body(run)

@@ -40,59 +40,61 @@ class _Parser(AwkExpressionParser):
         rules = []
         self._skip("\n", ";")
         while self._token.kind != "end":
-            rules.append(self._rule())
+            rules.append(self._parse_rule())
             self._skip("\n", ";")
         return rules
 
-    def _rule(self) -> AwkRule:
+    def _parse_rule(self) -> AwkRule:
         self.kind = self._take("BEGIN", "END")
         if self.kind:
-            return AwkRule(self.kind, None, None, self._block())
+            return AwkRule(self.kind, None, None, self._parse_block())
         first = last = None
         if self._text != "{":
-            first = self._expression()
+            first = self._parse_expression()
             if self._take(","):
-                last = self._expression()
-        action = self._block() if self._text == "{" else forms.print_record
+                last = self._parse_expression()
+        action = self._parse_block() if self._text == "{" else forms.print_record
         return AwkRule("range" if last else "", first, last, action)
 
-    def _block(self) -> Statement:
+    def _parse_block(self) -> Statement:
         self._need("{")
         body: list[Statement] = []
         self._skip("\n", ";")
         while not self._take("}"):
-            body.append(self._statement())
+            body.append(self._parse_statement())
             self._skip("\n", ";")
         return forms.build_sequence(body)
 
-    def _statement(self) -> Statement:
+    def _parse_statement(self) -> Statement:
         self._skip("\n")
         if self._text == "{":
-            return self._block()
+            return self._parse_block()
         word = self._take("if", "while", "do", "for", "print", "printf", "next", "exit", "break", "continue", "delete")
         if word:
-            return self._worded(word)
+            return self._parse_keyword_statement(word)
         if self._take(";"):
             return forms.build_sequence([])
-        value = self._expression()
+        value = self._parse_expression()
         return lambda run: forms.discard(value(run))
 
-    def _worded(self, word: str) -> Statement:
+    def _parse_keyword_statement(self, word: str) -> Statement:
         if word == "if":
-            return self._if()
+            return self._parse_if()
         if word == "while":
-            condition = self._condition()
-            return forms.build_loop(condition, self._repeated())
+            condition = self._parse_condition()
+            return forms.build_loop(condition, self._parse_loop_body())
         if word == "do":
-            return self._do()
+            return self._parse_do()
         if word == "for":
-            return self._for()
+            return self._parse_for()
         if word in ("print", "printf"):
             return self._print(word)
         if word == "delete":
             return self._delete()
         if word == "exit":
-            status = self._expression() if self._text not in ("}", ";", "\n") and self._token.kind != "end" else None
+            status = (
+                self._parse_expression() if self._text not in ("}", ";", "\n") and self._token.kind != "end" else None
+            )
             return forms.build_jump(lambda run: ProgramExit(int(to_number(status(run))) if status else 0))
         if word == "next":
             if self.kind:
@@ -103,58 +105,58 @@ class _Parser(AwkExpressionParser):
             raise AwkError(f"cmd. line:1: error: `{word}' is not allowed outside {context_name}", 1)
         return forms.build_jump(lambda run: LoopExit(word == "continue"))
 
-    def _condition(self) -> Expression:
+    def _parse_condition(self) -> Expression:
         self._need("(")
-        condition = self._expression()
+        condition = self._parse_expression()
         self._need(")")
         return condition
 
-    def _body(self) -> Statement:
+    def _parse_body(self) -> Statement:
         self._skip("\n")
-        return self._statement()
+        return self._parse_statement()
 
-    def _repeated(self) -> Statement:
+    def _parse_loop_body(self) -> Statement:
         """Parse the body of a loop, where ``break`` and ``continue`` are allowed."""
         self.loops += 1
-        body = self._body()
+        body = self._parse_body()
         self.loops -= 1
         return body
 
-    def _if(self) -> Statement:
-        condition, yes = self._condition(), self._body()
+    def _parse_if(self) -> Statement:
+        condition, yes = self._parse_condition(), self._parse_body()
         mark = self.place
         self._skip("\n", ";")
         if not self._take("else"):
             self.place = mark
             return lambda run: yes(run) if is_true(condition(run)) else None
-        no = self._body()
+        no = self._parse_body()
         return lambda run: yes(run) if is_true(condition(run)) else no(run)
 
-    def _do(self) -> Statement:
-        body = self._repeated()
+    def _parse_do(self) -> Statement:
+        body = self._parse_loop_body()
         self._skip("\n", ";")
         self._need("while")
-        return forms.build_loop(self._condition(), body, body_first=True)
+        return forms.build_loop(self._parse_condition(), body, body_first=True)
 
-    def _for(self) -> Statement:
+    def _parse_for(self) -> Statement:
         self._need("(")
         if self.place + 2 < len(self.tokens) and self.tokens[self.place + 1].text == "in":
             name, array = self._token.text, self.tokens[self.place + 2].text
             self.place += 3
             self._need(")")
-            return forms.build_for_in(name, array, self._repeated())
-        start = self._simple(";")
+            return forms.build_for_in(name, array, self._parse_loop_body())
+        start = self._parse_simple_statement(";")
         self._need(";")
-        condition: Expression = self._expression() if self._text != ";" else lambda run: 1.0
+        condition: Expression = self._parse_expression() if self._text != ";" else lambda run: 1.0
         self._need(";")
-        step = self._simple(")")
+        step = self._parse_simple_statement(")")
         self._need(")")
-        return forms.build_sequence([start, forms.build_loop(condition, self._repeated(), step)])
+        return forms.build_sequence([start, forms.build_loop(condition, self._parse_loop_body(), step)])
 
-    def _simple(self, end: str) -> Statement:
+    def _parse_simple_statement(self, end: str) -> Statement:
         if self._text == end:
             return forms.build_sequence([])
-        value = self._expression()
+        value = self._parse_expression()
         return lambda run: forms.discard(value(run))
 
     def _delete(self) -> Statement:
@@ -162,14 +164,14 @@ class _Parser(AwkExpressionParser):
         self.place += 1
         if not self._take("["):
             return lambda run: run.get_array(name).clear()
-        key = self._subscript()
+        key = self._parse_subscript()
         return lambda run: forms.discard(run.get_array(name).pop(key(run), ""))
 
     def _print(self, word: str) -> Statement:
         self.no_greater = True
         values: list[Expression] = []
         if self._text not in ("}", ";", "\n", "|", ">") and self._token.kind != "end":
-            values = self._values()
+            values = self._parse_print_arguments()
         self.no_greater = False
         if self._text in ("|", ">"):
             raise AwkError("not simulated by hasim: awk's output to files and programs", 3)
@@ -181,7 +183,7 @@ class _Parser(AwkExpressionParser):
             return forms.print_record
         return lambda run: run.out(forms.format_output(run, [to_string(expression(run)) for expression in values]))
 
-    def _values(self) -> list[Expression]:
+    def _parse_print_arguments(self) -> list[Expression]:
         """Parse the arguments of print: expressions separated by commas, which may all be in parentheses."""
         mark = self.place
         if self._take("("):

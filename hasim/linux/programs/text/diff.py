@@ -15,14 +15,14 @@ from hasim.linux.programs.program_base import (
     split_lines,
 )
 
-_CONTEXT = 3
+_CONTEXT_LINES = 3
 
 
 @command("diff")
 def diff(context: MachineContext, arguments: list[str]) -> int:
     """diff [-u] [-q] [-b] [-w] [-i] FILE FILE; the status is 0 for equal, 1 for different files, 2 for an error."""
     parsed = getopt(
-        "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), idle="a text", refused="B r N", status=2
+        "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), ignored="a text", refused="B r N", status=2
     )
     if len(parsed.operands) != 2:
         raise CommandUsageError("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
@@ -59,7 +59,7 @@ def _compare(context: MachineContext, parsed: ParsedOptions, names: tuple[str, s
             old,
             new,
             changes,
-            parse_integer("diff", parsed.get("U") or str(_CONTEXT), "invalid context length", 2),
+            parse_integer("diff", parsed.get("U") or str(_CONTEXT_LINES), "invalid context length", 2),
         )
     else:
         _print_normal(context, old, new, changes)

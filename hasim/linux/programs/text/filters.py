@@ -116,7 +116,9 @@ def head(context: MachineContext, arguments: list[str]) -> int:
 @command("tail")
 def tail(context: MachineContext, arguments: list[str]) -> int:
     """tail [-n NUMBER] [-f] [FILE...]; ``-f`` waits for more text only on a terminal."""
-    parsed = getopt("tail", _expand_count_options(arguments), "n:c:qv", ("lines=", "quiet"), idle="f F follow? retry")
+    parsed = getopt(
+        "tail", _expand_count_options(arguments), "n:c:qv", ("lines=", "quiet"), ignored="f F follow? retry"
+    )
     texts, status = read_inputs(context, "tail", parsed.operands)
     size = parsed.get("c")
     count, sign = _parse_count("tail", size or parsed.get("n") or parsed.get("lines") or "10")
@@ -172,7 +174,7 @@ def _count_text(text: str) -> tuple[int, int, int, int]:
     return text.count("\n"), len(text.split()), len(text), len(text.encode())
 
 
-_COMPARISON = 2
+_STEPS_PER_COMPARISON = 2
 """The budget cost in steps of comparing two lines."""
 _BLANKS = r"[ \t\n]*[^ \t\n]+"
 
@@ -187,7 +189,7 @@ def sort(context: MachineContext, arguments: list[str]) -> int:
     flags = frozenset(long.get(name, name) for name, _ in parsed.options)
     keys = [_SortKey.parse(text, flags) for text in (*parsed.get_all("k"), *parsed.get_all("key"))]
     order = _Order(keys or [_SortKey(0, None, flags)], flags, parsed.get("t"))
-    spend(_COMPARISON * len(lines) * len(lines).bit_length())
+    spend(_STEPS_PER_COMPARISON * len(lines) * len(lines).bit_length())
     lines.sort(key=cmp_to_key(order.compare))
     if "u" in flags:
         lines = [line for index, line in enumerate(lines) if not index or order.by_keys(lines[index - 1], line)]
@@ -373,7 +375,7 @@ def cut(context: MachineContext, arguments: list[str]) -> int:
 @command("tee")
 def tee(context: MachineContext, arguments: list[str]) -> int:
     """tee [-a] [FILE...]"""
-    parsed = getopt("tee", arguments, "a", ("append",), idle="i")
+    parsed = getopt("tee", arguments, "a", ("append",), ignored="i")
     text = context.read_stdin()
     context.out(text)
     status = 0

@@ -68,7 +68,7 @@ def grep(context: MachineContext, arguments: list[str]) -> int:
         re.sub(r"(^|\0)-(\d+)(?=\0|$)", r"\1-C\2", "\0".join(arguments)).split("\0") if arguments else [],
         _SHORT,
         _LONG,
-        idle="color? colour? line-buffered",
+        ignored="color? colour? line-buffered",
         status=2,
     )
     return _Search(context, parsed).run()

@@ -19,7 +19,7 @@ _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file
 def sed(context: MachineContext, arguments: list[str]) -> int:
     """sed [-n] [-E|-r] [-i[SUFFIX]] [-e SCRIPT]... [SCRIPT] [FILE...]"""
     parsed = getopt(
-        "sed", _expand_in_place(arguments), "ne:Erf:", _LONG, idle="follow-symlinks", refused="s separate z u"
+        "sed", _expand_in_place(arguments), "ne:Erf:", _LONG, ignored="follow-symlinks", refused="s separate z u"
     )
     operands = list(parsed.operands)
     scripts = [*parsed.get_all("e"), *parsed.get_all("expression")]
@@ -160,8 +160,8 @@ class _Jump(Exception):
 
 
 _ESCAPES = {ord(char): f"\\{name}" for char, name in zip("\a\b\f\n\r\t\v\\", "abfnrtv\\", strict=True)}
-_WIDTH = 70
-_COMMAND = 2
+_LINE_WIDTH = 70
+_STEPS_PER_COMMAND = 2
 """The budget cost in steps of each command."""
 
 
@@ -190,12 +190,12 @@ class _Editor:
         try:
             while self.number < len(self.lines):
                 self.space = self._read()
-                while self._begins_again():
+                while self._run_once():
                     pass
         except _Quit:
             pass
 
-    def _begins_again(self) -> bool:
+    def _run_once(self) -> bool:
         """Run the script once, and return whether to rerun it without reading a line."""
         try:
             self._cycle()
@@ -263,7 +263,7 @@ class _Editor:
 
     def _run(self, commands: list[SedCommand]) -> None:
         for instruction in commands:
-            spend(_COMMAND, len(self.space) // 10)
+            spend(_STEPS_PER_COMMAND, len(self.space) // 10)
             if self._selected(instruction) != instruction.negated:
                 self._do(instruction)
 
@@ -421,7 +421,7 @@ def _format_unambiguously(text: str) -> str:
     lines, line = "", ""
     for byte in text.encode():
         shown = _ESCAPES.get(byte) or (chr(byte) if 32 <= byte < 127 else f"\\{byte:03o}")
-        if len(line) + len(shown) >= _WIDTH:
+        if len(line) + len(shown) >= _LINE_WIDTH:
             lines, line = f"{lines}{line}\\\n", ""
         line += shown
     return f"{lines}{line}$\n"

@@ -94,23 +94,23 @@ class _Reader:
                 end = self.text.find("\n", self.place)
                 self.place = len(self.text) if end < 0 else end
                 continue
-            commands.append(self._command())
+            commands.append(self._parse_command())
 
-    def _command(self) -> SedCommand:
+    def _parse_command(self) -> SedCommand:
         command = SedCommand("")
-        command.first = self._address()
+        command.first = self._parse_address()
         self._skip(" \t")
         if command.first is not None and self._peek() == ",":
             self.place += 1
             self._skip(" \t")
             if self._peek() == "+":
                 self.place += 1
-                command.count = self._number()
+                command.count = self._parse_number()
                 command.until = SedAddress()
             elif self._peek() == "~":
                 raise Unsupported("sed's address ,~N")
             else:
-                command.until = self._address()
+                command.until = self._parse_address()
             if command.until is None:
                 raise self.fault("unexpected `,'")
         self._skip(" \t")
@@ -120,23 +120,23 @@ class _Reader:
             self._skip(" \t")
         command.name = self._peek()
         self.place += 1
-        self._arguments(command)
+        self._parse_arguments(command)
         return command
 
-    def _number(self) -> int:
+    def _parse_number(self) -> int:
         match = re.compile(r"\d+").match(self.text, self.place)
         if match is None:
             raise self.fault("expected number")
         self.place = match.end()
         return int(match.group())
 
-    def _address(self) -> SedAddress | None:
+    def _parse_address(self) -> SedAddress | None:
         char = self._peek()
         if char.isdigit():
-            line = self._number()
+            line = self._parse_number()
             if self._peek() == "~":
                 self.place += 1
-                return SedAddress(line, step=self._number())
+                return SedAddress(line, step=self._parse_number())
             return SedAddress(line)
         if char == "$":
             self.place += 1
@@ -147,13 +147,13 @@ class _Reader:
             if char == "\\":
                 delimiter = self._peek()
                 self.place += 1
-            text = self._until(delimiter, "unterminated address regex")
+            text = self._read_until(delimiter, "unterminated address regex")
             fold = self._peek() == "I"
             self.place += fold
-            return SedAddress(pattern=self._regex(text, fold))
+            return SedAddress(pattern=self._parse_regex(text, fold))
         return None
 
-    def _regex(self, text: str, fold: bool = False) -> PosixRegex | None:
+    def _parse_regex(self, text: str, fold: bool = False) -> PosixRegex | None:
         if not text:
             return None
         try:
@@ -161,7 +161,7 @@ class _Reader:
         except PatternError as fault:
             raise self.fault(str(fault)) from None
 
-    def _until(self, delimiter: str, missing: str) -> str:
+    def _read_until(self, delimiter: str, missing: str) -> str:
         """Read up to the next unescaped delimiter."""
         result = ""
         while self.place < len(self.text):
@@ -179,35 +179,35 @@ class _Reader:
         self.place = len(self.text)
         raise self.fault(missing)
 
-    def _arguments(self, command: SedCommand) -> None:
+    def _parse_arguments(self, command: SedCommand) -> None:
         name = command.name
         if name == "s":
-            self._substitution(command)
+            self._parse_substitution(command)
         elif name == "y":
-            self._transliteration(command)
+            self._parse_transliteration(command)
         elif name in ("a", "i", "c"):
-            command.text = self._inserted()
+            command.text = self._read_inserted_text()
             return
         elif name == "{":
             command.body = self.block(True)
         elif name in ("r", "w"):
-            command.text = self._file_name()
+            command.text = self._read_file_name()
             return
         elif name in (":", "b", "t", "T"):
-            command.text = self._label(name)
+            command.text = self._read_label(name)
             return
         elif name in ("q", "Q"):
             self._skip(" \t")
-            command.count = self._number() if self._peek().isdigit() else 0
+            command.count = self._parse_number() if self._peek().isdigit() else 0
         elif name == "":
             raise self.fault("missing command")
         elif name in "eFRvWz":
             raise Unsupported(f"sed's command {name}")
         elif name not in "dDpPnNhHgGx=l":
             raise self.fault(f"unknown command: `{name}'")
-        self._end_of_command()
+        self._parse_end_of_command()
 
-    def _file_name(self) -> str:
+    def _read_file_name(self) -> str:
         """Read a file name, which extends to the end of the line."""
         self._skip(" \t")
         name, _, _ = self.text[self.place :].partition("\n")
@@ -216,7 +216,7 @@ class _Reader:
         self.place += len(name)
         return name
 
-    def _label(self, name: str) -> str:
+    def _read_label(self, name: str) -> str:
         """Read the name of a label, up to a space, semicolon or closing brace."""
         self._skip(" \t")
         match = re.compile(r"[^\s;}]*").match(self.text, self.place)
@@ -226,13 +226,13 @@ class _Reader:
             raise self.fault('":" lacks a label')
         return label
 
-    def _end_of_command(self) -> None:
+    def _parse_end_of_command(self) -> None:
         self._skip(" \t")
         if self._peek() not in ("", ";", "\n", "}", "#"):
             self.place += 1
             raise self.fault("extra characters after command")
 
-    def _inserted(self) -> str:
+    def _read_inserted_text(self) -> str:
         """Read the text of a, i or c, to the end of the line.
 
         It follows a backslash and a newline or, as in GNU sed, is on the same line.
@@ -250,12 +250,12 @@ class _Reader:
             char = self.text[self.place]
             if char == "\\" and self.place + 1 < len(self.text):
                 self.place += 1
-                char = self._escaped()
+                char = self._decode_escape()
             result += char
             self.place += 1
         return result + "\n"
 
-    def _escaped(self) -> str:
+    def _decode_escape(self) -> str:
         """Decode a GNU sed escape in inserted text, leaving the position at its last character."""
         number = re.compile(r"x([0-9A-Fa-f]{1,2})|d(\d{1,3})|o([0-7]{1,3})").match(self.text, self.place)
         if number:
@@ -265,13 +265,13 @@ class _Reader:
         char = self.text[self.place]
         return {"a": "\a", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}.get(char, char)
 
-    def _substitution(self, command: SedCommand) -> None:
+    def _parse_substitution(self, command: SedCommand) -> None:
         delimiter = self._peek()
         self.place += 1
         if not delimiter or delimiter in "\n\\":
             raise self.fault("unterminated `s' command")
-        pattern = self._until(delimiter, "unterminated `s' command")
-        replacement = self._until(delimiter, "unterminated `s' command")
+        pattern = self._read_until(delimiter, "unterminated `s' command")
+        replacement = self._read_until(delimiter, "unterminated `s' command")
         match = re.compile(r"[gpIieMm0-9]*w?").match(self.text, self.place)
         command.flags = match.group() if match else ""
         self.place += len(command.flags)
@@ -280,8 +280,8 @@ class _Reader:
         if strange := set(command.flags) & set("eMm"):
             raise Unsupported(f"the flag {min(strange)} of sed's command s")
         if "w" in command.flags:
-            command.text = self._file_name()
-        command.pattern = self._regex(pattern, "I" in command.flags or "i" in command.flags)
+            command.text = self._read_file_name()
+        command.pattern = self._parse_regex(pattern, "I" in command.flags or "i" in command.flags)
         command.replacement = _parse_replacement(replacement)
         if self._peek() not in ("", ";", "\n", "}", " ", "\t", "#"):
             self.place += 1
@@ -291,11 +291,11 @@ class _Reader:
             if isinstance(piece, int) and piece > groups:
                 raise self.fault(f"invalid reference \\{piece} on `s' command's RHS")
 
-    def _transliteration(self, command: SedCommand) -> None:
+    def _parse_transliteration(self, command: SedCommand) -> None:
         delimiter = self._peek()
         self.place += 1
-        first = self._until(delimiter, "unterminated `y' command")
-        second = self._until(delimiter, "unterminated `y' command")
+        first = self._read_until(delimiter, "unterminated `y' command")
+        second = self._read_until(delimiter, "unterminated `y' command")
         if len(first) != len(second):
             raise self.fault("strings for `y' command are different lengths")
         command.table = {ord(old): new for old, new in zip(first, second, strict=True)}

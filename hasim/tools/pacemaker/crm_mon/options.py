@@ -143,7 +143,7 @@ class MonitorOptions:
 
 def parse_arguments(arguments: list[str], dialect: Dialect) -> MonitorOptions:
     """Parse the command line. Raises UsageError if it is invalid."""
-    parsed = parse_args(TOOL.options, arguments, abbreviate=dialect.has_early_options)
+    parsed = parse_args(TOOL.options, arguments, abbreviate=dialect.accepts_legacy_options)
     form = "xml" if "xml" in parsed else parsed.get("output-as", "text")
     if "as-html" in parsed or "web-cgi" in parsed:
         form = "html"

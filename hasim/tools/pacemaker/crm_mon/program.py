@@ -94,14 +94,16 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str],
     except NotConnectedError as error:
         return _report_no_pacemakerd(context, screen, error)
     checked = (
-        context.format_iso_date(launcher.checked) if launcher is not None and context.dialect.dates_launcher else ""
+        context.format_iso_date(launcher.checked)
+        if launcher is not None and context.dialect.shows_pacemakerd_status
+        else ""
     )
     if launcher is not None and checked and not is_live and screen.form not in ("html", "xml"):
         context.out(format_pacemakerd_status(launcher.state, checked) + "\n")
     try:
         cib = context.cluster.query()
     except NotConnectedError as error:
-        old = context.dialect.has_early_messages
+        old = context.dialect.uses_legacy_messages
         text = "Connection to cluster failed" if old else "Could not connect to the CIB"
         # Pacemaker 2.1.5 exits with status 0.
         return context.fail(f"{text}: {error.reason}", _EXIT_NOT_CONNECTED if old else 0)
@@ -114,7 +116,7 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str],
     style = make_display_options(screen, context.dialect, cluster)
     state = launcher.state if launcher is not None else ""
     fencing = get_fencing_history(
-        context, full="fence-history" in screen.parsed, calendar=style.dialect.has_plain_lists
+        context, full="fence-history" in screen.parsed, calendar=style.dialect.uses_legacy_status_format
     )
     report = StatusReport(
         cluster,
@@ -138,7 +140,7 @@ def _render(report: StatusReport, arguments: list[str]) -> str:
     if report.screen.form == "html":
         return render_html(report)
     if report.screen.form != "xml":
-        return render_legacy_text(report) if report.style.dialect.has_plain_lists else render_text(report)
+        return render_legacy_text(report) if report.style.dialect.uses_legacy_status_format else render_text(report)
     head = []
     if report.checked:  # Pacemaker 2.1 prints the state of pacemakerd first.
         state = report.launcher.removeprefix("Pacemaker is ")
@@ -164,7 +166,7 @@ def _show_one_line(context: ProgramContext, cluster: WorkingSet) -> int:
 
 
 def _report_no_pacemakerd(context: ProgramContext, screen: MonitorOptions, error: NotConnectedError) -> int:
-    if context.dialect.has_early_messages:
+    if context.dialect.uses_legacy_messages:
         return context.fail("Connection to cluster failed: Transport endpoint is not connected", _EXIT_NOT_CONNECTED)
     context.err("error: Could not connect to launcher: Connection refused\n")
     if "simple" in screen.parsed:

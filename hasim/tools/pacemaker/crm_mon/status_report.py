@@ -55,7 +55,11 @@ def format_dc(report: StatusReport) -> str:
     if dc is None:
         return "NONE"
     version = get_unique_value(report.cluster, "dc-version") or "unknown"
-    mixed = "MIXED-VERSION " if not report.style.dialect.has_plain_lists and has_mixed_versions(report.cluster) else ""
+    mixed = (
+        "MIXED-VERSION "
+        if not report.style.dialect.uses_legacy_status_format and has_mixed_versions(report.cluster)
+        else ""
+    )
     quorum = "with quorum" if report.cluster.quorate else "WITHOUT quorum"
     return f"{format_node_name(dc, report.style)} (version {version}) - {mixed}partition {quorum}"
 
@@ -107,9 +111,11 @@ def build_node_tree(report: StatusReport) -> list[ListEntry]:
 
 def _add_resources(node: Node, report: StatusReport) -> ListEntry | None:
     running = tuple(build_node_resource_entries(node, report.style))
-    if report.style.brief and not node.running and not report.style.dialect.has_plain_lists:
+    if report.style.brief and not node.running and not report.style.dialect.uses_legacy_status_format:
         return None
-    below = running if report.style.dialect.has_plain_lists else (ListEntry("Resources", running, heading=True),)
+    below = (
+        running if report.style.dialect.uses_legacy_status_format else (ListEntry("Resources", running, heading=True),)
+    )
     return ListEntry(format_node_line(node, report.cluster, report.style), below, heading=True)
 
 

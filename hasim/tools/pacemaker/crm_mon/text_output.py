@@ -36,7 +36,9 @@ def _build_summary(report: status_report.StatusReport) -> list[str] | None:
     shows = report.screen.has_section
     texts = []
     if shows("stack"):
-        launcher = f" ({report.launcher})" if report.launcher and report.style.dialect.has_fuller_lists else ""
+        launcher = (
+            f" ({report.launcher})" if report.launcher and report.style.dialect.uses_extended_status_format else ""
+        )
         texts.append(
             f"Stack: {status_report.get_unique_value(report.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}"
         )
@@ -56,7 +58,7 @@ def _build_summary(report: status_report.StatusReport) -> list[str] | None:
 
 def _format_times(report: status_report.StatusReport) -> list[str]:
     updated = f"Last updated: {report.calendar(report.now)}"
-    if report.style.dialect.has_fuller_lists and report.node:
+    if report.style.dialect.uses_extended_status_format and report.node:
         updated += f" on {report.node}"
     return [updated, f"Last change:  {status_report.format_last_change(report.cluster)}"]
 

@@ -33,14 +33,14 @@ class _ReplyCounter:
             self._print()
 
     def _print(self) -> None:
-        if self.run.dialect.has_early_messages:
+        if self.run.dialect.uses_legacy_messages:
             self.run.context.err(".")
         else:
             self.run.out("... got reply" + (" (done)" if self.outstanding <= 0 else ""))
 
     def wait(self) -> int:
         """Wait up to 60 seconds for all replies, and return the exit status."""
-        old = self.run.dialect.has_early_messages
+        old = self.run.dialect.uses_legacy_messages
         number = self.outstanding + (1 if self.greeting else 0)
         if number <= 0:
             return 0
@@ -96,7 +96,7 @@ def _list_primitives(run: Invocation) -> list[Primitive]:
 
 def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> int:
     node = run.get_node()
-    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
+    replies = _ReplyCounter(run, greeting=run.dialect.uses_legacy_messages)
     for part in parts:
         for place in [node] if node is not None else _select_nodes(part, run):
             _clean_one(run, part, place, just_failures, replies)
@@ -160,7 +160,7 @@ def _clean_all(run: Invocation) -> int:
         run.warn(f"Dry run: skipping clean-up of {where.removeprefix('node ')} due to CIB_file")
         return 0
     cluster.clear_failures(None, node.name if node is not None else None)
-    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
+    replies = _ReplyCounter(run, greeting=run.dialect.uses_legacy_messages)
     for resource, place in _list_failed_pairs(run, run.cluster.failures):
         if node is None or place is node:
             cluster.delete_history(resource.name, place.name)
@@ -184,10 +184,10 @@ def _refresh_all(run: Invocation) -> int:
     if not cluster.live:
         run.out(f"Dry run: skipping clean-up of {where} due to CIB_file")
         return 0
-    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
+    replies = _ReplyCounter(run, greeting=run.dialect.uses_legacy_messages)
     cluster.clear_failures(None, node.name if node is not None else None)
     cluster.refresh_all(node.name if node is not None else None)
-    replies.outstanding = 0 if run.dialect.has_early_messages else 1
+    replies.outstanding = 0 if run.dialect.uses_legacy_messages else 1
     return replies.wait()
 
 

@@ -28,7 +28,7 @@ class ToolError(Exception):
 
 def make_not_found_error(noun: str, name: str, dialect: Dialect) -> ToolError:
     """Create the error for an unknown "Resource" or "Node"."""
-    if dialect.has_early_messages:
+    if dialect.uses_legacy_messages:
         if noun == "Node":
             return ToolError(f"Error performing operation: node '{name}' is unknown", 6)
         return ToolError(f"Resource {name} not found\nError performing operation: No such device or address", 6)

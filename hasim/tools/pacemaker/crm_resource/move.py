@@ -78,7 +78,7 @@ def clear(run: Invocation) -> int:
         ]
         removed += _find_preferences(run.cib, resource_id, None, force=True)
     _remove(run, removed)
-    if not run.dialect.has_early_messages and not run.quiet:
+    if not run.dialect.uses_legacy_messages and not run.quiet:
         for constraint in sorted(removed, key=lambda constraint: constraint.id):
             run.out(f"Removing constraint: {constraint.id}")
     return 0
@@ -108,7 +108,7 @@ def _require_movable(run: Invocation) -> Resource:
 
 
 def _is_already_there(run: Invocation) -> ToolError:
-    if run.dialect.has_early_messages:
+    if run.dialect.uses_legacy_messages:
         return ToolError("Error performing operation: Situation already as requested", 0)
     return ToolError("crm_resource: Error performing operation: Requested item already exists", EXISTS)
 
@@ -149,7 +149,7 @@ def _ban_current(run: Invocation, resource: Resource) -> int:
 
 
 def _make_move_error(run: Invocation, resource: Resource, active: int, promoted: int) -> str:
-    old, name = run.dialect.has_early_messages, run.resource_id
+    old, name = run.dialect.uses_legacy_messages, run.resource_id
     prefix = "" if old else "crm_resource: "
     count = f" (promoted in {promoted})" if old or resource.promotable else ""
     lines = [f"{prefix}Resource '{name}' not moved: active in {active} locations{count}."]
@@ -170,7 +170,7 @@ def _ban(run: Invocation, resource_id: str, node: Node, until: str, promoted: bo
     """Store a ban, and print the tool's warning about it."""
     id = f"cli-ban-{resource_id}-on-{node.name}"
     if not run.quiet:
-        say = run.warn if run.dialect.has_early_messages else run.out
+        say = run.warn if run.dialect.uses_legacy_messages else run.out
         scope = "being promoted" if promoted else "running"
         say(
             f"WARNING: Creating rsc_location constraint '{id}' with a score of -INFINITY"
@@ -209,7 +209,7 @@ def _add(run: Invocation, constraint: Element) -> None:
     cib = _merge_element(run.cib, constraint)
     if find_schema_violations(cib):
         text = "Error performing operation: Invalid configuration"
-        raise ToolError(text if run.dialect.has_early_messages else f"crm_resource: {text}", _INVALID_CONFIGURATION)
+        raise ToolError(text if run.dialect.uses_legacy_messages else f"crm_resource: {text}", _INVALID_CONFIGURATION)
     run.store(cib)
 
 

@@ -24,7 +24,7 @@ def get_parameter(run: Invocation) -> int:
     value = _get_value(run, resource, name)
     if value is None:
         run.warn(f"Attribute '{name}' not found for '{resource.id}'")
-        return 6 if run.dialect.has_early_messages else 0
+        return 6 if run.dialect.uses_legacy_messages else 0
     run.out(value)
     _print_value(run, "attributes", name, value)
     return 0
@@ -155,7 +155,7 @@ def _set_one(run: Invocation, cib: Cib, target: Resource, name: str, value: str)
 def _print_set(run: Invocation, resource: str, pair: str, set_id: str, name: str, value: str) -> None:
     if run.quiet:
         return
-    if run.dialect.has_early_messages:
+    if run.dialect.uses_legacy_messages:
         run.out(f"Set '{resource}' option: id={pair}{f' set={set_id}' if set_id else ''} name={name}={value}")
     else:
         run.out(f"Set '{resource}' option: id={pair}{f' set={set_id}' if set_id else ''} name={name} value={value}")

@@ -204,7 +204,7 @@ def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
 
 
 def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> int:
-    if context.dialect.has_early_messages:
+    if context.dialect.uses_legacy_messages:
         return context.fail("Error signing on to the CIB service: Transport endpoint is not connected", 102)
     return context.fail(
         "crm_resource: Could not connect to the CIB: Transport endpoint is not connected\n"

@@ -26,7 +26,7 @@ def list_resources(run: Invocation) -> int:
     shown = (build_resource_element(resource, style) for resource in list_visible_resources(run.cluster, style))
     run.parsed.content.append(Element("resources", {}, tuple(resource for resource in shown if resource is not None)))
     lines = render_entries(build_resource_entries(run.cluster, style), run.dialect)
-    if not run.dialect.has_plain_lists:
+    if not run.dialect.uses_legacy_status_format:
         run.out("Full List of Resources:")
         lines = lines or ["  * No resources"]
     for line in lines or ["NO resources configured"]:
@@ -64,7 +64,7 @@ def _is_same_resource(instance: Resource, resource: Resource) -> Resource:
 
 def locate(run: Invocation) -> int:
     """--locate: print the nodes where a resource is active."""
-    resource, name, old = run.require_resource(), run.resource_id, run.dialect.has_early_messages
+    resource, name, old = run.require_resource(), run.resource_id, run.dialect.uses_legacy_messages
     exact = name == resource.id and resource.id != resource.configured_id
     places = [(n, resource.current_role) for n in resource.current_nodes] if exact else list_locations(resource)
     states = [("promoted" if role is Role.PROMOTED else "", node.name) for node, role in places]
@@ -148,7 +148,7 @@ def query_xml(run: Invocation, *, raw: bool) -> int:
     if element is not None and resource.instance is not None:
         element = element.with_attributes({"clone": str(resource.instance)})
     text = write_xml(element if element is not None else resource.element)
-    run.out("xml:" if run.dialect.has_plain_lists else "Resource XML:")
+    run.out("xml:" if run.dialect.uses_legacy_status_format else "Resource XML:")
     run.context.out(text)
     shown = build_resource_element(resource, DisplayOptions(run.dialect, inactive=True), chosen=True)
     written = Element("xml", {}, (Element(CDATA, {}, (), text),))

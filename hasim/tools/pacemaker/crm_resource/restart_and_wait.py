@@ -59,7 +59,7 @@ def _list_pending_actions(run: Invocation) -> list[Action]:
 
 def make_timeout_error(run: Invocation) -> ToolError:
     """Return the error for an expired timeout."""
-    if run.dialect.has_early_messages:
+    if run.dialect.uses_legacy_messages:
         return ToolError("Error performing operation: Timer expired", 62)
     return ToolError("crm_resource: Error performing operation: Timeout occurred", 124)
 
@@ -222,7 +222,7 @@ def _stop(run: Invocation, resource: Resource) -> Callable[[], None]:
 
 
 def _print_role(run: Invocation, name: str, text: str, value: str) -> None:
-    value = f"={value}" if run.dialect.has_early_messages else f" value={value}"
+    value = f"={value}" if run.dialect.uses_legacy_messages else f" value={value}"
     run.out(f"Set '{name}' option: {text} name=target-role{value}")
 
 

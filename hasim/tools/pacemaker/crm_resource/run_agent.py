@@ -67,7 +67,7 @@ def execute(run: Invocation, command: str) -> int:
             run.out(f"Overriding the cluster configuration{about} with '{name}' = '{value}'")
     done = _call_agent(run, agent, _ACTIONS.get(command, command.removeprefix("force-")))
     _print_result(run, agent, command, done, given)
-    if done.rc and not run.dialect.has_early_messages:
+    if done.rc and not run.dialect.uses_legacy_messages:
         raise ToolError(f"crm_resource: Error performing operation: {describe_exit_status(done.rc)}", done.rc)
     return done.rc
 
@@ -138,7 +138,7 @@ def _is_installed(machine: Machine, standard: str, provider: str, type_: str) ->
 
 def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult:
     """Run the agent while simulated time passes, or return the error that prevents it."""
-    old = run.dialect.has_early_messages
+    old = run.dialect.uses_legacy_messages
     if agent.standard in _BY_CLUSTER_ONLY:
         if old:
             raise Unsupported(f"running {agent.name} manually", "command", action)
@@ -177,7 +177,7 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
 
 def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
     stderr = done.stderr or (f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else "")
-    if run.dialect.has_early_messages:
+    if run.dialect.uses_legacy_messages:
         _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, stderr)
         return
     run.parsed.content.append(_build_result_element(run, agent, command, done, given, stderr))

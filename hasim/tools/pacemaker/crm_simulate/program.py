@@ -231,7 +231,7 @@ class _Simulation:
 
     def unpack(self, cib: Cib) -> WorkingSet:
         """Unpack the CIB at the time `now`. Legacy fail count names are recognized except in dialect 3.0."""
-        old_names = self.context.dialect.reads_early_histories and has_legacy_failures(cib)
+        old_names = self.context.dialect.reads_legacy_histories and has_legacy_failures(cib)
         policy = VersionPolicy(failures_name_operation=not old_names)
         return unpack_cluster(cib, self.now, policy=policy, zone=self.context.timezone)
 

@@ -68,8 +68,10 @@ def format_tickets(
     """Return one line per ticket: granted or revoked, and when it was last granted."""
     lines = []
     for ticket in sort_tickets(cluster):
-        text = f"{ticket.id}{'' if style.dialect.has_plain_lists else ':'}"
-        text += f"{chr(9) if style.dialect.has_plain_lists else gap}{'granted' if ticket.granted else 'revoked'}"
+        text = f"{ticket.id}{'' if style.dialect.uses_legacy_status_format else ':'}"
+        text += (
+            f"{chr(9) if style.dialect.uses_legacy_status_format else gap}{'granted' if ticket.granted else 'revoked'}"
+        )
         text += " [standby]" if ticket.standby else ""
         granted = get_grant_time(ticket.attributes)
         text += f' last-granted="{calendar(granted)}"' if granted >= 0 else ""

@@ -27,7 +27,7 @@ def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = 
     """
     if not list_visible_replicas(bundle, style):
         return None
-    if (style.detail or not chosen) and not style.dialect.has_plain_lists:
+    if (style.detail or not chosen) and not style.dialect.uses_legacy_status_format:
         return ListEntry(
             _format_heading(bundle, style), tuple(_build_detailed_entries(bundle, style, chosen)), heading=True
         )
@@ -69,10 +69,10 @@ def list_replica_parts(replica: Replica) -> Iterator[Primitive]:
 
 
 def _format_heading(bundle: Bundle, style: DisplayOptions) -> str:
-    kind = f"{bundle.agent.capitalize()} container" if style.dialect.has_plain_lists else "Container bundle"
+    kind = f"{bundle.agent.capitalize()} container" if style.dialect.uses_legacy_status_format else "Container bundle"
     several = " set" if len(bundle.replicas) > 1 else ""
     flags = " (unique)" if bundle.unique else ""
-    if bundle.maintenance and style.dialect.has_fuller_lists:
+    if bundle.maintenance and style.dialect.uses_extended_status_format:
         flags += " (maintenance)"
     elif not bundle.managed:
         flags += " (unmanaged)"
@@ -123,15 +123,15 @@ def is_selected(resource: Resource, style: DisplayOptions) -> bool:
 
 def _list_state_flags(resource: Resource, style: DisplayOptions) -> list[str]:
     disabled = ["disabled"] if is_disabled(resource) else []
-    if style.dialect.has_fuller_lists:
+    if style.dialect.uses_extended_status_format:
         unmanaged = ["maintenance"] if resource.maintenance else [] if resource.managed else ["unmanaged"]
         return disabled + unmanaged
     unmanaged = [] if resource.managed else ["unmanaged"]
-    return unmanaged if style.dialect.has_plain_lists else unmanaged + disabled
+    return unmanaged if style.dialect.uses_legacy_status_format else unmanaged + disabled
 
 
 def _parenthesize(flags: list[str], style: DisplayOptions) -> str:
-    if style.dialect.has_plain_lists:
+    if style.dialect.uses_legacy_status_format:
         return "".join(f" ({flag})" for flag in flags)
     return f" ({', '.join(flags)})" if flags else ""
 
@@ -144,7 +144,9 @@ def _build_group_entry(group: Group, style: DisplayOptions, chosen: bool) -> Lis
     if not shown:
         return None
     flags = (
-        [] if style.dialect.has_plain_lists else _format_inactive_flag(group, style) + _list_state_flags(group, style)
+        []
+        if style.dialect.uses_legacy_status_format
+        else _format_inactive_flag(group, style) + _list_state_flags(group, style)
     )
     if style.brief:
         below = build_brief_entries((leaf for child in shown for leaf in child.leaves()), style, totals=True)
@@ -158,7 +160,7 @@ def _is_member_visible(child: Resource, style: DisplayOptions, chosen: bool) -> 
         return True
     if not chosen and not _is_named(child, style):
         return False
-    return style.dialect.has_plain_lists or style.inactive or child.is_active()
+    return style.dialect.uses_legacy_status_format or style.inactive or child.is_active()
 
 
 def _format_inactive_flag(group: Group, style: DisplayOptions) -> list[str]:
@@ -195,7 +197,7 @@ class _CloneSummary:
         return ListEntry(self._format_heading(), tuple(below), heading=True)
 
     def _format_heading(self) -> str:
-        clone, old = self.clone, self.style.dialect.has_plain_lists
+        clone, old = self.clone, self.style.dialect.uses_legacy_status_format
         child = next((element.id for element in clone.element.all("primitive", "group")), "")
         kind = "Master/Slave Set" if old and clone.promotable else "Clone Set"
         flags = ["promotable"] if clone.promotable and not old else []
@@ -254,7 +256,11 @@ class _CloneSummary:
             self.stopped.setdefault(self._get_stopped_label(node), []).append(node.name)
 
     def _get_stopped_label(self, node: Node) -> str:
-        rc = None if self.style.dialect.has_plain_lists else find_failed_probe(self.clone, self.clone.cluster, node)
+        rc = (
+            None
+            if self.style.dialect.uses_legacy_status_format
+            else find_failed_probe(self.clone, self.clone.cluster, node)
+        )
         if rc is not None:
             return f"Stopped ({describe_probe_result(rc, self.style.dialect)})"
         return "Stopped (disabled)" if _get_target_role(self.clone) is Role.STOPPED else "Stopped"
@@ -271,7 +277,7 @@ def list_active_nodes(resource: Resource, style: DisplayOptions) -> list[Node]:
 
     Up to 2.1 a group, clone or bundle ignores parts that are unmanaged or blocked on an offline node.
     """
-    if isinstance(resource, Primitive) or style.dialect.has_fuller_lists:
+    if isinstance(resource, Primitive) or style.dialect.uses_extended_status_format:
         return resource.active_on
     places = ((leaf, node) for leaf in resource.leaves() for node in leaf.active_on)
     return [node for leaf, node in places if node.online or (leaf.managed and not leaf.blocked)]

@@ -44,7 +44,7 @@ def format_node_count(cluster: WorkingSet) -> str:
 
 def format_resource_count(counts: ResourceCounts, style: DisplayOptions) -> str:
     """Return the text for the numbers of resources, such as `4 resource instances configured (1 DISABLED)`."""
-    plain = style.dialect.has_plain_lists
+    plain = style.dialect.uses_legacy_status_format
     noun = "resource" if plain else "resource instance"
     text = f"{counts.instances} {noun}{'' if counts.instances == 1 else 's'} configured"
     wording = "BLOCKED from starting due to failure" if plain else "BLOCKED from further action due to failure"

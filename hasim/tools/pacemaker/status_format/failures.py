@@ -44,12 +44,12 @@ def _is_listed(failure: FailedOperation, style: DisplayOptions) -> bool:
         _split_operation_key(operation)[0]
     ):
         return False
-    return style.dialect.has_plain_lists or not is_masked_probe(operation)
+    return style.dialect.uses_legacy_status_format or not is_masked_probe(operation)
 
 
 def format_failure(failure: FailedOperation, style: DisplayOptions, calendar: Clock) -> list[str]:
     """Format a failure as lines. Pacemaker 2.0 and later use a single line."""
-    if style.dialect.has_plain_lists:
+    if style.dialect.uses_legacy_status_format:
         return _format_legacy(failure, style, calendar)
     return [_format_technical(failure, style, calendar) if style.detail else _format_friendly(failure, style, calendar)]
 

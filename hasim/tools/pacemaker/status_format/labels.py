@@ -70,9 +70,9 @@ def get_recorded_task(operation: HistoryEntry) -> str:
 
 def describe_agent_exit(rc: int, dialect: Dialect) -> str:
     """Return the meaning of an agent's exit status."""
-    if dialect.has_plain_lists:
+    if dialect.uses_legacy_status_format:
         return _EXITS_1_1.get(rc, "unknown")
-    if dialect.has_fuller_lists and rc == 190:
+    if dialect.uses_extended_status_format and rc == 190:
         return "degraded"
     return _EXITS.get(rc, "unknown")
 
@@ -80,12 +80,12 @@ def describe_agent_exit(rc: int, dialect: Dialect) -> str:
 def describe_probe_result(rc: int, dialect: Dialect) -> str:
     """Return the text for the exit status of a failed probe, which is shown beside a stopped resource."""
     text = describe_agent_exit(rc, dialect)
-    return text.capitalize() if dialect.has_fuller_lists else text
+    return text.capitalize() if dialect.uses_extended_status_format else text
 
 
 def describe_execution_status(status: int, dialect: Dialect) -> str:
     """Return the text for an execution status (``op-status``), which is independent of the agent's exit status."""
-    if dialect.has_plain_lists:
+    if dialect.uses_legacy_status_format:
         return _STATUSES_1_1.get(status, "UNKNOWN!")
     return _STATUSES.get(status, "UNKNOWN!")
 
@@ -99,7 +99,7 @@ def format_role(role: Role, dialect: Dialect) -> str:
 
 def format_agent(resource: Primitive, dialect: Dialect) -> str:
     """Return the agent in parentheses: `(ocf:heartbeat:apache)`, in 1.1 `(ocf::heartbeat:apache)`."""
-    colons = "::" if dialect.has_plain_lists else ":"
+    colons = "::" if dialect.uses_legacy_status_format else ":"
     provider = colons + resource.provider if resource.provider else ""
     return f"({resource.agent_class}{provider}:{resource.type})"
 
@@ -107,7 +107,7 @@ def format_agent(resource: Primitive, dialect: Dialect) -> str:
 def format_duration(milliseconds: int, dialect: Dialect) -> str:
     """Return a duration such as `10s`, `1m20.003s` or `62ms`. Up to 2.1, `1m` is written as `60s` and `1h` as `60m`."""
     text, rest = "", milliseconds
-    least = 0 if dialect.has_fuller_lists else 1
+    least = 0 if dialect.uses_extended_status_format else 1
     for size, unit in _UNITS:
         if rest >= size + least:
             text += f"{rest // size}{unit}"

@@ -33,7 +33,7 @@ def render_entries(entries: Iterable[ListEntry], dialect: Dialect, depth: int = 
     for entry in entries:
         if not entry.text:
             pass
-        elif dialect.has_plain_lists:
+        elif dialect.uses_legacy_status_format:
             lines.append(" " + "    " * depth + entry.text)
         else:
             lines.append("  " * (depth + 1) + "* " + entry.text + (":" if entry.heading else ""))

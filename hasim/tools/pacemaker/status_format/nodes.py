@@ -43,7 +43,7 @@ def _get_group_label(
 def _needs_own_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> bool:
     unusual = node.unclean or node.pending or node.standby or node.maintenance
     unusual = unusual or (node.standby_on_fail and node.online)
-    if style.dialect.has_plain_lists:
+    if style.dialect.uses_legacy_status_format:
         return unusual or style.by_node
     return unusual or style.by_node or style.detail or get_node_health(node, cluster) <= 0
 
@@ -96,13 +96,13 @@ def format_node_name(node: Node, style: DisplayOptions) -> str:
 
 def format_node_heading(node: Node, style: DisplayOptions) -> str:
     """Return the heading of a node's section: `Node: node1`, in 1.1 `Node node1`."""
-    return f"Node{'' if style.dialect.has_plain_lists else ':'} {format_node_name(node, style)}"
+    return f"Node{'' if style.dialect.uses_legacy_status_format else ':'} {format_node_name(node, style)}"
 
 
 def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> str:
     """Return a node's name and state, with its health if it is not green, and with details its feature set."""
     status = format_node_status(node)
-    if not style.dialect.has_plain_lists:
+    if not style.dialect.uses_legacy_status_format:
         health = get_node_health(node, cluster)
         if health <= 0:
             status += " (health is RED)" if health < 0 else " (health is YELLOW)"
@@ -134,12 +134,12 @@ _HIDDEN_SINCE_2 = ("shutdown", "terminate", "standby", "fail-count", "last-failu
 def list_attribute_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]:
     """Return the nodes whose attributes are listed: the online ones; since 2.0 only those with attributes to show."""
     online = [node for node in cluster.nodes if node.online and style.is_node_visible(node.name)]
-    return [node for node in online if style.dialect.has_plain_lists or list_visible_attributes(node, style)]
+    return [node for node in online if style.dialect.uses_legacy_status_format or list_visible_attributes(node, style)]
 
 
 def list_visible_attributes(node: Node, style: DisplayOptions) -> list[tuple[str, str]]:
     """Return the attributes of a node, sorted by name, without internal ones such as fail counts."""
-    hidden = _HIDDEN if style.dialect.has_plain_lists else _HIDDEN_SINCE_2
+    hidden = _HIDDEN if style.dialect.uses_legacy_status_format else _HIDDEN_SINCE_2
     return sorted((name, value) for name, value in node.attributes.items() if not name.startswith(hidden))
 
 

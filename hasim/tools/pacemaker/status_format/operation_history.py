@@ -61,7 +61,7 @@ def build_migration_summary(cluster: WorkingSet, style: DisplayOptions, calendar
             for name, resource, _ in list_resource_histories(node, cluster, style)
             if _build_failure_entries(resource, node).count > 0
         )
-        if below or style.dialect.has_plain_lists:
+        if below or style.dialect.uses_legacy_status_format:
             entries.append(ListEntry(format_node_heading(node, style), below, heading=True))
     return entries
 
@@ -75,7 +75,7 @@ def _format_summary(name: str, resource: Resource, node: Node, style: DisplayOpt
     failures = _build_failure_entries(resource, node)
     if failures.count > 0:
         text += f" fail-count={failures.count}"
-    if failures.last > 0 and (failures.count > 0 or style.dialect.has_plain_lists):
+    if failures.last > 0 and (failures.count > 0 or style.dialect.uses_legacy_status_format):
         text += f" last-failure='{calendar(failures.last)}'"
     return text
 
@@ -92,7 +92,7 @@ def build_operation_entries(cluster: WorkingSet, style: DisplayOptions, calendar
                 below.append(
                     ListEntry(_format_summary(resource.name, resource, node, style, calendar), lines, heading=True)
                 )
-        if below or style.dialect.has_plain_lists:
+        if below or style.dialect.uses_legacy_status_format:
             entries.append(ListEntry(format_node_heading(node, style), tuple(below), heading=True))
     return entries
 
@@ -122,7 +122,7 @@ def _format_operation(operation: HistoryEntry, entry: Element, style: DisplayOpt
     task, rc = get_recorded_task(operation), get_recorded_rc(operation)
     facts = _format_times(entry, style, calendar)
     result = f"rc={rc} ({describe_agent_exit(rc, style.dialect)})"
-    if style.dialect.has_plain_lists:
+    if style.dialect.uses_legacy_status_format:
         interval = [f"interval={operation.interval_ms}ms"] if operation.interval_ms > 0 else []
         return f"({operation.call_id}) {task}: {' '.join([*interval, *facts, result])}"
     interval = [f'interval="{operation.interval_ms}ms"'] if operation.interval_ms > 0 else []
@@ -133,12 +133,12 @@ def _format_operation(operation: HistoryEntry, entry: Element, style: DisplayOpt
 def _format_times(entry: Element, style: DisplayOptions, calendar: Clock) -> list[str]:
     if not style.timing:
         return []
-    mark = "'" if style.dialect.has_plain_lists else '"'
+    mark = "'" if style.dialect.uses_legacy_status_format else '"'
     parts = []
     changed = get_last_change(entry)
     if changed > 0:
         parts.append(f"last-rc-change={mark}{calendar(changed)}{mark}")
-    mark = "" if style.dialect.has_plain_lists else mark
+    mark = "" if style.dialect.uses_legacy_status_format else mark
     parts += [
         f"{name}={mark}{entry.get(name)}ms{mark}" for name in ("exec-time", "queue-time") if name in entry.attributes
     ]

@@ -46,7 +46,7 @@ def format_primitive(
     """
     places = resource.active_on if full else ([node] if node is not None else [])
     if full:
-        locked = None if style.dialect.has_plain_lists else resource.lock_node
+        locked = None if style.dialect.uses_legacy_status_format else resource.lock_node
         node = resource.current_node or resource.pending_node or locked
     several = full and len(places) > 1
     shown = node if style.node_names and not several else None
@@ -58,7 +58,9 @@ def format_primitive(
     if description and (several or not style.node_names):
         text += f" {description}"  # The description is shown only if no single node is named.
     if several and style.node_names:
-        text += f"{'' if style.dialect.has_plain_lists else ' '}[ {' '.join(place.name for place in places)} ]"
+        text += (
+            f"{'' if style.dialect.uses_legacy_status_format else ' '}[ {' '.join(place.name for place in places)} ]"
+        )
     return text
 
 
@@ -69,7 +71,7 @@ def _format_state(resource: Primitive, style: DisplayOptions) -> str:
     else:
         pending = PENDING_STATES.get(resource.pending_task) if style.pending else None
         text = pending or format_role(role, style.dialect)
-    if style.dialect.has_plain_lists:
+    if style.dialect.uses_legacy_status_format:
         return f" ORPHANED {text}" if resource.removed else text
     return f" ORPHANED {text}" if resource.removed else f" {text}"
 
@@ -94,7 +96,7 @@ def find_failed_probe(resource: Resource, cluster: WorkingSet, node: Node | None
 
 
 def _format_probe_note(resource: Primitive, style: DisplayOptions, node: Node | None) -> str:
-    if style.dialect.has_plain_lists or get_displayed_role(resource) is not Role.STOPPED:
+    if style.dialect.uses_legacy_status_format or get_displayed_role(resource) is not Role.STOPPED:
         return ""
     rc = find_failed_probe(resource, resource.cluster, node)
     return f" ({describe_probe_result(rc, style.dialect)}) " if rc is not None else ""
@@ -104,14 +106,14 @@ def _list_flags(resource: Primitive, style: DisplayOptions, node: Node | None) -
     flags = []
     if node is not None and not node.online and node.unclean:
         flags.append("UNCLEAN")
-    if node is not None and node is resource.lock_node and not style.dialect.has_plain_lists:
+    if node is not None and node is resource.lock_node and not style.dialect.uses_legacy_status_format:
         flags.append("LOCKED")
     if style.pending and resource.pending_task == "monitor":
         flags.append("Monitoring")
     flags += _list_role_flags(resource)
     if resource.blocked:
         flags.append("blocked")
-    elif resource.maintenance and style.dialect.has_fuller_lists:
+    elif resource.maintenance and style.dialect.uses_extended_status_format:
         flags.append("maintenance")
     elif not resource.managed:
         flags.append("unmanaged")

@@ -49,7 +49,7 @@ def build_node_resource_entries(node: Node, style: DisplayOptions) -> list[ListE
     bare = replace(style, node_names=False)
     running = [leaf for resource in node.running for leaf in resource.leaves()]
     shown = [leaf for leaf in running if is_selected(leaf.bundle or leaf.top, style)]
-    if style.brief and not style.dialect.has_plain_lists:
+    if style.brief and not style.dialect.uses_legacy_status_format:
         return build_brief_entries(shown, bare)
     return [
         ListEntry(format_primitive(leaf, bare), css=get_css_class(leaf))

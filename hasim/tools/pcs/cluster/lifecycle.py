@@ -217,7 +217,7 @@ def kill(run: Invocation, words: list[str]) -> None:
     run.run_program(
         "killall",
         "-9",
-        *(("attrd", "cib", "crmd", "lrmd", "pengine", "stonithd") if run.dialect.has_early_daemons else ()),
+        *(("attrd", "cib", "crmd", "lrmd", "pengine", "stonithd") if run.dialect.uses_legacy_daemon_names else ()),
         "pacemaker-attrd",
         "pacemaker-based",
         "pacemaker-controld",
