@@ -13,7 +13,7 @@ from hypothesis.internal.conjecture import providers
 
 from tests import support
 from tests.support import oracle_cache
-from tests.support.cib_strategies import MORE
+from tests.support.cib_strategies import EXAMPLES_OVERRIDE
 from tests.support.snapshots import Snapshots
 
 # Disable deadlines, which depend on machine load, and the example database, which depends on earlier runs. Also disable
@@ -36,7 +36,9 @@ def pytest_configure(config: pytest.Config) -> None:
     """Seed the test data generators with the Hypothesis seed, whose default is set in pyproject.toml."""
     support.SEED = int(config.getoption("--hypothesis-seed"))
     cache = getattr(config, "cache", None)
-    if cache is not None and support.SEED == 1 and not MORE:  # Cases from other seeds are unlikely to recur.
+    if (
+        cache is not None and support.SEED == 1 and not EXAMPLES_OVERRIDE
+    ):  # Cases from other seeds are unlikely to recur.
         with suppress(OSError, sqlite3.Error):  # Run without a cache if the directory is not writable.
             oracle_cache.memory = oracle_cache.OracleCache(cache.mkdir("real-programs") / "answers.sqlite")
 

@@ -16,23 +16,23 @@ from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.tools.equivalents import translate_change
 from hasim.tools.equivalents.verbs import VERBS
 from tests.support import require_program
-from tests.support.malformed_cibs import TEXTS, document, group, primitive
+from tests.support.malformed_cibs import MALICIOUS_NAMES, document, group, primitive
 
 TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
-HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
+DRY_RUN_PRELUDE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
 """A prelude that makes bash print the name of each program instead of running it."""
 
 BOARD_VERBS = [verb for scope, verbs in VERBS.items() if scope != "remedy" for verb in verbs]
 
 
-def harmless(lines: Iterable[str]) -> None:
+def assert_safe(lines: Iterable[str]) -> None:
     """Assert that each line has no control characters and runs only cluster tools."""
     require_program("bash")
     lines = list(lines)
     assert lines
     assert [line for line in lines if not line.isprintable()] == []
     done = subprocess.run(
-        ["/bin/bash", "-c", HANDLE + "\n".join(lines)], capture_output=True, env={"LC_ALL": "C.UTF-8"}
+        ["/bin/bash", "-c", DRY_RUN_PRELUDE + "\n".join(lines)], capture_output=True, env={"LC_ALL": "C.UTF-8"}
     )
     assert done.stderr == b""
     names = done.stdout.decode().split("\0")[:-1]
@@ -41,10 +41,10 @@ def harmless(lines: Iterable[str]) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("text", TEXTS)
+@pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_board_actions_are_safe(text: str) -> None:
     words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
-    harmless(
+    assert_safe(
         verb.format(tools, words, dialect)
         for verb in BOARD_VERBS
         for dialect in ("1.1", "2.1")
@@ -53,7 +53,7 @@ def test_board_actions_are_safe(text: str) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("text", TEXTS)
+@pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_remedies_are_safe(text: str) -> None:
     constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
     changes = (
@@ -75,11 +75,11 @@ def test_remedies_are_safe(text: str) -> None:
         change.grant_ticket(text),
     )
     assert {each.key for each in changes} <= set(change.RANKS)
-    harmless(line for each in changes for line in (each.crm, each.low))
+    assert_safe(line for each in changes for line in (each.crm, each.low))
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("text", TEXTS)
+@pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_equivalent_commands_are_safe(text: str) -> None:
     """Equivalent commands create and delete elements with malicious names safely."""
 
@@ -103,18 +103,18 @@ def test_equivalent_commands_are_safe(text: str) -> None:
     full = full.with_section(full.constraints.with_children(constraints))
     full = full.with_section(full.crm_config.with_child(pair("cluster_property_set")))
     for before, after in ((empty, full), (full, empty)):
-        harmless(each.line for said in translate_change(before, after).values() for each in said)
+        assert_safe(each.line for output in translate_change(before, after).values() for each in output)
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("text", TEXTS)
+@pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_import_notes_are_safe(text: str) -> None:
     rule = Element("expression", {"id": "e", "attribute": text, "operation": "defined"})
     cib = Cib.parse(document(primitive("a")))
     cib = cib.with_section(cib.constraints.with_child(Element("rsc_location", {"id": "l", "rsc": "a"}, (rule,))))
     (found,) = [each for each in iter_live_notes(cib) if each.key == "attribute"]
     for lang in LANGUAGES:
-        harmless(["crm_attribute" + found.describe_consequence(lang).partition("crm_attribute")[2]])
+        assert_safe(["crm_attribute" + found.describe_consequence(lang).partition("crm_attribute")[2]])
 
 
 def test_multiline_command_is_copied_as_equivalent_line() -> None:

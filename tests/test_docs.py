@@ -99,12 +99,12 @@ def test_glossary_is_sorted_and_bilingual() -> None:
 
 @pytest.mark.conformance
 def test_coverage_page_includes_entire_suite() -> None:
-    at_hand = set(conformance.list_cases())
-    if not at_hand:
+    available = set(conformance.list_cases())
+    if not available:
         pytest.skip("the regression suite is absent")
     if "HASIM_CTS" in os.environ:
         pytest.skip("not applicable: HASIM_CTS selects another regression suite")
-    assert at_hand | NEWER_CASES == coverage.cases()
+    assert available | NEWER_CASES == coverage.cases()
 
 
 def test_accuracy_page_quotes_suite_results() -> None:
@@ -163,8 +163,8 @@ def test_site_builds_with_lesson_in_each_language(tmp_path: Path) -> None:
     """Sphinx warnings, such as broken links, invalid pages, and missing API names, are treated as errors."""
     pytest.importorskip("sphinx")
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(tmp_path / "site"), "--lessons", "06"]
-    told = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
-    assert 0 == told.returncode, told.stderr
+    result = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
+    assert 0 == result.returncode, result.stderr
     site = tmp_path / "site"
     loaded = re.compile(
         r'(?:<script[^>]* src|<link[^>]* rel="(?:stylesheet|preload)"[^>]* href|<img[^>]* src)="(\w+:)?//'

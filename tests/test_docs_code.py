@@ -14,7 +14,7 @@ from docs.examples import CodeBlock, find_blocks, find_mismatches, run_blocks, u
 from docs.update import PAGES
 from hasim.cli import COMMANDS, main
 
-USAGE = 64
+USAGE_STATUS = 64
 BLOCKS = {page: find_blocks(page.read_text(encoding="utf-8")) for page in PAGES}
 
 
@@ -64,7 +64,7 @@ def test_stale_output_is_detected_and_updated() -> None:
     assert update_outputs(text) == text.replace("old", "new")
 
 
-def typed(page: Path) -> Iterator[list[str]]:
+def iter_mentioned_commands(page: Path) -> Iterator[list[str]]:
     """Yield the arguments of the `hasim` subcommands that a page mentions without running them."""
     text = page.read_text(encoding="utf-8")
     lines = [
@@ -80,12 +80,14 @@ def typed(page: Path) -> Iterator[list[str]]:
             yield words
 
 
-@pytest.mark.parametrize("page", [page for page in PAGES if any(typed(page))], ids=lambda page: page.stem)
+@pytest.mark.parametrize(
+    "page", [page for page in PAGES if any(iter_mentioned_commands(page))], ids=lambda page: page.stem
+)
 def test_mentioned_commands_have_valid_syntax(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The commands may fail on missing files, but not with a usage error."""
     monkeypatch.chdir(tmp_path)
-    assert [] == [words for words in typed(page) if main(words) == USAGE]
+    assert [] == [words for words in iter_mentioned_commands(page) if main(words) == USAGE_STATUS]
 
 
 def test_invalid_option_returns_usage_status() -> None:
-    assert USAGE == main(["link", "--lessons", "5"])
+    assert USAGE_STATUS == main(["link", "--lessons", "5"])

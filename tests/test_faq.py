@@ -7,12 +7,12 @@ import pytest
 from docs.generators.questions import PAGES, QUESTIONS, FaqEntry, render_page
 from hasim.i18n import LANGUAGES
 
-MOST_LINES = 5
+MAX_LINES = 5
 
 
 @pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.en[0])
 def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
-    assert question.code("en").count("\n") < MOST_LINES
+    assert question.code("en").count("\n") < MAX_LINES
     assert question.true in question.answer("en").splitlines()[0]
 
 

@@ -8,7 +8,7 @@ import pytest
 HEAVY = ("matplotlib", "pandas", "numpy", "ipywidgets", "networkx", "IPython")
 
 
-def loaded_by(statement: str) -> set[str]:
+def list_imported_modules(statement: str) -> set[str]:
     code = f"import sys\n{statement}\nprint(' '.join(sys.modules))"
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
     return set(done.stdout.split())
@@ -16,16 +16,18 @@ def loaded_by(statement: str) -> set[str]:
 
 @pytest.mark.parametrize("statement", ["import hasim", "import hasim.cli", "import hasim.session"])
 def test_core_imports_no_heavy_libraries(statement: str) -> None:
-    assert loaded_by(statement) & set(HEAVY) == set()
+    assert list_imported_modules(statement) & set(HEAVY) == set()
 
 
 def test_autosave_does_not_import_simulator() -> None:
     assert not [
-        name for name in loaded_by("import hasim, hasim.replay.autosave_journal") if name.startswith("hasim.linux")
+        name
+        for name in list_imported_modules("import hasim, hasim.replay.autosave_journal")
+        if name.startswith("hasim.linux")
     ]
 
 
 def test_creating_board_defers_unused_imports() -> None:
     begin = "from hasim import Session; from hasim.lab import Board; Board(Session('tutorial'), autosave=False)"
     deferred = {"hasim.analysis", "hasim.course.registry", "hasim.tools.completion"}
-    assert loaded_by(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()
+    assert list_imported_modules(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()

@@ -17,26 +17,26 @@ from tests.support import ROOT
 
 pytestmark = pytest.mark.packaging
 
-REAL = {"crmsh", "pcs"}
+REAL_PROGRAM_PACKAGES = {"crmsh", "pcs"}
 """Packages imported by the scripts that run under a real program's interpreter."""
 NAME = re.compile(r"[\w.-]+")
 
 
-def canonical(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Return the normalized name of a distribution."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
-def declared(*extras: str) -> set[str]:
+def list_declared(*extras: str) -> set[str]:
     """Return the distributions that pyproject.toml requires at run time and for the given extras."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     wanted = [*project["dependencies"]]
     for extra in extras:
         wanted += project["optional-dependencies"][extra]
-    return {canonical(found[0]) for requirement in wanted if (found := NAME.match(requirement))}
+    return {normalize_name(found[0]) for requirement in wanted if (found := NAME.match(requirement))}
 
 
-def imported(path: Path) -> Iterator[str]:
+def iter_imports(path: Path) -> Iterator[str]:
     """Return the top-level names that a file imports anywhere, including through ``importorskip``."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
@@ -47,33 +47,33 @@ def imported(path: Path) -> Iterator[str]:
             yield ast.literal_eval(node.args[0]).partition(".")[0]
 
 
-def is_ours(name: str, importer: Path) -> bool:
+def is_project_module(name: str, importer: Path) -> bool:
     """Return whether a module is part of this project: at its root, or next to the importing script."""
     return (ROOT / name).is_dir() or importer.with_name(f"{name}.py").exists()
 
 
 @cache
-def distributions() -> dict[str, set[str]]:
+def map_distributions() -> dict[str, set[str]]:
     """Map each import name to the installed distributions that provide it."""
-    return {name: {canonical(each) for each in found} for name, found in packages_distributions().items()}
+    return {name: {normalize_name(each) for each in found} for name, found in packages_distributions().items()}
 
 
-def undeclared(folder: str, *extras: str) -> list[str]:
+def find_undeclared(folder: str, *extras: str) -> list[str]:
     """Return ``FILE: NAME`` for each import that is not from the standard library, this project or a dependency."""
-    at_hand = declared(*extras)
+    available = list_declared(*extras)
     return [
         f"{path.relative_to(ROOT).as_posix()}: {name}"
         for path in sorted((ROOT / folder).rglob("*.py"))
-        for name in sorted(set(imported(path)) - sys.stdlib_module_names - REAL)
-        if not is_ours(name, path) and not distributions().get(name, {canonical(name)}) & at_hand
+        for name in sorted(set(iter_imports(path)) - sys.stdlib_module_names - REAL_PROGRAM_PACKAGES)
+        if not is_project_module(name, path) and not map_distributions().get(name, {normalize_name(name)}) & available
     ]
 
 
 def test_package_imports_are_declared() -> None:
-    assert [] == undeclared("hasim", "dask")
-    assert undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]  # The only use of an extra.
+    assert [] == find_undeclared("hasim", "dask")
+    assert find_undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]  # The only use of an extra.
 
 
 @pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder", "scripts"])
 def test_development_imports_are_declared(folder: str) -> None:
-    assert [] == undeclared(folder, "dask", "docs", "hub", "test", "lint", "dev")
+    assert [] == find_undeclared(folder, "dask", "docs", "hub", "test", "lint", "dev")

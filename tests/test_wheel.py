@@ -23,7 +23,7 @@ from tests.support import ROOT
 
 pytestmark = pytest.mark.packaging
 
-ASK = """
+LIST_LESSONS = """
 import hasim, sys
 from hasim.course.notebooks import find_lessons_folder
 folder = find_lessons_folder()
@@ -75,7 +75,7 @@ def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_pa
 
 def test_installed_wheel_includes_lessons(wheel: Path, tmp_path: Path) -> None:
     install_wheel(wheel, tmp_path / "site")
-    code = f"import sys; sys.path.insert(0, {str(tmp_path / 'site')!r})\n{ASK}"
+    code = f"import sys; sys.path.insert(0, {str(tmp_path / 'site')!r})\n{LIST_LESSONS}"
     asked = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
     where, *lessons = asked.stdout.splitlines()
     assert where.startswith(str(tmp_path))
@@ -122,7 +122,7 @@ def test_fresh_environment_copies_and_serves_lessons(wheel: Path, tmp_path: Path
         server = subprocess.Popen(command, env=clean | home, cwd=tmp_path, stdout=log, stderr=log)
     try:
         address = f"http://127.0.0.1:{port}/api/contents/ja/02-building.ipynb?token={token}"
-        served = answer(address, server, tmp_path / "log")
+        served = poll_server(address, server, tmp_path / "log")
     finally:
         server.terminate()
         server.wait(30)
@@ -131,7 +131,7 @@ def test_fresh_environment_copies_and_serves_lessons(wheel: Path, tmp_path: Path
     assert (tmp_path / "hasim-lessons" / "en" / "02-building.ipynb").exists()
 
 
-def answer(address: str, server: subprocess.Popen[bytes], log: Path) -> dict[str, dict[str, list[dict[str, str]]]]:
+def poll_server(address: str, server: subprocess.Popen[bytes], log: Path) -> dict[str, dict[str, list[dict[str, str]]]]:
     """Poll the server and return its first response."""
     for _ in range(600):
         try:

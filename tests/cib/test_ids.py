@@ -10,7 +10,7 @@ from hasim.cib import Cib
 from hasim.cib.ids import find_invalid_ids, is_id
 from hasim.cib.schema.integrity import find_schema_violations
 from tests.support import require_program
-from tests.support.malformed_cibs import TEXTS, document, primitive
+from tests.support.malformed_cibs import MALICIOUS_NAMES, document, primitive
 from tests.support.scheduler_oracle import run_real
 
 NAMES = ("web", "_x", "a.b-c_1", "ウェブ", "a·b", "é", "1web", "-x", ".x", "we:b", "a b", "", "a$", "a/b", "a,b", "a@b")
@@ -23,7 +23,10 @@ def test_id_validation_matches_crm_verify(tmp_path: Path, schema: str) -> None:
     require_program("crm_verify")
     empty = Cib.parse(document(primitive("web"))).with_root_attributes({"validate-with": schema})
     (one,) = empty.resources.children
-    for name in (*NAMES, *(text for text in TEXTS if "\x1b" not in text)):  # XML does not allow the escape character.
+    for name in (
+        *NAMES,
+        *(text for text in MALICIOUS_NAMES if "\x1b" not in text),
+    ):  # XML does not allow the escape character.
         cib = empty.edit(one, one.with_attributes({"id": name}))
         (tmp_path / "cib.xml").write_text(cib.text(), encoding="utf-8")
         refused = "Type ID doesn't allow" in run_real("crm_verify", ["-x", str(tmp_path / "cib.xml")]).stderr

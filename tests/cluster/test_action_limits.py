@@ -14,7 +14,7 @@ SLOW = "".join(
 """Eight slow resources, four per node."""
 
 
-def most_at_once(session: Session, seconds: int) -> int:
+def measure_peak_starts(session: Session, seconds: int) -> int:
     """Return the peak number of concurrent starts on a single node."""
     most = 0
     for _ in range(seconds):
@@ -31,6 +31,6 @@ def test_node_action_limit_caps_concurrent_operations(limit: str, at_once: int) 
     text = f"property stonith-enabled=false node-action-limit={limit}\nrsc_defaults target-role=Stopped\n{SLOW}"
     session = Session("two-servers", configure=text)
     assert session.run("node1", "crm_attribute -t rsc_defaults -n target-role -v Started").exit == 0
-    assert most_at_once(session, 30) == at_once
+    assert measure_peak_starts(session, 30) == at_once
     session.settle()
     assert session.run("node1", "crm_mon -1 | grep -c Started").stdout == "8\n"

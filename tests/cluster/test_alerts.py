@@ -29,7 +29,7 @@ def test_alerts_report_local_operations_and_lost_nodes() -> None:
     assert (
         run_command(session, "cat /var/log/events") == "resource node1 start ok more\nresource node1 monitor ok more\n"
     )
-    assert "No such file" in run_command(session, "cat /var/log/events", "node2")
+    assert "No such file" in run_command(session, "cat /var/log/events", "node2", status=1)
     session.fault("power-off", node="node1")
     session.settle()
     assert run_command(session, "cat /var/log/events", "node2").startswith(
@@ -42,10 +42,10 @@ def test_select_filters_alerts() -> None:
     session = create_alert_cluster(f'crm configure alert a "/usr/local/bin/tell" {select}', DUMMY)
     session.run("node1", "attrd_updater -n color -U red && attrd_updater -n size -U big")
     session.settle()
-    told = run_command(session, "cat /var/log/events") + run_command(session, "cat /var/log/events", "node2")
-    assert "attribute node1 color" in told
-    assert "size" not in told
-    assert "resource" not in told
+    output = "".join(session.run(node, "cat /var/log/events").stdout for node in session.nodes)
+    assert "attribute node1 color" in output
+    assert "size" not in output
+    assert "resource" not in output
 
 
 def test_sample_agent_writes_to_recipient() -> None:

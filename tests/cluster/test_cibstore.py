@@ -9,7 +9,7 @@ from hasim.linux.services import systemd
 from tests.support.clusters import after, commit, fault, kill_httpd, tutorial
 
 
-def versions(world: World) -> list[tuple[int, int, int]]:
+def list_versions(world: World) -> list[tuple[int, int, int]]:
     return [stack.cib.version for stack in world.stacks.values() if stack.cib is not None]
 
 
@@ -33,10 +33,10 @@ def test_members_share_one_cib_object() -> None:
 
 def test_config_change_bumps_epoch_and_status_bumps_num_updates() -> None:
     before = tutorial()
-    (_, epoch, updates), _ = versions(before)
-    configured = versions(after(before, commit("property batch-limit=10")))
+    (_, epoch, updates), _ = list_versions(before)
+    configured = list_versions(after(before, commit("property batch-limit=10")))
     assert configured == [(0, epoch + 1, 0)] * 2
-    failed = versions(after(before, kill_httpd("node1")))
+    failed = list_versions(after(before, kill_httpd("node1")))
     assert failed[0][1] == epoch
     assert failed[0][2] > updates
 

@@ -8,7 +8,7 @@ from hasim import Session
 from hasim.cib import Dialect
 from hasim.cluster import Simulation, World, find_running, read_statuses
 from hasim.cluster.daemons.pacemakerd import ROLES, daemon_name
-from tests.support.clusters import Deed, after, fault, kill_daemon, tutorial, write
+from tests.support.clusters import Intervention, after, fault, kill_daemon, tutorial, write
 
 BOTH = {"node1": "online", "node2": "online"}
 
@@ -177,7 +177,7 @@ def test_failed_start_is_retried_forever_after_executor_crash() -> None:
 
 
 @pytest.mark.parametrize("lost", [fault("power-off", node="node1"), kill_daemon("node1", "pacemaker-attrd")])
-def test_new_attribute_writer_restores_erased_attributes(lost: Deed) -> None:
+def test_new_attribute_writer_restores_erased_attributes(lost: Intervention) -> None:
     """Killing a controller erases its node's attributes from the CIB until another writer is elected."""
     world = after(tutorial(), kill_daemon("node2", "pacemaker-controld"))
     assert "default_ping_set" not in read_statuses(world)["node2"].attributes.get("node2", {})

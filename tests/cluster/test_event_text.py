@@ -23,7 +23,7 @@ primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 nod
 """
 
 
-def broken_tutorial() -> Session:
+def create_eventful_session() -> Session:
     """Return a session with nearly every kind of event that two nodes can produce without fencing."""
     session = Session("tutorial")
     for _ in range(3):
@@ -44,13 +44,13 @@ def broken_tutorial() -> Session:
     return session
 
 
-def check(records: list[EventRecord]) -> None:
+def assert_translated(records: list[EventRecord]) -> None:
     for record in records:
         assert translate_record(record, "en") == record.text == describe_record(record)
         if record.kind != "transition":  # Output of crm_simulate is not translated.
-            said = describe_record(record, "ja")
-            assert find_english(said, str(record.details.get("reason") or "_")) == [], said
-            assert not said.isascii(), said
+            output = describe_record(record, "ja")
+            assert find_english(output, str(record.details.get("reason") or "_")) == [], output
+            assert not output.isascii(), output
 
 
 def test_every_record_kind_has_label() -> None:
@@ -59,8 +59,8 @@ def test_every_record_kind_has_label() -> None:
 
 
 def test_failure_and_recovery_events_are_translated() -> None:
-    session = broken_tutorial()
-    check(session.records())
+    session = create_eventful_session()
+    assert_translated(session.records())
     assert len({record.kind for record in session.records()}) > 14
 
 
@@ -69,14 +69,14 @@ def test_fencing_events_are_translated() -> None:
     broken = after(world, fault("host-down", host="192.168.0.250"), fault("power-off", node="node1"))
     assert {"fencing", "fenced"} <= {record.kind for record in world.records}
     assert "fence-failed" in {record.kind for record in broken.records}
-    check([*world.records, *broken.records])
+    assert_translated([*world.records, *broken.records])
 
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=6)
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
 def test_recorded_session_events_are_translated(path: Path) -> None:
-    check(Session.loads(path.read_text(encoding="utf-8")).records())
+    assert_translated(Session.loads(path.read_text(encoding="utf-8")).records())
 
 
 def test_events_table_uses_session_language() -> None:

@@ -18,24 +18,24 @@ group web vip httpd
 """
 
 
-def places(world: World) -> dict[str, list[str]]:
+def get_locations(world: World) -> dict[str, list[str]]:
     """Return the nodes on which vip and httpd actually run."""
     return {name: nodes for name, nodes in find_running(world).items() if name != "ping"}
 
 
-def counts(world: World) -> dict[str, dict[str, int]]:
+def get_failcounts(world: World) -> dict[str, dict[str, int]]:
     return read_statuses(world)["node1"].failcounts
 
 
 def test_single_commit_places_group_on_node1() -> None:
     world = tutorial()
-    assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
     assert read_statuses(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
 
 
 def test_line_by_line_commits_place_group_on_node2() -> None:
     world = after(servers(), *(commit(line) for line in ONE_BY_ONE.splitlines()))
-    assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
 
 
 def test_kill_is_detected_within_interval_and_recovered() -> None:
@@ -43,21 +43,21 @@ def test_kill_is_detected_within_interval_and_recovered() -> None:
     times = {record.kind: record.time / 1000 for record in reversed(world.records)}
     assert 0 <= times["monitor-failed"] - times["killed"] <= 10.2
     assert 3.3 <= times["transition-end"] - times["monitor-failed"] <= 4.9
-    assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
-    assert counts(world) == {"httpd": {"node1": 1}}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
+    assert get_failcounts(world) == {"httpd": {"node1": 1}}
 
 
 def test_third_failure_moves_group_and_sixth_stops_httpd() -> None:
     world = after(tutorial(), *[kill_httpd("node1")] * 3)
-    assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
     assert [record.details["resource"] for record in world.records if record.kind == "ban"] == ["httpd"]
     world = after(world, *[kill_httpd("node2")] * 3)
-    assert places(world) == {"vip": ["node2"], "httpd": []}
-    assert counts(world) == {"httpd": {"node1": 3, "node2": 3}}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": []}
+    assert get_failcounts(world) == {"httpd": {"node1": 3, "node2": 3}}
     assert read_statuses(world)["node1"].resources["httpd"] == {}
     world = after(world, cleanup("httpd", "node2"))
-    assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
-    assert counts(world) == {"httpd": {"node1": 3}}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
+    assert get_failcounts(world) == {"httpd": {"node1": 3}}
     properties = read_statuses(world)["node1"], world.stacks["node1"].cib
     assert properties[1] is not None
     assert properties[1].root.get("update-origin") == "node2"
@@ -71,15 +71,15 @@ def test_two_kills_within_one_interval_count_once() -> None:
         pid = int(sim.machines["node1"].files.read(PID_FILE))
         assert sim.machines["node1"].find_process(pid) is None
 
-    assert counts(after(tutorial(), twice)) == {"httpd": {"node1": 1}}
+    assert get_failcounts(after(tutorial(), twice)) == {"httpd": {"node1": 1}}
 
 
 def test_broken_config_makes_restart_time_out() -> None:
     """The start times out after 20 s, which sets the fail count to INFINITY and moves the group."""
     broken = write("node1", "/etc/httpd/conf/httpd.conf", lambda text: text + "BrokenDirective on\n")
     world = after(tutorial(), broken, kill_httpd("node1"))
-    assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
-    assert counts(world) == {"httpd": {"node1": 1_000_000}}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
+    assert get_failcounts(world) == {"httpd": {"node1": 1_000_000}}
     failed = [record for record in world.records if record.details.get("operation") == "start"]
     assert "Resource agent did not complete within 20s" in [record.details.get("reason") for record in failed]
 
@@ -94,25 +94,25 @@ def test_failure_expires_within_one_second_of_timeout() -> None:
     cleared = next(record for record in world.records if record.kind == "fail-count")
     assert 60 <= (cleared.time - failed) / 1000 <= 61.5
     assert cleared.details["cause"] == "expired"
-    assert counts(world) == {}
-    assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
+    assert get_failcounts(world) == {}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
 
 
 def test_failures_expire_only_at_recheck_in_1_1() -> None:
     text = "rsc_defaults failure-timeout=60s"
     world = after(tutorial(Dialect.V1_1), commit(text), kill_httpd("node1"))
-    assert counts(after(world, wait(300), settled=False)) == {"httpd": {"node1": 1}}
-    assert counts(after(world, wait(1000), settled=False)) == {}
+    assert get_failcounts(after(world, wait(300), settled=False)) == {"httpd": {"node1": 1}}
+    assert get_failcounts(after(world, wait(1000), settled=False)) == {}
 
 
 def test_failure_is_not_detected_until_maintenance_ends() -> None:
     world = after(tutorial(), commit("property maintenance-mode=true"), kill_httpd("node1"), wait(30))
-    assert places(world) == {"vip": ["node1"], "httpd": []}
-    assert counts(world) == {}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": []}
+    assert get_failcounts(world) == {}
     assert read_statuses(world)["node1"].resources["httpd"] == {"node1": "Started"}
     world = after(world, commit("property maintenance-mode=false"))
-    assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
-    assert counts(world) == {"httpd": {"node1": 1}}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
+    assert get_failcounts(world) == {"httpd": {"node1": 1}}
 
 
 def test_multiply_active_server_is_reduced_to_one_instance() -> None:
@@ -124,20 +124,20 @@ def test_multiply_active_server_is_reduced_to_one_instance() -> None:
             systemd.finish_jobs(sim, node, ("httpd.service",))
 
     world = after(servers(), by_hand, commit(ONE_BY_ONE))
-    assert len(places(world)["httpd"]) == 1
-    assert places(world)["httpd"] == places(world)["vip"]
+    assert len(get_locations(world)["httpd"]) == 1
+    assert get_locations(world)["httpd"] == get_locations(world)["vip"]
     probes = [record for record in world.records if record.details.get("operation") == "monitor"]
     assert sum(r.details["rc"] == 0 and r.details["interval"] == 0 and r.details["failed"] for r in probes) == 2
 
 
 def test_location_preference_does_not_override_infinite_stickiness() -> None:
     world = after(tutorial(), commit("location cli-prefer-web web role=Started inf: node2"))
-    assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
+    assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
 
 
 def test_ban_moves_group() -> None:
     world = after(tutorial(), commit("location cli-ban-web-on-node1 web role=Started -inf: node1"))
-    assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
+    assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
 
 
 def test_deleted_address_fails_vip_and_restarts_httpd() -> None:
@@ -145,7 +145,7 @@ def test_deleted_address_fails_vip_and_restarts_httpd() -> None:
         sim.machines["node1"] = sim.machines["node1"].without_address("192.168.0.203")
 
     world = after(tutorial(), delete)
-    assert counts(world) == {"vip": {"node1": 1}}
+    assert get_failcounts(world) == {"vip": {"node1": 1}}
     begun = [r.details["resource"] for r in world.records if r.kind == "operation-begin"]
     assert begun == ["httpd", "vip", "vip", "httpd"]
 
@@ -165,4 +165,4 @@ def test_killed_worker_is_not_counted_as_failure() -> None:
         worker = next(p for p in sim.machines["node1"].processes.find_by_name("httpd") if p.parent != 1)
         kill(sim, "node1", worker.pid, 9)
 
-    assert counts(after(tutorial(), intervention)) == {}
+    assert get_failcounts(after(tutorial(), intervention)) == {}

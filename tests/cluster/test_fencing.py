@@ -9,7 +9,7 @@ from hasim.cluster import Simulation, World, find_running, read_statuses, settle
 from hasim.cluster.fencing.devices import parse_host_map
 from hasim.cluster.live_cluster import LiveCluster
 from hasim.engine import EventRecord
-from tests.support.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
+from tests.support.clusters import Intervention, after, commit, fault, kill_daemon, servers, wait
 
 BASE = """\
 property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
@@ -17,7 +17,7 @@ primitive d ocf:pacemaker:Dummy op monitor interval=10s
 location l d 100: node2
 """
 SWITCH = 'primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 node2" op monitor interval=60s\n'
-BOARDS = """\
+BMCS = """\
 primitive b1 stonith:fence_ipmilan params ip=192.168.0.101 username=a password=b pcmk_host_list=node1
 primitive b2 stonith:fence_ipmilan params ip=192.168.0.102 username=a password=b pcmk_host_list=node2
 location lb1 b1 -inf: node1
@@ -28,34 +28,34 @@ POWER_OFF = fault("power-off", node="node2")
 CUT = fault("cut", between=["node1", "node2"])
 
 
-def fenced(conf: str = SWITCH, *interventions: Deed, **head: object) -> World:
+def create_fenced_world(conf: str = SWITCH, *interventions: Intervention, **head: object) -> World:
     """Return a settled cluster with fence devices after applying the interventions."""
     return after(servers(**head), commit(BASE + conf), *interventions)  # type: ignore[arg-type]
 
 
-def told(world: World, *kinds: str) -> list[EventRecord]:
+def filter_records(world: World, *kinds: str) -> list[EventRecord]:
     return [record for record in world.records if record.kind in kinds]
 
 
-def first(world: World, kind: str) -> int:
-    return told(world, kind)[0].time
+def get_first_time(world: World, kind: str) -> int:
+    return filter_records(world, kind)[0].time
 
 
 def test_lost_node_is_fenced_before_recovery_and_rejoins() -> None:
-    world = fenced(SWITCH, POWER_OFF)
-    (operation,) = told(world, "fenced")
+    world = create_fenced_world(SWITCH, POWER_OFF)
+    (operation,) = filter_records(world, "fenced")
     assert operation.details["target"] == "node2"
     assert operation.details["delegate"] == "node1"
-    begins = [record for record in told(world, "operation-begin") if record.details["resource"] == "d"]
+    begins = [record for record in filter_records(world, "operation-begin") if record.details["resource"] == "d"]
     assert operation.time < begins[0].time
     assert begins[0].node == "node1"
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
     assert find_running(world) == {"d": ["node2"], "sw": ["node1"]}
 
 
-@pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BOARDS, False)])
+@pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BMCS, False)])
 def test_broken_machine_stays_off_and_bmc_cannot_fence(conf: str, taken_over: bool) -> None:
-    broken = fenced(conf, fault("broken", node="node2"))
+    broken = create_fenced_world(conf, fault("broken", node="node2"))
     assert not broken.machines["node2"].on
     assert find_running(broken)["d"] == (["node1"] if taken_over else [])
     repaired = after(broken, fault("power-on", node="node2"))
@@ -64,7 +64,7 @@ def test_broken_machine_stays_off_and_bmc_cannot_fence(conf: str, taken_over: bo
 
 
 def test_node_is_unclean_until_fenced() -> None:
-    world = after(fenced(), POWER_OFF, wait(0), settled=False)
+    world = after(create_fenced_world(), POWER_OFF, wait(0), settled=False)
     world = after(world, wait(4.0), settled=False)
     assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
     assert find_running(world)["d"] == []
@@ -72,29 +72,29 @@ def test_node_is_unclean_until_fenced() -> None:
 
 def test_unreachable_device_blocks_recovery() -> None:
     """As on a real cluster, fencing is abandoned after ten failures."""
-    world = fenced(SWITCH, SWITCH_OFF, POWER_OFF)
-    assert len(told(world, "fencing-failed")) == 10
+    world = create_fenced_world(SWITCH, SWITCH_OFF, POWER_OFF)
+    assert len(filter_records(world, "fencing-failed")) == 10
     assert find_running(world) == {"d": [], "sw": []}
     assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
 
 
 def test_node_stays_unclean_without_fence_device() -> None:
-    world = fenced("")
+    world = create_fenced_world("")
     assert find_running(world) == {"d": []}
     world = after(world, POWER_OFF)
     assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
-    assert not told(world, "fencing")
+    assert not filter_records(world, "fencing")
 
 
 def test_fencing_fails_once_if_target_is_not_in_host_list() -> None:
-    world = fenced(SWITCH.replace('"node1 node2"', "node1"), POWER_OFF)
-    assert [record.details["reason"] for record in told(world, "fencing-failed")] == ["No fence device"]
+    world = create_fenced_world(SWITCH.replace('"node1 node2"', "node1"), POWER_OFF)
+    assert [record.details["reason"] for record in filter_records(world, "fencing-failed")] == ["No fence device"]
     assert find_running(world)["d"] == []
 
 
 def test_banned_device_is_not_used() -> None:
-    world = fenced(SWITCH + "location ban sw -inf: node1\n", POWER_OFF)
-    assert [record.details["reason"] for record in told(world, "fencing-failed")] == ["No fence device"]
+    world = create_fenced_world(SWITCH + "location ban sw -inf: node1\n", POWER_OFF)
+    assert [record.details["reason"] for record in filter_records(world, "fencing-failed")] == ["No fence device"]
 
 
 @pytest.mark.parametrize(
@@ -104,23 +104,25 @@ def test_banned_device_is_not_used() -> None:
         ("primitive sw stonith:fence_apc params ip=192.168.0.250\n", ["sw"]),
         ('primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2"\n', ["sw"]),
         ("primitive v stonith:fence_virsh params ip=192.168.0.251 username=root\n", ["v"]),
-        (BOARDS, ["b2"]),
+        (BMCS, ["b2"]),
         ("primitive i stonith:external/ipmi params hostname=node2 ipaddr=192.168.0.102\n", ["i"]),
     ],
 )
 def test_each_device_type_fences_target(conf: str, devices: list[str]) -> None:
-    (operation,) = told(fenced(conf, POWER_OFF), "fenced")
+    (operation,) = filter_records(create_fenced_world(conf, POWER_OFF), "fenced")
     assert operation.details["devices"] == devices
 
 
-LEVELS = BOARDS + "primitive sw stonith:fence_apc params ip=192.168.0.250\n"
+LEVELS = BMCS + "primitive sw stonith:fence_apc params ip=192.168.0.250\n"
 
 
 def test_topology_levels_are_tried_in_order() -> None:
     conf = LEVELS + "fencing_topology node1: b1 sw node2: b2 sw\n"
-    (operation,) = told(fenced(conf, POWER_OFF), "fenced")
+    (operation,) = filter_records(create_fenced_world(conf, POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2"]
-    (operation,) = told(fenced(conf, fault("host-down", host="192.168.0.102"), POWER_OFF), "fenced")
+    (operation,) = filter_records(
+        create_fenced_world(conf, fault("host-down", host="192.168.0.102"), POWER_OFF), "fenced"
+    )
     assert operation.details["devices"] == ["sw"]
 
 
@@ -133,19 +135,19 @@ def test_topology_level_applies_to_targets_matching_pattern(pattern: str, device
         entry = Element("fencing-level", {"id": "one", "index": "1", "devices": "sw", "target-pattern": pattern})
         access.replace(access.query().with_section(Element("fencing-topology", {}, (entry,))))
 
-    (operation,) = told(fenced(LEVELS, level, POWER_OFF), "fenced")
+    (operation,) = filter_records(create_fenced_world(LEVELS, level, POWER_OFF), "fenced")
     assert operation.details["devices"] == [device]
 
 
 def test_level_turns_all_devices_off_before_any_on() -> None:
-    (operation,) = told(fenced(LEVELS + "fencing_topology node2: b2,sw\n", POWER_OFF), "fenced")
+    (operation,) = filter_records(create_fenced_world(LEVELS + "fencing_topology node2: b2,sw\n", POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2", "sw", "b2", "sw"]
 
 
 def test_fence_race_never_runs_resource_twice() -> None:
     """Both nodes try to fence each other, and the delay on one device determines the winner."""
-    conf = BOARDS.replace("pcmk_host_list=node1", "pcmk_host_list=node1 pcmk_delay_base=10s")
-    sim = Simulation(fenced(conf))
+    conf = BMCS.replace("pcmk_host_list=node1", "pcmk_host_list=node1 pcmk_delay_base=10s")
+    sim = Simulation(create_fenced_world(conf))
     CUT(sim)
     twice = []
     end = sim.time + 200_000
@@ -159,7 +161,7 @@ def test_fence_race_never_runs_resource_twice() -> None:
 
 
 def test_null_device_lets_resource_run_twice() -> None:
-    world = fenced('primitive n stonith:null params hostlist="node1 node2"\n', CUT)
+    world = create_fenced_world('primitive n stonith:null params hostlist="node1 node2"\n', CUT)
     assert find_running(world)["d"] == ["node1", "node2"]
 
 
@@ -167,8 +169,8 @@ def test_node_notified_of_own_fencing_exits_with_resources_running() -> None:
     def ask(sim: Simulation) -> None:
         LiveCluster(sim, "node1").request_fencing("node2", "reboot", "test.1", timeout=20_000)
 
-    world = fenced('primitive n stonith:null params hostlist="node1 node2"\n', ask)
-    assert told(world, "fenced-alive")
+    world = create_fenced_world('primitive n stonith:null params hostlist="node1 node2"\n', ask)
+    assert filter_records(world, "fenced-alive")
     assert "node2" not in read_statuses(world)
     assert read_statuses(world)["node1"].nodes["node2"] == "offline"
     assert find_running(world)["d"] == ["node1", "node2"]
@@ -176,13 +178,13 @@ def test_node_notified_of_own_fencing_exits_with_resources_running() -> None:
 
 def test_killed_controller_rejoins_before_fencing() -> None:
     """As on a real cluster, the node is unclean for about a second and then rejoins."""
-    sim = Simulation(fenced())
+    sim = Simulation(create_fenced_world())
     kill_daemon("node2", "pacemaker-controld")(sim)
     sim.wait(500)
     assert read_statuses(sim.freeze())["node1"].nodes["node2"] == "unclean"
     assert settle(sim)
     world = sim.freeze()
-    assert not told(world, "fencing")
+    assert not filter_records(world, "fencing")
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
     assert find_running(world)["d"] == ["node2"]
 
@@ -192,74 +194,77 @@ def test_failed_stop_fences_node_before_resource_moves() -> None:
         "primitive w ocf:pacemaker:Dummy params op_sleep=5 op start timeout=20s op monitor interval=30s timeout=20s "
         "op stop timeout=1s\nlocation lw w 100: node2\n"
     )
-    world = fenced(SWITCH + slow)
+    world = create_fenced_world(SWITCH + slow)
     assert find_running(world)["w"] == ["node2"]
     world = after(world, commit("location away w -inf: node2"))
-    fencing, *_ = told(world, "fenced")
-    starts = [record.time for record in told(world, "operation-begin") if record.details["resource"] == "w"]
+    fencing, *_ = filter_records(world, "fenced")
+    starts = [record.time for record in filter_records(world, "operation-begin") if record.details["resource"] == "w"]
     assert fencing.details["target"] == "node2"
     assert starts[0] < fencing.time < starts[1]
     assert find_running(world)["w"] == ["node1"]
 
 
 def test_lost_dc_is_fenced_by_new_dc() -> None:
-    world = fenced(SWITCH, fault("power-off", node="node1"))
-    (operation,) = told(world, "fenced")
+    world = create_fenced_world(SWITCH, fault("power-off", node="node1"))
+    (operation,) = filter_records(world, "fenced")
     assert (operation.details["target"], operation.details["delegate"]) == ("node1", "node2")
     assert read_statuses(world)["node2"].dc == "node2"
 
 
 def test_unseen_node_is_fenced_at_startup() -> None:
     """A node that boots alone fences its peer before starting any resource."""
-    world = after(fenced(), fault("power-off", node="node2"), settled=True)
+    world = after(create_fenced_world(), fault("power-off", node="node2"), settled=True)
     world = after(world, fault("power-off", node="node1"), fault("power-off", node="node2"), settled=False)
     world = after(world, fault("power-on", node="node1"))
-    target = [record for record in told(world, "fenced") if record.details["target"] == "node2"]
-    begins = [record for record in told(world, "operation-begin") if record.details["resource"] == "d"]
+    target = [record for record in filter_records(world, "fenced") if record.details["target"] == "node2"]
+    begins = [record for record in filter_records(world, "operation-begin") if record.details["resource"] == "d"]
     assert target
     assert target[0].time < begins[0].time
 
 
 def test_reboot_action_off_leaves_node_off() -> None:
-    world = fenced(SWITCH.replace("params", "params pcmk_reboot_action=off"), POWER_OFF)
+    world = create_fenced_world(SWITCH.replace("params", "params pcmk_reboot_action=off"), POWER_OFF)
     assert not world.machines["node2"].on
     assert read_statuses(world)["node1"].nodes["node2"] == "offline"
     assert find_running(world)["d"] == ["node1"]
 
 
 def test_slow_device_delays_recovery_or_times_out() -> None:
-    quick, slow = fenced(SWITCH, POWER_OFF), fenced(SWITCH.replace("params", "params power_wait=3"), POWER_OFF)
-    took = [first(world, "fenced") - first(world, "fencing") for world in (quick, slow)]
+    quick, slow = (
+        create_fenced_world(SWITCH, POWER_OFF),
+        create_fenced_world(SWITCH.replace("params", "params power_wait=3"), POWER_OFF),
+    )
+    took = [get_first_time(world, "fenced") - get_first_time(world, "fencing") for world in (quick, slow)]
     assert took[1] - took[0] == 6000
-    world = fenced(SWITCH.replace("params", "params power_wait=30"), POWER_OFF)
-    assert "Timer expired" in told(world, "fence-failed")[0].details["reason"]
+    world = create_fenced_world(SWITCH.replace("params", "params power_wait=30"), POWER_OFF)
+    assert "Timer expired" in filter_records(world, "fence-failed")[0].details["reason"]
     assert find_running(world)["d"] == []
 
 
 def test_fencer_crash_fails_pending_operations() -> None:
-    sim = Simulation(fenced())
+    sim = Simulation(create_fenced_world())
     POWER_OFF(sim)
     sim.wait(4000)
     kill_daemon("node1", "pacemaker-fenced")(sim)
     assert settle(sim)
     world = sim.freeze()
-    assert told(world, "fencing-failed")
-    assert told(world, "fenced")
+    assert filter_records(world, "fencing-failed")
+    assert filter_records(world, "fenced")
     assert find_running(world)["d"] == ["node2"]
 
 
 def test_fencing_with_random_delay_is_deterministic() -> None:
     conf = SWITCH.replace("params", "params pcmk_delay_max=9s")
-    one, other = (fenced(conf, POWER_OFF) for _ in range(2))
+    one, other = (create_fenced_world(conf, POWER_OFF) for _ in range(2))
     assert one.records == other.records
     assert one.stacks["node1"].cib == other.stacks["node1"].cib
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
 def test_fencing_works_in_every_dialect(dialect: Dialect) -> None:
-    world = fenced(SWITCH, POWER_OFF, dialect=dialect)
+    world = create_fenced_world(SWITCH, POWER_OFF, dialect=dialect)
     assert find_running(world)["d"] == ["node2"]
-    assert len(told(world, "fenced")) == 1
+    assert len(filter_records(world, "fenced")) == 1
 
 
 def test_parse_host_map_returns_ports_by_node() -> None:
@@ -293,7 +298,7 @@ def test_action_limit_controls_concurrent_fencing() -> None:
         conf = f"primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_action_limit={limit}\n"
         concurrent = BASE.replace("20s\n", "20s concurrent-fencing=true\n")
         world = after(servers(nodes=nodes), commit(concurrent + conf), both)
-        times = [record.time for record in told(world, "fenced")]
+        times = [record.time for record in filter_records(world, "fenced")]
         took.append(times[1] - times[0])
     assert took[0] >= 2000
     assert took[1] < 500

@@ -49,7 +49,7 @@ GATEWAY = "192.168.0.1"
 Deed = Callable[[Simulation], object]
 
 
-def kill_something(random: Random, world: World) -> Deed:
+def choose_kill(random: Random, world: World) -> Deed:
     node = random.choice(world.nodes)
     name = random.choice([*(daemon_name(world.dialect, role) for role in ROLES), "corosync", "pacemakerd", "httpd"])
 
@@ -60,7 +60,7 @@ def kill_something(random: Random, world: World) -> Deed:
     return intervention
 
 
-def break_something(random: Random, world: World) -> Deed:
+def choose_fault(random: Random, world: World) -> Deed:
     node, pair = random.choice(world.nodes), random.sample(world.nodes, 2)
     name, where = random.choice(
         [
@@ -76,12 +76,12 @@ def break_something(random: Random, world: World) -> Deed:
     return lambda sim: apply_fault(sim, name, where)
 
 
-def type_something(random: Random, world: World) -> Deed:
+def choose_command(random: Random, world: World) -> Deed:
     node, line = random.choice(world.nodes), random.choice(COMMANDS)
     return lambda sim: run_line(sim, node, line)
 
 
-def mend_everything(random: Random, world: World) -> Deed:
+def repair_all(random: Random, world: World) -> Deed:
     def intervention(sim: Simulation) -> None:
         for node in sim.nodes:
             apply_fault(sim, "power-on", {"node": node})
@@ -99,7 +99,7 @@ def mend_everything(random: Random, world: World) -> Deed:
     return intervention
 
 
-KINDS = (kill_something, break_something, type_something, type_something, mend_everything)
+KINDS = (choose_kill, choose_fault, choose_command, choose_command, repair_all)
 
 
 def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
@@ -116,11 +116,11 @@ def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
             sim.wait(random.randint(0, 5000))
         world = sim.freeze()
         seen.append(world)
-        check(world, settled, mended=kind is mend_everything)
+        assert_invariants(world, settled, mended=kind is repair_all)
     return world, seen
 
 
-def check(world: World, settled: bool | None, *, mended: bool) -> None:
+def assert_invariants(world: World, settled: bool | None, *, mended: bool) -> None:
     """Assert the invariants that hold in every world."""
     for nodes in find_running(world).values():
         assert all(world.machines[node].on for node in nodes)

@@ -41,23 +41,23 @@ BUNDLE = """\
 MACHINE = "<domain type='kvm'><name>g1</name></domain>\n"
 
 
-def hosts() -> Session:
+def create_guest_cluster() -> Session:
     """Return a two-node cluster that runs the virtual machine g1 as a guest node."""
     session = Session("two-servers")
     for node in session.nodes:
         session.run(node, "dnf install -y libvirt qemu-kvm && systemctl start libvirtd")
         session.write(node, "/etc/libvirt/qemu/g1.xml", MACHINE)
     session.write("node1", "/root/guest.crm", GUEST)
-    return settled(session, {"at": "node1", "run": "crm configure load update /root/guest.crm"})
+    return apply_and_settle(session, {"at": "node1", "run": "crm configure load update /root/guest.crm"})
 
 
-def settled(session: Session, *inputs: dict[str, object]) -> Session:
+def apply_and_settle(session: Session, *inputs: dict[str, object]) -> Session:
     for given in (*inputs, {"settle": True}):
         session.apply(given)
     return session
 
 
-def runs(session: Session, resource: str) -> list[str]:
+def get_agreed_nodes(session: Session, resource: str) -> list[str]:
     """Return the nodes that run a resource, asserting that the cluster status agrees with the machines."""
     view = session.view()
     assert view is not None
@@ -69,7 +69,7 @@ def test_remote_connection_fails_with_mismatched_authkey() -> None:
     session = Session("two-servers", remotes=["web1"])
     session.run("web1", "echo other > /etc/pacemaker/authkey")
     session.write("node1", "/root/site.crm", REMOTE)
-    settled(session, {"at": "node1", "run": "crm configure load update /root/site.crm"})
+    apply_and_settle(session, {"at": "node1", "run": "crm configure load update /root/site.crm"})
     view = session.view()
     assert view is not None
     assert view.nodes["web1"] == "offline"
@@ -90,51 +90,51 @@ def test_firewall_blocks_remote_connection() -> None:
     session = Session("two-servers", remotes=["web1"])
     session.run("web1", "systemctl start firewalld")
     session.write("node1", "/root/site.crm", REMOTE)
-    settled(session, {"at": "node1", "run": "crm configure load update /root/site.crm"})
-    assert runs(session, "app") != ["web1"]
+    apply_and_settle(session, {"at": "node1", "run": "crm configure load update /root/site.crm"})
+    assert get_agreed_nodes(session, "app") != ["web1"]
     session.run("web1", "firewall-cmd --add-port=3121/tcp")
-    settled(session, {"at": "node1", "run": "crm resource cleanup web1"})
-    assert runs(session, "app") == ["web1"]
+    apply_and_settle(session, {"at": "node1", "run": "crm resource cleanup web1"})
+    assert get_agreed_nodes(session, "app") == ["web1"]
 
 
 def test_remote_shutdown_drains_node_and_reconnects_later() -> None:
     session = Session("two-servers", remotes=["web1"], configure=REMOTE, dialect="3.0")
     assert session.run("web1", "systemctl stop pacemaker_remote && ls /run/*.state").exit  # No state files remain.
     session.run("web1", "systemctl start pacemaker_remote")
-    assert runs(settled(session), "app") == ["node1"]
-    assert runs(settled(session, {"wait": 901}), "app") == ["web1"]
+    assert get_agreed_nodes(apply_and_settle(session), "app") == ["node1"]
+    assert get_agreed_nodes(apply_and_settle(session, {"wait": 901}), "app") == ["web1"]
 
 
 def test_guest_node_follows_virtual_machine_lifecycle() -> None:
-    session = hosts()
-    assert (runs(session, "vm"), runs(session, "app")) == (["node1"], ["g1"])
+    session = create_guest_cluster()
+    assert (get_agreed_nodes(session, "vm"), get_agreed_nodes(session, "app")) == (["node1"], ["g1"])
     booted = session.world.machines["g1"].booted
-    settled(session, {"at": "node1", "run": "crm resource move vm node2"})
-    assert (runs(session, "vm"), runs(session, "app")) == (["node2"], ["g1"])
+    apply_and_settle(session, {"at": "node1", "run": "crm resource move vm node2"})
+    assert (get_agreed_nodes(session, "vm"), get_agreed_nodes(session, "app")) == (["node2"], ["g1"])
     assert session.world.machines["g1"].booted == booted  # Live migration does not reboot the guest.
-    settled(session, {"fault": "power-off", "node": "node2"})
+    apply_and_settle(session, {"fault": "power-off", "node": "node2"})
     assert not session.world.machines["node2"].on
     assert session.world.machines["g1"].booted != booted or not session.world.machines["g1"].on
-    settled(session, {"at": "node1", "run": "crm resource stop vm"})
+    apply_and_settle(session, {"at": "node1", "run": "crm resource stop vm"})
     assert not session.world.machines["g1"].on
-    assert runs(session, "app") == ["node1"]
+    assert get_agreed_nodes(session, "app") == ["node1"]
 
 
 def test_bundle_serves_pages_from_containers() -> None:
     session = Session("two-servers", cib=BUNDLE)
-    assert runs(session, "httpd") == ["site-0", "site-1"]
+    assert get_agreed_nodes(session, "httpd") == ["site-0", "site-1"]
     pages = [session.run("node1", f"curl -s http://192.168.0.{n}/").stdout for n in (231, 232)]
     assert all("<html>" in page for page in pages)
-    settled(session, {"at": "site-0", "run": "pkill -9 httpd"})
-    assert runs(session, "httpd") == ["site-0", "site-1"]
-    settled(session, {"fault": "power-off", "node": "node2"})
-    assert len(runs(session, "httpd")) == 1
+    apply_and_settle(session, {"at": "site-0", "run": "pkill -9 httpd"})
+    assert get_agreed_nodes(session, "httpd") == ["site-0", "site-1"]
+    apply_and_settle(session, {"fault": "power-off", "node": "node2"})
+    assert len(get_agreed_nodes(session, "httpd")) == 1
 
 
 @pytest.mark.parametrize(
     "started",
     [
-        hosts,
+        create_guest_cluster,
         lambda: Session("two-servers", cib=BUNDLE),
         lambda: Session("two-servers", configure=REMOTE, remotes=["web1"]),
     ],
@@ -149,7 +149,7 @@ def test_import_resumes_from_recorded_status(started: Callable[[], Session]) -> 
         for found in taken.notes
         for lang in LANGUAGES
     )
-    own = settled(taken.create_session())
+    own = apply_and_settle(taken.create_session())
     view, before = own.view(), real.view()
     assert view is not None
     assert before is not None

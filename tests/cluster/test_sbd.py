@@ -11,7 +11,7 @@ DUMMY = "primitive d ocf:pacemaker:Dummy op monitor interval=10s"
 ON_3 = f"crm configure {DUMMY}; crm configure location l d 100: node3"
 
 
-def records(session: Session, *kinds: str) -> list[EventRecord]:
+def filter_records(session: Session, *kinds: str) -> list[EventRecord]:
     return [record for record in session.records() if record.kind in kinds]
 
 
@@ -22,11 +22,11 @@ def test_diskless_node_resets_on_quorum_loss_before_fencing_ends() -> None:
     session.settle()
     session.fault("unplug", node="node3")
     session.settle()
-    [reset] = records(session, "watchdog")
-    [fenced] = records(session, "fenced")
+    [reset] = filter_records(session, "watchdog")
+    [fenced] = filter_records(session, "fenced")
     assert (reset.node, reset.details["why"]) == ("node3", "quorum")
     assert reset.time < fenced.time
-    started = [record for record in records(session, "operation") if record.details["operation"] == "start"][-1]
+    started = [record for record in filter_records(session, "operation") if record.details["operation"] == "start"][-1]
     assert started.node != "node3"
     assert started.time > fenced.time
     assert session.running()["d"] == [started.node]
@@ -42,7 +42,7 @@ def test_reset_message_on_disk_resets_node() -> None:
     begun = session.world.time
     run_command(session, f"sbd -d {DISK} message node2 reset")
     assert session.world.time - begun >= 10_000
-    [panic] = records(session, "panic")
+    [panic] = filter_records(session, "panic")
     assert panic.node == "node2"
     assert panic.time - begun <= 1100
     assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\treset\tnode1"
@@ -55,11 +55,11 @@ def test_node_survives_loss_of_disk_majority_only_with_quorum() -> None:
     for host in ("192.168.0.241", "192.168.0.242"):
         session.fault("host-down", host=host)
         session.settle()
-        assert records(session, "watchdog") == []
+        assert filter_records(session, "watchdog") == []
     assert "surviving on pacemaker" in run_command(session, "journalctl -u sbd", "node3")
     session.fault("unplug", node="node3")
     session.settle()
-    assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "disks")]
+    assert [(one.node, one.details["why"]) for one in filter_records(session, "watchdog")] == [("node3", "disks")]
 
 
 def test_frozen_corosync_resets_diskless_node() -> None:
@@ -69,7 +69,7 @@ def test_frozen_corosync_resets_diskless_node() -> None:
     assert session.run("node3", "kill -STOP $(pidof pacemaker-based)").exit == 3
     run_command(session, "pkill -STOP corosync", "node3")
     session.settle()
-    [reset], [fenced] = records(session, "watchdog"), records(session, "fenced")
+    [reset], [fenced] = filter_records(session, "watchdog"), filter_records(session, "fenced")
     assert (reset.node, reset.details["why"]) == ("node3", "corosync")
     assert reset.time < fenced.time
 
@@ -79,7 +79,7 @@ def test_suicide_policy_resets_inquorate_node_despite_disk_access() -> None:
     session.fault("cut", between=["node3", "node1"])
     session.fault("cut", between=["node3", "node2"])
     session.wait(6)
-    assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "quorum")]
+    assert [(one.node, one.details["why"]) for one in filter_records(session, "watchdog")] == [("node3", "quorum")]
 
 
 def test_frozen_or_killed_sbd_triggers_watchdog() -> None:
@@ -87,25 +87,25 @@ def test_frozen_or_killed_sbd_triggers_watchdog() -> None:
     run_command(session, "pkill -STOP sbd", "node3")
     begun = session.world.time
     session.settle()
-    [reset] = records(session, "watchdog")
+    [reset] = filter_records(session, "watchdog")
     assert reset.time - begun <= 6000
     run_command(session, "pkill -9 sbd", "node2")
     session.settle()
-    assert len(records(session, "watchdog")) == 1, "systemd has started it again in time"
+    assert len(filter_records(session, "watchdog")) == 1, "systemd has started it again in time"
     disks = create_sbd_cluster(2, DISK, properties="stonith-enabled=false")
     run_command(disks, "kill -9 $(cat /run/sbd.pid)", "node2")
     disks.settle()
-    assert [one.node for one in records(disks, "watchdog")] == ["node2"]
+    assert [one.node for one in filter_records(disks, "watchdog")] == ["node2"]
 
 
 def test_pacemaker_exits_on_invalid_stonith_watchdog_timeout() -> None:
     session = Session("two-servers")
     run_command(session, "crm configure property stonith-watchdog-timeout=10")
     session.settle()
-    assert [one.node for one in records(session, "fatal")] == ["node1", "node2"]
+    assert [one.node for one in filter_records(session, "fatal")] == ["node1", "node2"]
     assert session.view("node1") is None
     short = create_sbd_cluster(3, settings="SBD_WATCHDOG_TIMEOUT=15", properties="stonith-watchdog-timeout=10")
-    assert "too short (must be >15000ms)" in records(short, "fatal")[0].text
+    assert "too short (must be >15000ms)" in filter_records(short, "fatal")[0].text
 
 
 def test_startmode_clean_prevents_start_after_fencing() -> None:
@@ -125,7 +125,7 @@ def test_external_sbd_increases_short_stonith_timeout_and_fences() -> None:
     session.settle()
     assert "stonith-timeout=24" in run_command(session, "crm configure show")
     run_command(session, "stonith_admin -B node2")
-    assert [one.node for one in records(session, "panic")] == ["node2"]
+    assert [one.node for one in filter_records(session, "panic")] == ["node2"]
 
 
 def test_sbd_starts_and_stops_only_with_cluster() -> None:
@@ -134,7 +134,7 @@ def test_sbd_starts_and_stops_only_with_cluster() -> None:
     run_command(session, "crm cluster stop")
     assert run_command(session, "systemctl is-active sbd", status=3) == "inactive\n"
     session.settle()
-    assert records(session, "watchdog") == []
+    assert filter_records(session, "watchdog") == []
 
 
 def test_crm_cluster_init_enables_sbd() -> None:
@@ -162,4 +162,4 @@ def test_pcs_enables_sbd_with_tie_breaker() -> None:
     run_command(session, "pcs property set stonith-watchdog-timeout=10")
     session.fault("cut", between=["node1", "node2"])
     session.settle()
-    assert [one.node for one in records(session, "watchdog")] == ["node2"]
+    assert [one.node for one in filter_records(session, "watchdog")] == ["node2"]

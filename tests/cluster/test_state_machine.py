@@ -33,11 +33,11 @@ from tests.support import SEED, oracle_cache, require_program
 from tests.support.input_strategies import inputs, resolve_nodes, start_session, worlds
 
 INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
-SHARES = 8
+SHARDS = 8
 STEPS = 40
 EXPIRY = "clear_failcount"
 """An expired failure is cleared at the next recheck, which settling does not wait for."""
-FORGOTTEN = {"cleanup", "expired", "lost"}
+CLEARING_CAUSES = {"cleanup", "expired", "lost"}
 LOSSES = {"membership", "node-lost", "killed", "panic", "watchdog", "fault", "join", "dc"}
 
 
@@ -58,7 +58,7 @@ class Cluster(RuleBasedStateMachine):
     session: Session
 
     @initialize(name=worlds())
-    def begins(self, name: str) -> None:
+    def start(self, name: str) -> None:
         self.session = start_session(name)
         self.last: Step | None = None
 
@@ -67,12 +67,12 @@ class Cluster(RuleBasedStateMachine):
         return session.apply(resolve_nodes(data, session.nodes))
 
     @rule(data=inputs())
-    def something_happens(self, data: dict[str, Any]) -> None:
+    def apply_input(self, data: dict[str, Any]) -> None:
         self.before = self.session.world
         self.last = self.play(self.session, data)
 
     @rule(data=st.lists(inputs(), min_size=1, max_size=3))
-    def undone(self, data: list[dict[str, Any]]) -> None:
+    def undo_and_redo(self, data: list[dict[str, Any]]) -> None:
         """Check that undo restores the previous world and redo restores the later one."""
         world, mark = self.session.world, fingerprint(self.session.world)
         for each in data:
@@ -88,7 +88,7 @@ class Cluster(RuleBasedStateMachine):
         self.last = None
 
     @rule(data=st.lists(inputs(), min_size=1, max_size=3))
-    def forked(self, data: list[dict[str, Any]]) -> None:
+    def compare_fork(self, data: list[dict[str, Any]]) -> None:
         """Check that forks are independent and reach the same world from the same inputs."""
         twin, world, past = self.session.fork("twin"), self.session.world, len(self.session.history)
         for each in data:
@@ -101,7 +101,7 @@ class Cluster(RuleBasedStateMachine):
         self.last = None
 
     @invariant()
-    def nothing_runs_where_the_power_is_off(self) -> None:
+    def powered_off_nodes_run_nothing(self) -> None:
         world = self.session.world
         for nodes in self.session.running().values():
             assert all(world.machines[node].on for node in nodes)
@@ -121,11 +121,11 @@ class Cluster(RuleBasedStateMachine):
             return
         for found in whole:
             for clone in set(found.resources) & {"spread", "state"}:
-                assert len(online(found, clone)) <= 2
-                assert sum(role in ("Master", "Promoted") for role in online(found, clone).values()) <= 1
+                assert len(get_online_roles(found, clone)) <= 2
+                assert sum(role in ("Master", "Promoted") for role in get_online_roles(found, clone).values()) <= 1
 
     @invariant()
-    def fail_counts_only_grow_until_forgotten(self) -> None:
+    def fail_counts_never_decrease_until_cleared(self) -> None:
         if self.last is None:
             return
         records = self.last.records
@@ -133,16 +133,16 @@ class Cluster(RuleBasedStateMachine):
         forgotten = {
             (record.details["resource"], record.node)
             for record in records
-            if record.kind == "fail-count" and record.details["cause"] in FORGOTTEN
+            if record.kind == "fail-count" and record.details["cause"] in CLEARING_CAUSES
         }
         for node in self.session.nodes:
-            was, now = counts(self.before, node), counts(self.session.world, node)
+            was, now = get_failcounts(self.before, node), get_failcounts(self.session.world, node)
             for place, number in was.items() if now is not None and was is not None else ():
                 assert now is not None
                 assert lost or place in forgotten or now.get(place, 0) >= number, (node, place)
 
     @invariant()
-    def a_settled_cluster_wants_nothing(self) -> None:
+    def settled_cluster_schedules_no_actions(self) -> None:
         if self.last is None or self.last.input.to_json() != {"settle": True}:
             return
         if not self.last.settled:
@@ -152,7 +152,7 @@ class Cluster(RuleBasedStateMachine):
             starts = [record for record in self.last.records if re.fullmatch("start of .*: error", record.text)]
             assert len(fenced) > 1 or len(starts) > 10, "settling came to its end"
             return
-        for dc in leaders(self.session.world):
+        for dc in list_idle_dcs(self.session.world):
             cib = self.session.cib(dc)
             assert cib is not None
             graph = schedule(cib, int(self.session.world.now)).graph
@@ -169,30 +169,30 @@ class Cluster(RuleBasedStateMachine):
         if Cluster.runs % 5 == 1:
             assert fingerprint(Session.loads(self.session.dumps()).world) == fingerprint(self.session.world)
         if Cluster.outside is not None:
-            for dc in leaders(self.session.world):
-                self.asked(Cluster.outside, dc)
+            for dc in list_idle_dcs(self.session.world):
+                self.check_with_real_programs(Cluster.outside, dc)
 
-    def asked(self, folder: Path, dc: str) -> None:
+    def check_with_real_programs(self, folder: Path, dc: str) -> None:
         """Check that the real programs accept the CIB and schedule no actions."""
         cib, file, graph = self.session.cib(dc), folder / "cib.xml", folder / "graph.xml"
         assert cib is not None
         file.write_text(cib.text(), encoding="utf-8")
         now = datetime.fromtimestamp(int(self.session.world.now), UTC).strftime("%Y-%m-%d %H:%M:%SZ")
-        real(["crm_verify", "-x", str(file)])
-        real(["crm_simulate", "-x", str(file), "-G", str(graph), "-t", now])
+        run_real_program(["crm_verify", "-x", str(file)])
+        run_real_program(["crm_simulate", "-x", str(file), "-G", str(graph), "-t", now])
         wanted = re.findall("<(?:rsc_op|crm_event) .*", graph.read_text(encoding="utf-8"))
-        watched = _watched_in_part(unpack_working_set(cib, int(self.session.world.now), Dialect.V2_1))
+        watched = _find_partly_monitored(unpack_working_set(cib, int(self.session.world.now), Dialect.V2_1))
         known = {f'operation="{EXPIRY}"', *(f'operation_key="{name}_monitor_' for name in watched)}
         assert [] == [action for action in wanted if not any(text in action for text in known)]
 
 
-def _watched_in_part(cluster: WorkingSet) -> set[str]:
+def _find_partly_monitored(cluster: WorkingSet) -> set[str]:
     """Return multiply active resources with a node in maintenance, which 2.1 still monitors on the other nodes."""
     several = [leaf for leaf in cluster.leaves() if len(leaf.current_nodes) > 1]
     return {leaf.id for leaf in several if any(node.maintenance for node in leaf.current_nodes)}
 
 
-def real(command: list[str]) -> None:
+def run_real_program(command: list[str]) -> None:
     """Run a real program and assert that it succeeds."""
     files = [Path(each) for each in command if each.startswith("/")]
     done = oracle_cache.run_cached_program(
@@ -201,12 +201,12 @@ def real(command: list[str]) -> None:
     assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
 
 
-def online(found: ClusterStatus, resource: str) -> dict[str, str]:
+def get_online_roles(found: ClusterStatus, resource: str) -> dict[str, str]:
     """Return the roles of a resource on the nodes that are not offline."""
     return {node: role for node, role in found.resources[resource].items() if found.nodes[node] != "offline"}
 
 
-def counts(world: World, node: str) -> dict[tuple[str, str], int] | None:
+def get_failcounts(world: World, node: str) -> dict[tuple[str, str], int] | None:
     """Return the fail counts known to a node, by resource and host."""
     found = read_status(world, node)
     if found is None:
@@ -214,7 +214,7 @@ def counts(world: World, node: str) -> dict[tuple[str, str], int] | None:
     return {(name, host): number for name, hosts in found.failcounts.items() for host, number in hosts.items()}
 
 
-def leaders(world: World) -> list[str]:
+def list_idle_dcs(world: World) -> list[str]:
     """Return the DCs that are idle and have no unclean peers."""
     controllers = {node: world.stacks[node].controller for node in world.nodes if world.machines[node].on}
     idle = [node for node, one in controllers.items() if one is not None and one.state == "S_IDLE"]
@@ -251,11 +251,11 @@ def outside(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.slow
 def test_invariants_hold_for_random_inputs() -> None:
-    walk(SHARES, 300)
+    walk(SHARDS, 300)
 
 
 @pytest.mark.differential
 @pytest.mark.usefixtures("outside")
-@pytest.mark.parametrize("share", range(SHARES))
+@pytest.mark.parametrize("share", range(SHARDS))
 def test_real_programs_accept_state_after_random_inputs(share: int) -> None:
-    walk(share, INPUTS // SHARES)
+    walk(share, INPUTS // SHARDS)

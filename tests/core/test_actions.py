@@ -92,7 +92,7 @@ def test_digest_sorts_names_and_excludes_meta_attributes() -> None:
     assert parameter_digest(given, only=["a"]) == parameter_digest({"a": "2"}) == parameter_digest(given, without=["b"])
 
 
-def graph_of(document: Cib) -> dict[str, set[str]]:
+def build_input_map(document: Cib) -> dict[str, set[str]]:
     """Map each action of the transition (as "key node") to its inputs."""
     graph = schedule(document, NOW).graph
     names = {id: f"{each.operation_key} {each.node}".strip() for id, each in graph.actions.items()}
@@ -104,7 +104,7 @@ def graph_of(document: Cib) -> dict[str, set[str]]:
 
 
 def test_start_follows_probes_and_precedes_monitor() -> None:
-    assert graph_of(cib(primitive("a", MONITOR.format("a")))) == {
+    assert build_input_map(cib(primitive("a", MONITOR.format("a")))) == {
         "a_monitor_0 n1": set(),
         "a_monitor_0 n2": set(),
         "a_start_0 n1": {"a_monitor_0 n1", "a_monitor_0 n2"},
@@ -115,7 +115,7 @@ def test_start_follows_probes_and_precedes_monitor() -> None:
 def test_group_members_start_in_order_between_pseudo_actions() -> None:
     idle = "".join(history(name, operation(name, "monitor", 7)) for name in "ab")
     probed = {"n1": idle, "n2": idle}
-    assert graph_of(cib(collective("group", "g", primitive("a"), primitive("b")), histories=probed)) == {
+    assert build_input_map(cib(collective("group", "g", primitive("a"), primitive("b")), histories=probed)) == {
         "g_start_0": set(),
         "a_start_0 n1": {"g_start_0"},
         "b_start_0 n1": {"g_start_0", "a_start_0 n1"},

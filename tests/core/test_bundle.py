@@ -24,14 +24,14 @@ def bundle(inside: str = "", agent: str = "podman", options: str = 'replicas="2"
 RANGE = 'ip-range-start="192.168.122.254"'
 
 
-def unpacked(text: str) -> Bundle:
+def unpack_bundle(text: str) -> Bundle:
     found = unpack_cluster(cib(text), NOW).by_id["web"]
     assert isinstance(found, Bundle)
     return found
 
 
 def test_replica_has_container_address_and_connection() -> None:
-    web = unpacked(bundle(primitive("httpd"), network=RANGE))
+    web = unpack_bundle(bundle(primitive("httpd"), network=RANGE))
     names = [part.id for part in web.children]
     assert names == [
         "web-podman-0",
@@ -47,7 +47,7 @@ def test_replica_has_container_address_and_connection() -> None:
 
 @pytest.mark.parametrize(("agent", "restart"), [("docker", " --restart=no"), ("podman", "")])
 def test_container_run_options_include_mounts_ports_and_hosts(agent: str, restart: str) -> None:
-    container = unpacked(bundle(primitive("httpd"), agent=agent, network=RANGE)).replicas[0].container
+    container = unpack_bundle(bundle(primitive("httpd"), agent=agent, network=RANGE)).replicas[0].container
     assert parameters(container)["run_opts"] == (
         f"{restart} -h web-0 -e PCMK_stderr=1 -e PCMK_remote_port=3121"
         " -v /etc/pacemaker/authkey:/etc/pacemaker/authkey -v /var/log/pacemaker/bundles/web-0:/var/log"
@@ -88,6 +88,6 @@ def test_replica_is_not_promoted_without_promotion_score() -> None:
 
 
 def test_bundle_without_primitive_has_no_connection() -> None:
-    web = unpacked(bundle())
+    web = unpack_bundle(bundle())
     assert [part.id for part in web.children] == ["web-podman-0", "web-podman-1"]
     assert web.inner is None

@@ -11,7 +11,7 @@ from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 
-def counted(
+def compute_fail_count(
     name: str, attributes: dict[str, object], resources: str, *, policy: VersionPolicy = PACEMAKER_3_0, **more: object
 ) -> FailCount:
     document = cib(resources, attributes={"n1": attributes}, **more)  # type: ignore[arg-type]
@@ -34,7 +34,7 @@ def counted(
     ],
 )
 def test_only_matching_attribute_names_are_counted(attribute: str, count: int) -> None:
-    assert counted("web.1", {attribute: 2}, primitive("web.1")).count == count
+    assert compute_fail_count("web.1", {attribute: 2}, primitive("web.1")).count == count
 
 
 def test_fail_count_sums_operations_and_uses_latest_failure_time() -> None:
@@ -44,25 +44,28 @@ def test_fail_count_sums_operations_and_uses_latest_failure_time() -> None:
         "fail-count-a#start_0": 1,
         "last-failure-a#start_0": NOW - 9,
     }
-    assert counted("a", attributes, primitive("a")) == FailCount(3, NOW - 5)
+    assert compute_fail_count("a", attributes, primitive("a")) == FailCount(3, NOW - 5)
 
 
 def test_anonymous_clone_instances_share_fail_count() -> None:
     clone = collective("clone", "c", primitive("a"))
     attributes = {"fail-count-a#start_0": 1, "fail-count-a:1#start_0": 2}
-    assert counted("a:0", attributes, clone).count == 3
-    assert counted("a:0", attributes, clone, histories={"n1": history("a", operation("a"))}).count == 3
+    assert compute_fail_count("a:0", attributes, clone).count == 3
+    assert compute_fail_count("a:0", attributes, clone, histories={"n1": history("a", operation("a"))}).count == 3
 
 
 def test_old_feature_set_uses_attribute_name_without_operation() -> None:
     attributes = {"fail-count-a": 2, "fail-count-a#start_0": 1}
-    assert counted("a", attributes, primitive("a"), policy=VersionPolicy(failures_name_operation=False)).count == 2
+    assert (
+        compute_fail_count("a", attributes, primitive("a"), policy=VersionPolicy(failures_name_operation=False)).count
+        == 2
+    )
 
 
 def test_blocking_failure_never_expires() -> None:
     blocking = '<operations><op id="m" name="monitor" interval="10s" on-fail="block"/></operations>'
     failed = operation("a", "monitor", 1, 2, interval=10_000, id="a_last_failure_0")
-    found = counted(
+    found = compute_fail_count(
         "a",
         {"fail-count-a#monitor_10000": 1, "last-failure-a#monitor_10000": NOW - 900},
         primitive("a", blocking, failure_timeout="60s"),

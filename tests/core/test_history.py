@@ -12,20 +12,22 @@ from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.core.scheduler.working_set import RequestedActionKind, WorkingSet
-from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, placed, primitive
+from tests.support.scheduler_inputs import NOW, assign_resources, cib, collective, history, operation, primitive
 
 
-def seen(*operations: str, inner: str = "", options: dict[str, object] | None = None, **meta: object) -> WorkingSet:
+def unpack_history(
+    *operations: str, inner: str = "", options: dict[str, object] | None = None, **meta: object
+) -> WorkingSet:
     document = cib(primitive("a", inner, **meta), options=options, histories={"n1": history("a", *operations)})
     return unpack_cluster(document, NOW)
 
 
-def state(cluster: WorkingSet) -> tuple[Role, list[str], bool]:
+def get_state(cluster: WorkingSet) -> tuple[Role, list[str], bool]:
     (resource,) = cluster.resources
     return resource.role, [node.name for node in resource.active_on], resource.failed
 
 
-def requests(cluster: WorkingSet) -> list[str]:
+def list_requested_actions(cluster: WorkingSet) -> list[str]:
     return [request.kind.value for request in cluster.early if request.kind is not RequestedActionKind.STOPS_OPTIONAL]
 
 
@@ -52,19 +54,19 @@ FAILED = (Role.STARTED, ["n1"], True)
     ],
 )
 def test_history_determines_role_and_location(operations: list[str], expected: tuple[Role, list[str], bool]) -> None:
-    assert state(seen(*operations)) == expected
+    assert get_state(unpack_history(*operations)) == expected
 
 
 def test_monitor_failure_requests_stop_and_keeps_recurring_monitor() -> None:
-    cluster = seen(operation("a", "start"), operation("a", "monitor", 7, 2, interval=10_000))
-    assert requests(cluster) == ["recurring", "stop"]
+    cluster = unpack_history(operation("a", "start"), operation("a", "monitor", 7, 2, interval=10_000))
+    assert list_requested_actions(cluster) == ["recurring", "stop"]
     assert [(each.resource.id, each.operation.rc) for each in cluster.failures] == [("a", 7)]
 
 
 def test_later_success_clears_failed_state() -> None:
     failed = operation("a", "monitor", 1, 2, interval=10_000)
     later = [operation("a", "stop", call=3), operation("a", "start", call=4)]
-    assert state(seen(operation("a", "start", call=1), failed, *later)) == STARTED
+    assert get_state(unpack_history(operation("a", "start", call=1), failed, *later)) == STARTED
 
 
 @pytest.mark.parametrize(
@@ -78,20 +80,20 @@ def test_later_success_clears_failed_state() -> None:
 )
 def test_on_fail_policy_is_applied(on_fail: str, standby: bool, managed: bool, next_role: Role) -> None:
     monitor = f'<operations><op id="m" name="monitor" interval="10s" on-fail="{on_fail}"/></operations>'
-    cluster = seen(operation("a", "start"), operation("a", "monitor", 1, 2, interval=10_000), inner=monitor)
+    cluster = unpack_history(operation("a", "start"), operation("a", "monitor", 1, 2, interval=10_000), inner=monitor)
     (resource,) = cluster.resources
     assert (cluster.nodes[0].standby, resource.managed, resource.next_role) == (standby, managed, next_role)
 
 
 def test_ignored_failure_counts_as_success() -> None:
     monitor = '<operations><op id="m" name="monitor" interval="10s" on-fail="ignore"/></operations>'
-    cluster = seen(operation("a", "start"), operation("a", "monitor", 1, 2, interval=10_000), inner=monitor)
-    assert state(cluster) == STARTED
+    cluster = unpack_history(operation("a", "start"), operation("a", "monitor", 1, 2, interval=10_000), inner=monitor)
+    assert get_state(cluster) == STARTED
     assert cluster.resources[0].failure_ignored
 
 
 def test_failed_stop_blocks_resource_without_fencing() -> None:
-    (resource,) = seen(operation("a", "start"), operation("a", "stop", 1, 2)).resources
+    (resource,) = unpack_history(operation("a", "start"), operation("a", "stop", 1, 2)).resources
     assert (resource.blocked, resource.managed, resource.failed) == (True, False, True)
 
 
@@ -115,8 +117,8 @@ def test_expired_failure_is_ignored_and_fail_count_cleared() -> None:
         attributes={"n1": {"fail-count-a#start_0": 1, "last-failure-a#start_0": NOW - 900}},
     )
     cluster = unpack_cluster(document, NOW)
-    assert state(cluster) == STOPPED
-    assert requests(cluster) == ["clear_failcount"]
+    assert get_state(cluster) == STOPPED
+    assert list_requested_actions(cluster) == ["clear_failcount"]
 
 
 def test_failure_expiry_sets_recheck_time() -> None:
@@ -126,7 +128,7 @@ def test_failure_expiry_sets_recheck_time() -> None:
         histories={"n1": history("a", failed)},
         attributes={"n1": {"fail-count-a#start_0": 1, "last-failure-a#start_0": NOW - 10}},
     )
-    assert placed(document).recheck_by == NOW + 51
+    assert assign_resources(document).recheck_by == NOW + 51
 
 
 def test_operations_are_sorted_by_call_id() -> None:
@@ -163,8 +165,8 @@ def test_entry_without_node_is_sorted_by_call_id() -> None:
     """Entries from different nodes would be sorted by timestamp, which these entries lack."""
     earlier = operation("a", "monitor", 7, 1, on_node="n1", last_rc_change="")
     later = operation("a", "start", 0, 2, last_rc_change="")
-    assert state(seen(earlier, later)) == STARTED
-    assert state(seen(later, earlier)) == STARTED
+    assert get_state(unpack_history(earlier, later)) == STARTED
+    assert get_state(unpack_history(later, earlier)) == STARTED
 
 
 def migration(task: str, source: str, target: str, rc: int = 0, id: str = "") -> str:
@@ -201,8 +203,8 @@ def test_unrunnable_stop_fences_node() -> None:
 @pytest.mark.parametrize("symmetric", [True, False])
 def test_opt_in_cluster_hides_not_installed_failure(symmetric: bool) -> None:
     options: dict[str, object] = {"symmetric-cluster": str(symmetric).lower()}
-    assert bool(seen(operation("a", "start", 5), options=options).failures) is symmetric
-    assert seen(operation("a", "start", 1), options=options).failures
+    assert bool(unpack_history(operation("a", "start", 5), options=options).failures) is symmetric
+    assert unpack_history(operation("a", "start", 1), options=options).failures
 
 
 @pytest.mark.parametrize(("old", "blocked"), [(False, False), (True, True)])

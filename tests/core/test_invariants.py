@@ -21,17 +21,17 @@ from tests.support import ROOT
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 from tests.support.scheduler_oracle import run_simulated
 
-CALM = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
+HEALTHY = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
 """Features of a cluster without failures or manual intervention."""
 
 
-def report(decision: Decision) -> str:
+def format_decision(decision: Decision) -> str:
     """Return the scores, graph, and summary of a decision as text."""
     scores = "\n".join(record.text() for record in decision.scores)
     return f"{scores}\n{render_transition_xml(decision.graph)}\n{decision.summary}"
 
 
-def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
+def get_placement(decision: Decision) -> dict[str, tuple[str, Role]]:
     """Return the assigned node and next role of each instance."""
     return {
         leaf.id: (leaf.assigned.name if leaf.assigned else "", leaf.next_role) for leaf in decision.cluster.leaves()
@@ -41,9 +41,9 @@ def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
 @make_settings(120)
 @given(clusters())
 def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
-    expected = report(schedule(cib, NOW))
-    assert report(schedule(cib, NOW)) == expected
-    assert report(schedule(Cib.parse(cib.text()), NOW)) == expected
+    expected = format_decision(schedule(cib, NOW))
+    assert format_decision(schedule(cib, NOW)) == expected
+    assert format_decision(schedule(Cib.parse(cib.text()), NOW)) == expected
 
 
 @pytest.mark.slow
@@ -60,7 +60,7 @@ def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
         "for path in sys.argv[1:]: print(open(path + '.graph').read())"
     )
     paths = sorted(str(path) for path in tmp_path.glob("*.xml"))
-    said = {
+    output = {
         subprocess.run(
             [sys.executable, "-c", code, *paths],
             capture_output=True,
@@ -70,8 +70,8 @@ def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
         ).stdout
         for seed in ("0", "1", "4711")
     }
-    assert len(said) == 1
-    assert b"transition_graph" in said.pop()
+    assert len(output) == 1
+    assert b"transition_graph" in output.pop()
 
 
 @pytest.mark.slow
@@ -80,18 +80,18 @@ def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
 def test_renaming_nodes_preserves_placement(cib: Cib) -> None:
     """The new names sort in the same order, because that order breaks ties."""
     names = {node.get("uname", "") or "": f"host-{node.id}" for node in cib.nodes.children}
-    renamed = Cib(_renamed(cib.root, names))
-    expected = {id: (names.get(node, ""), role) for id, (node, role) in placement(schedule(cib, NOW)).items()}
-    assert expected == placement(schedule(renamed, NOW))
+    renamed = Cib(_rename_nodes(cib.root, names))
+    expected = {id: (names.get(node, ""), role) for id, (node, role) in get_placement(schedule(cib, NOW)).items()}
+    assert expected == get_placement(schedule(renamed, NOW))
 
 
-def _renamed(element: Element, names: dict[str, str]) -> Element:
+def _rename_nodes(element: Element, names: dict[str, str]) -> Element:
     changes: dict[str, str | None] = {
         name: names[value]
         for name, value in element.attributes.items()
         if name in ("uname", "node", "on_node", "value") and value in names
     }
-    return element.with_attributes(changes).with_children(_renamed(child, names) for child in element.children)
+    return element.with_attributes(changes).with_children(_rename_nodes(child, names) for child in element.children)
 
 
 @pytest.mark.slow
@@ -105,29 +105,29 @@ def test_unrelated_resource_changes_no_scores(cib: Cib) -> None:
     assert [record.text() for record in before.scores] == [
         record.text() for record in after.scores if record.resource != "zzz"
     ]
-    found = placement(after)
+    found = get_placement(after)
     found.pop("zzz")
-    assert found == placement(before)
+    assert found == get_placement(before)
 
 
 @make_settings(120)
-@given(clusters(CALM))
+@given(clusters(HEALTHY))
 def test_mandatory_order_constraints_are_respected(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     graph = {action.id: synapse for synapse in decision.graph.synapses for action in synapse.actions}
     for constraint in cib.constraints.all("rsc_order"):
         if constraint.get("kind", "Mandatory") == "Mandatory" and constraint.get("then-action", "start") == "start":
-            firsts = _starts(decision, constraint.get("first", "") or "")
-            thens = _starts(decision, constraint.get("then", "") or "")
-            if firsts and not _interleaved(cib):
+            firsts = _list_starts(decision, constraint.get("first", "") or "")
+            thens = _list_starts(decision, constraint.get("then", "") or "")
+            if firsts and not _has_interleave(cib):
                 for then in thens:
-                    reached = _before(then.id, graph)
+                    reached = _find_predecessors(then.id, graph)
                     assert all(first.id in reached for first in firsts), (constraint, cib.text())
 
 
-def _starts(decision: Decision, resource: str) -> list[GraphAction]:
+def _list_starts(decision: Decision, resource: str) -> list[GraphAction]:
     """Return the start actions of all primitives in `resource`."""
-    parts = {leaf.id for leaf in decision.cluster.leaves() if resource in _lineage(leaf)}
+    parts = {leaf.id for leaf in decision.cluster.leaves() if resource in _find_ancestor_ids(leaf)}
     keys = {f"{part}_start_0" for part in parts}
     return [
         action
@@ -136,7 +136,7 @@ def _starts(decision: Decision, resource: str) -> list[GraphAction]:
     ]
 
 
-def _lineage(leaf: Primitive) -> set[str]:
+def _find_ancestor_ids(leaf: Primitive) -> set[str]:
     found, resource = {leaf.id}, leaf.parent
     while resource is not None:
         found.add(resource.id)
@@ -144,11 +144,11 @@ def _lineage(leaf: Primitive) -> set[str]:
     return found
 
 
-def _interleaved(cib: Cib) -> bool:
+def _has_interleave(cib: Cib) -> bool:
     return any(pair.get("name") == "interleave" for pair in cib.resources.walk())
 
 
-def _before(action: int, graph: dict[int, object]) -> set[int]:
+def _find_predecessors(action: int, graph: dict[int, object]) -> set[int]:
     """Return the IDs of all transitive predecessors of an action."""
     found: set[int] = set()
     waiting = [action]
@@ -168,7 +168,7 @@ def test_resources_are_not_placed_on_banned_nodes(cib: Cib) -> None:
         if leaf.assigned is not None and leaf.managed and not leaf.blocked:
             assert leaf.assigned.available, (leaf.id, cib.text())
             for constraint in cib.constraints.all("rsc_location"):
-                if constraint.get("score") == "-INFINITY" and constraint.get("rsc") in _lineage(leaf):
+                if constraint.get("score") == "-INFINITY" and constraint.get("rsc") in _find_ancestor_ids(leaf):
                     assert constraint.get("node") != leaf.assigned.name, (leaf.id, cib.text())
 
 
@@ -195,13 +195,13 @@ def test_executed_transition_leaves_no_actions(data: st.DataObject) -> None:
     cib = data.draw(
         clusters(ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False))
     )
-    settled = _played(_played(cib))
+    settled = _execute_transition(_execute_transition(cib))
     assume(settled is not None)
     assert settled is not None
     assert schedule(settled, NOW).graph.synapses == (), cib.text()
 
 
-def _played(cib: Cib | None) -> Cib | None:
+def _execute_transition(cib: Cib | None) -> Cib | None:
     """Return the CIB after executing its transition, or None if the transition cannot complete."""
     if cib is None:
         return None

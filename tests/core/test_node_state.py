@@ -13,7 +13,7 @@ from tests.support.scheduler_inputs import NOW
 MEMBER = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
 
 
-def seen(
+def unpack_node_state(
     state: dict[str, str] | None, attributes: str = "", *, fencing: bool = True, quorum: str = "1", options: str = ""
 ) -> WorkingSet:
     text = "" if state is None else " ".join(f'{name}="{value}"' for name, value in state.items())
@@ -45,7 +45,7 @@ def seen(
 )
 def test_node_state_is_derived_with_fencing_enabled(change: dict[str, str | None], expected: str, reason: str) -> None:
     state = {name: value for name, value in {**MEMBER, **change}.items() if value is not None}
-    cluster = seen(state)
+    cluster = unpack_node_state(state)
     (node,) = cluster.nodes
     words = [word for word in ("online", "unclean", "pending", "standby") if getattr(node, word)]
     assert (" ".join(words), [str(each.reason) for each in cluster.early]) == (expected, [reason] if reason else [])
@@ -62,25 +62,25 @@ def test_node_state_is_derived_with_fencing_enabled(change: dict[str, str | None
     ],
 )
 def test_node_state_is_derived_with_fencing_disabled(change: dict[str, str], online: bool, unclean: bool) -> None:
-    (node,) = seen({**MEMBER, **change}, fencing=False).nodes
+    (node,) = unpack_node_state({**MEMBER, **change}, fencing=False).nodes
     assert (node.online, node.unclean) == (online, unclean)
 
 
 @pytest.mark.parametrize(("crmd", "online"), [("online", True), ("offline", False)])
 def test_shutting_down_node_is_online_while_controller_runs(crmd: str, online: bool) -> None:
     shutdown = '<nvpair id="s-s" name="shutdown" value="1699999999"/>'
-    (node,) = seen({**MEMBER, "crmd": crmd}, shutdown).nodes
+    (node,) = unpack_node_state({**MEMBER, "crmd": crmd}, shutdown).nodes
     assert (node.online, node.shutting_down, node.unclean, node.available) == (online, True, False, False)
 
 
 def test_terminate_attribute_requests_fencing() -> None:
     terminate = '<nvpair id="s-t" name="terminate" value="true"/>'
-    assert [str(each.reason) for each in seen(MEMBER, terminate).early] == ["fencing was requested"]
+    assert [str(each.reason) for each in unpack_node_state(MEMBER, terminate).early] == ["fencing was requested"]
 
 
 @pytest.mark.parametrize(("fencing", "unclean"), [(True, True), (False, False)])
 def test_unseen_node_is_unclean_if_fencing_is_enabled(fencing: bool, unclean: bool) -> None:
-    (node,) = seen(None, fencing=fencing).nodes
+    (node,) = unpack_node_state(None, fencing=fencing).nodes
     assert (node.online, node.seen, node.unclean) == (False, False, unclean)
 
 
@@ -90,14 +90,14 @@ TOO_LONG = "peer pending timed out on joining the process group"
 @pytest.mark.parametrize(("since", "reasons"), [(NOW - 60, [TOO_LONG]), (NOW - 59, [])])
 def test_pending_node_is_fenced_after_timeout(since: int, reasons: list[str]) -> None:
     timeout = '<nvpair id="p" name="node-pending-timeout" value="1min"/>'
-    cluster = seen({"in_ccm": str(since), "crmd": "0", "expected": "down"}, options=timeout)
+    cluster = unpack_node_state({"in_ccm": str(since), "crmd": "0", "expected": "down"}, options=timeout)
     assert [str(each.reason) for each in cluster.early] == reasons
     assert cluster.recheck_by == (None if reasons else NOW + 1)
 
 
 def test_no_quorum_policy_fence_requests_fencing() -> None:
     policy = '<nvpair id="q" name="no-quorum-policy" value="fence"/>'
-    found = [str(each.reason) for each in seen(MEMBER, options=policy, quorum="0").early]
+    found = [str(each.reason) for each in unpack_node_state(MEMBER, options=policy, quorum="0").early]
     assert found == ["cluster does not have quorum"]
 
 
@@ -105,9 +105,9 @@ def test_pending_timeout_requires_membership_timestamp() -> None:
     """A boolean in_ccm has no start time, so node-pending-timeout cannot expire."""
     timeout = '<nvpair id="p" name="node-pending-timeout" value="60s"/>'
     waiting = {**MEMBER, "crmd": "offline", "expected": "down"}
-    (node,) = seen(waiting, options=timeout).nodes
+    (node,) = unpack_node_state(waiting, options=timeout).nodes
     assert (node.pending, node.unclean) == (True, False)
-    (node,) = seen({**waiting, "in_ccm": str(NOW - 60)}, options=timeout).nodes
+    (node,) = unpack_node_state({**waiting, "in_ccm": str(NOW - 60)}, options=timeout).nodes
     assert (node.pending, node.unclean) == (False, True)
 
 

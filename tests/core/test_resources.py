@@ -13,15 +13,15 @@ from hasim.core.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, collective, nvset, primitive
 
 
-def made(resources: str, name: str = "a", extra: str = "", **options: object) -> Resource:
+def unpack_resource(resources: str, name: str = "a", extra: str = "", **options: object) -> Resource:
     settings = {key.replace("_", "-"): value for key, value in options.items()}
     found = unpack_cluster(cib(resources, options=settings, extra=extra), NOW).by_id.get(name)
     assert found is not None
     return found
 
 
-def primitive_made(resources: str, name: str = "a", extra: str = "", **options: object) -> Primitive:
-    found = made(resources, name, extra, **options)
+def unpack_primitive(resources: str, name: str = "a", extra: str = "", **options: object) -> Primitive:
+    found = unpack_resource(resources, name, extra, **options)
     assert isinstance(found, Primitive)
     return found
 
@@ -39,20 +39,20 @@ DEFAULTS = f"<rsc_defaults>{nvset('meta_attributes', 'rd', {'priority': 1, 'reso
     ],
 )
 def test_meta_attribute_precedence_is_resource_parent_defaults(resources: str, expected: int) -> None:
-    assert made(resources, extra=DEFAULTS).priority == expected
+    assert unpack_resource(resources, extra=DEFAULTS).priority == expected
 
 
 def test_resource_defaults_override_default_clone_stickiness() -> None:
     clone = collective("clone", "c", primitive("a"))
-    assert made(clone, "a:0").stickiness == 1
-    assert made(clone, "a:0", extra=DEFAULTS).stickiness == 5
+    assert unpack_resource(clone, "a:0").stickiness == 1
+    assert unpack_resource(clone, "a:0", extra=DEFAULTS).stickiness == 5
 
 
 @pytest.mark.parametrize(
     ("text", "expected"), [("3", 3), ("0", 0), ("-1", INFINITY), ("INFINITY", INFINITY), ("x", INFINITY)]
 )
 def test_migration_threshold_is_parsed(text: str, expected: int) -> None:
-    assert made(primitive("a", migration_threshold=text)).migration_threshold == expected
+    assert unpack_resource(primitive("a", migration_threshold=text)).migration_threshold == expected
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_migration_threshold_is_parsed(text: str, expected: int) -> None:
     ],
 )
 def test_is_managed_and_maintenance_set_managed_state(meta: dict[str, str], managed: bool, maintenance: bool) -> None:
-    resource = made(primitive("a", **meta))
+    resource = unpack_resource(primitive("a", **meta))
     assert (resource.managed, resource.maintenance) == (managed, maintenance)
 
 
@@ -81,7 +81,7 @@ def test_is_managed_and_maintenance_set_managed_state(meta: dict[str, str], mana
 )
 def test_target_role_is_normalized(role: str, promotable: str, expected: Role) -> None:
     clone = collective("clone", "c", primitive("a"), target_role=role, promotable=promotable)
-    assert made(clone, "a:0").target_role is expected
+    assert unpack_resource(clone, "a:0").target_role is expected
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_target_role_is_normalized(role: str, promotable: str, expected: Role) -
 def test_requires_depends_on_agent_and_cluster_options(
     resource: str, options: dict[str, str], expected: Requires
 ) -> None:
-    assert made(resource, **options).requires is expected
+    assert unpack_resource(resource, **options).requires is expected
 
 
 TEMPLATE = (
@@ -115,7 +115,7 @@ def test_template_is_merged_into_primitive() -> None:
         '<primitive id="a" template="t"><instance_attributes id="a-p"><nvpair id="a-p-x" name="x" value="2"/>'
         '</instance_attributes><operations><op id="a-m" name="monitor" interval="30s"/></operations></primitive>'
     )
-    resource = primitive_made(TEMPLATE + own)
+    resource = unpack_primitive(TEMPLATE + own)
     assert resource.agent == ("ocf", "heartbeat", "apache")
     assert parameters(resource) == {"x": "2", "y": "1"}
     assert [operation.id for operation in resource.operations] == ["a-m", "t-s"]
@@ -131,7 +131,7 @@ def test_parameter_rules_are_evaluated_per_node() -> None:
     rule = '<rule id="r"><expression id="e" attribute="#uname" operation="eq" value="n2"/></rule>'
     sets = '<instance_attributes id="p"><nvpair id="p-x" name="x" value="1"/></instance_attributes>'
     sets += f'<instance_attributes id="q">{rule}<nvpair id="q-x" name="x" value="2"/></instance_attributes>'
-    resource = primitive_made(primitive("a", sets))
+    resource = unpack_primitive(primitive("a", sets))
     assert [parameters(resource, node)["x"] for node in resource.cluster.nodes] == ["1", "2"]
 
 
@@ -140,7 +140,7 @@ def test_operation_attributes_override_meta_sets_and_defaults() -> None:
     defaults = f"<op_defaults>{general}</op_defaults>"
     inner = nvset("meta_attributes", "om", {"timeout": "8s", "enabled": "true"})
     operations = f'<operations><op id="m" name="monitor" interval="10s" timeout="7s">{inner}</op></operations>'
-    resource = primitive_made(primitive("a", operations), extra=defaults)
+    resource = unpack_primitive(primitive("a", operations), extra=defaults)
     found = operation_options(resource, "monitor", 10_000)
     assert (found["timeout"], found["enabled"], found["record-pending"]) == ("7s", "true", "true")
     assert operation_options(resource, "start", 0) == {"timeout": "9s", "record-pending": "true"}
@@ -165,5 +165,5 @@ def test_operation_attributes_override_meta_sets_and_defaults() -> None:
 def test_on_fail_depends_on_action_and_fencing(task: str, value: str | None, fencing: str, expected: OnFail) -> None:
     option = "" if value is None else f'on-fail="{value}"'
     operations = f'<operations><op id="o" name="{task}" interval="0" {option}/></operations>'
-    resource = primitive_made(primitive("a", operations), stonith_enabled=fencing)
+    resource = unpack_primitive(primitive("a", operations), stonith_enabled=fencing)
     assert on_fail(resource, task, 0) is expected

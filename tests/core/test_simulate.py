@@ -14,13 +14,13 @@ MONITOR = '<operations><op id="a-m" name="monitor" interval="10s"/></operations>
 DUMMY = PrimitiveReference("a", "ocf", "Dummy", "pacemaker")
 
 
-def act(id: int, task: str, **values: str) -> GraphAction:
+def create_action(id: int, task: str, **values: str) -> GraphAction:
     """Return an operation of resource a on n1."""
     meta = {f"CRM_meta_{name}": value for name, value in values.items()}
     return GraphAction(id, "rsc_op", task, f"a_{task}_0", node="n1", node_id="1", primitive=DUMMY, attributes=meta)
 
 
-def history(document: Cib) -> list[Element]:
+def list_history(document: Cib) -> list[Element]:
     """Return the operation history entries of n1."""
     return [entry for entry in document.status.walk() if entry.tag == "lrm_rsc_op" and entry.get("on_node") == "n1"]
 
@@ -40,26 +40,29 @@ def test_simulated_transition_leaves_cluster_settled() -> None:
 
 
 def test_synapses_wait_for_inputs_regardless_of_order() -> None:
-    synapses = [Synapse(0, (act(2, "start"),), (1,)), Synapse(1, (act(1, "monitor"),))]
+    synapses = [Synapse(0, (create_action(2, "start"),), (1,)), Synapse(1, (create_action(1, "monitor"),))]
     assert play(cib(primitive("a")), *synapses)[1:] == ([1, 2], True)
 
 
 def test_synapse_with_missing_input_never_runs() -> None:
-    assert play(cib(primitive("a")), Synapse(0, (act(2, "start"),), (1,)))[1:] == ([], False)
+    assert play(cib(primitive("a")), Synapse(0, (create_action(2, "start"),), (1,)))[1:] == ([], False)
 
 
 def test_call_ids_continue_from_highest_recorded() -> None:
     running = cib(primitive("a"), running={"a": "n1"})
-    after, _, _ = play(running, Synapse(0, (act(1, "stop"),)))
-    assert [(entry.id, entry.get("call-id")) for entry in history(after)] == [("a_last_0", "2")]
+    after, _, _ = play(running, Synapse(0, (create_action(1, "stop"),)))
+    assert [(entry.id, entry.get("call-id")) for entry in list_history(after)] == [("a_last_0", "2")]
 
 
 def test_failure_is_recorded_twice_and_counted() -> None:
     spec = OperationSpec("a", "start", 0, "n1", 1)
-    synapses = [Synapse(0, (act(1, "start"),)), Synapse(1, (act(2, "monitor", interval="10000"),), (1,))]
+    synapses = [
+        Synapse(0, (create_action(1, "start"),)),
+        Synapse(1, (create_action(2, "monitor", interval="10000"),), (1,)),
+    ]
     after, done, complete = play(cib(primitive("a")), *synapses, failures=[spec])
     assert (done, complete) == ([1], True)  # A transition that ends in a failure counts as complete.
-    assert [(entry.id, entry.get("rc-code")) for entry in history(after)] == [
+    assert [(entry.id, entry.get("rc-code")) for entry in list_history(after)] == [
         ("a_last_0", "1"),
         ("a_last_failure_0", "1"),
     ]
@@ -69,7 +72,7 @@ def test_failure_is_recorded_twice_and_counted() -> None:
 def test_failed_monitor_increments_fail_count() -> None:
     given = cib(primitive("a"), attributes={"n1": {"fail-count-a#monitor_10000": 2}})
     spec = OperationSpec("a", "monitor", 10000, "n1", 7)
-    after, _, _ = play(given, Synapse(0, (act(1, "monitor", interval="10000"),)), failures=[spec])
+    after, _, _ = play(given, Synapse(0, (create_action(1, "monitor", interval="10000"),)), failures=[spec])
     assert StatusBuilder(after).node("n1").attribute("fail-count-a#monitor_10000") == "3"
 
 
@@ -81,8 +84,8 @@ def test_fencing_clears_node_state() -> None:
 
 
 def test_history_records_parameter_digest() -> None:
-    after, _, _ = play(cib(primitive("a")), Synapse(0, (act(1, "start", timeout="20000"),)))
-    assert history(after)[0].get("op-digest") == "f2317cad3d54cec5d7d7aa7d0bf35cf8"
+    after, _, _ = play(cib(primitive("a")), Synapse(0, (create_action(1, "start", timeout="20000"),)))
+    assert list_history(after)[0].get("op-digest") == "f2317cad3d54cec5d7d7aa7d0bf35cf8"
 
 
 def test_operation_spec_is_parsed() -> None:

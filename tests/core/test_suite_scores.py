@@ -19,7 +19,7 @@ from tests.support.scheduler_inputs import NOW
 CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 
 
-def decided(case: Path) -> WorkingSet:
+def assign_case(case: Path) -> WorkingSet:
     """Return the working set of a case after all resources are assigned."""
     cib = Cib.parse(case.read_bytes())
     arguments = json.loads(require_shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
@@ -40,7 +40,7 @@ def test_regression_suite_is_available() -> None:
 @pytest.mark.exhaustive(sample=48)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_scores_match_suite_and_equal_sum_of_causes(case: Path) -> None:
-    cluster = decided(case)
+    cluster = assign_case(case)
     recorded = require_shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
     expected = sorted(" ".join(line.split()) for line in recorded if line.strip())
     assert sorted(record.text() for record in cluster.records) == expected

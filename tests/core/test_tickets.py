@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib, Element
-from tests.support.scheduler_inputs import cib, nodes_of, placed, primitive
+from tests.support.scheduler_inputs import assign_resources, cib, get_assignments, primitive
 
 LOST = Element("ticket_state", {"id": "t", "granted": "false"})
 GRANTED = Element("ticket_state", {"id": "t", "granted": "true"})
@@ -35,20 +35,20 @@ def with_ticket(state: Element | None, policy: str, *, active: bool) -> Cib:
 def test_placement_follows_ticket_state_and_loss_policy(
     state: Element | None, policy: str, active: bool, node: str
 ) -> None:
-    assert nodes_of(placed(with_ticket(state, policy, active=active))) == {"a": node}
+    assert get_assignments(assign_resources(with_ticket(state, policy, active=active))) == {"a": node}
 
 
 def test_freeze_policy_unmanages_resource() -> None:
-    (resource,) = placed(with_ticket(LOST, "freeze", active=True)).resources
+    (resource,) = assign_resources(with_ticket(LOST, "freeze", active=True)).resources
     assert (resource.managed, resource.blocked) == (False, True)
 
 
 def test_fence_policy_stops_resource_without_fencing() -> None:
-    cluster = placed(with_ticket(LOST, "fence", active=True))
+    cluster = assign_resources(with_ticket(LOST, "fence", active=True))
     assert not any(node.unclean for node in cluster.nodes)
-    assert nodes_of(cluster) == {"a": ""}
+    assert get_assignments(cluster) == {"a": ""}
 
 
 def test_constraint_with_unknown_resource_registers_ticket() -> None:
-    cluster = placed(cib(primitive("a"), '<rsc_ticket id="x" rsc="gone" ticket="t"/>'))
+    cluster = assign_resources(cib(primitive("a"), '<rsc_ticket id="x" rsc="gone" ticket="t"/>'))
     assert list(cluster.tickets) == ["t"]

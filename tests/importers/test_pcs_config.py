@@ -15,7 +15,7 @@ from hasim.importers.pcs_config import parse_pcs_config
 from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
-from tests.support.pcs_fuzzer import STARTED, generate_sequence
+from tests.support.pcs_fuzzer import INITIAL_CIB, generate_sequence
 from tests.support.pcs_oracle import RealPcs, run_simulated
 from tests.support.pcs_sequences import BASE, SEQUENCES
 
@@ -79,7 +79,7 @@ def run_commands(lines: list[str], begin: str) -> str:
 @pytest.mark.differential
 @pytest.mark.parametrize("name", [*SEQUENCES, *SECTIONS])
 def test_real_pcs_output_round_trips(real: RealPcs, name: str) -> None:
-    lines, begin = (SEQUENCES[name], BASE) if name in SEQUENCES else (SECTIONS[name], STARTED)
+    lines, begin = (SEQUENCES[name], BASE) if name in SEQUENCES else (SECTIONS[name], INITIAL_CIB)
     cib = run_commands(lines.split("\n"), begin)
     real.begin(cib)
     assert_equivalent(real.run("config").out, Cib.parse(cib))
@@ -89,7 +89,7 @@ def test_real_pcs_output_round_trips(real: RealPcs, name: str) -> None:
 @pytest.mark.exhaustive(sample=8)
 @pytest.mark.parametrize("seed", generate_seeds(60))
 def test_generated_configs_round_trip(real: RealPcs, seed: int) -> None:
-    cib = run_commands(generate_sequence(seed), STARTED)
+    cib = run_commands(generate_sequence(seed), INITIAL_CIB)
     real.begin(cib)
     assert_equivalent(real.run("config").out, Cib.parse(cib))
 

@@ -19,7 +19,7 @@ from hasim.replay.share_link import decode_link
 from hasim.session import Session
 from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive
-from tests.support.malformed_cibs import TEXTS, document
+from tests.support.malformed_cibs import MALICIOUS_NAMES, document
 
 STATEMENTS = """\
 node 1: n1
@@ -125,7 +125,7 @@ def test_digests_hide_passwords_but_detect_changes() -> None:
     assert any("f" in line for line in forecast_transition(changed.cib).actions)
 
 
-@pytest.mark.parametrize("text", [*TEXTS, "1web", "we:b"])
+@pytest.mark.parametrize("text", [*MALICIOUS_NAMES, "1web", "we:b"])
 @pytest.mark.parametrize("schema", ["pacemaker-3.9", "pacemaker-1.2", "none"])
 def test_invalid_id_is_rejected(text: str, schema: str) -> None:
     empty = Cib.parse(document()).with_root_attributes({"validate-with": schema})

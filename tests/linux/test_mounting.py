@@ -8,13 +8,13 @@ from hasim.cluster import Simulation, World
 from hasim.linux.storage.mount_table import MountEntry, add_mount, list_mounts
 from hasim.tools.runtime.shell_runner import CommandResult, run_line
 from tests.support.clusters import after, commit, servers
-from tests.support.storage import BASE, FS, shared_disk
+from tests.support.storage import BASE, FS, format_shared_disk
 
 
 @pytest.fixture(scope="module")
 def world() -> World:
     """Two servers that share a disk, with its file system mounted on node1."""
-    return after(servers(), shared_disk, commit(BASE + FS))
+    return after(servers(), format_shared_disk, commit(BASE + FS))
 
 
 def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from hasim.linux.shell.quoting import quote_command
 from tests.support import require_program
-from tests.support.malformed_cibs import TEXTS
+from tests.support.malformed_cibs import MALICIOUS_NAMES
 
 
 def read_by_bash(line: str) -> list[str]:
@@ -21,7 +21,7 @@ def read_by_bash(line: str) -> list[str]:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("text", TEXTS)
+@pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_control_characters_are_escaped(text: str) -> None:
     require_program("bash")
     line = quote_command("crm", text)

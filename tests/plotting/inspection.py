@@ -10,7 +10,7 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
 
-TOLERANCE = 3
+TOLERANCE_PX = 3
 """Pixels by which text boxes may overlap, because they include the space around the glyphs."""
 
 
@@ -35,9 +35,9 @@ def find_defects(figure: Figure) -> list[str]:
     defects = [str(warning.message) for warning in caught if warning.category is UserWarning]
     width, height = figure.bbox.size
     for text, left, bottom, right, top in boxes:
-        if max(-left, -bottom, right - width, top - height) > TOLERANCE:
+        if max(-left, -bottom, right - width, top - height) > TOLERANCE_PX:
             defects.append(f"{text!r} is outside the figure")
     for a, b in combinations(boxes, 2):
-        if min(a[3], b[3]) - max(a[1], b[1]) > TOLERANCE and min(a[4], b[4]) - max(a[2], b[2]) > TOLERANCE:
+        if min(a[3], b[3]) - max(a[1], b[1]) > TOLERANCE_PX and min(a[4], b[4]) - max(a[2], b[2]) > TOLERANCE_PX:
             defects.append(f"{a[0]!r} overlaps {b[0]!r}")
     return defects

@@ -13,7 +13,7 @@ from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
 from hasim.views.cluster_builder import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
-from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story
+from tests.support.sample_sessions import RECORDED, SAMPLE_NAMES, get_sample_session, is_supported, load_recorded_cib
 
 BAN = {"node1": "cli-ban-web-on-node1"}
 BROKEN = ClusterView(
@@ -54,16 +54,18 @@ def create_view(nodes: int, resources: int) -> ClusterView:
     )
 
 
-@pytest.mark.parametrize("name", STORIES)
+@pytest.mark.parametrize("name", SAMPLE_NAMES)
 def test_plot_matches_running_resources(name: str) -> None:
-    running = story(name).running()
-    assert read_gids(plot_placement(story(name))) == {f"{each}@{node}" for each in running for node in running[each]}
+    running = get_sample_session(name).running()
+    assert read_gids(plot_placement(get_sample_session(name))) == {
+        f"{each}@{node}" for each in running for node in running[each]
+    }
     assert find_defects(pyplot.gcf()) == []
-    assert find_defects(plot_small(story(name), "ja")) == []
+    assert find_defects(plot_small(get_sample_session(name), "ja")) == []
 
 
 def test_untracked_and_dead_instances_are_shown() -> None:
-    session = story("settled").fork("manual")
+    session = get_sample_session("settled").fork("manual")
     session.run("node2", "systemctl start httpd")
     assert {"httpd@node1", "httpd@node2"} <= read_gids(plot_placement(session))
     session.run("node1", "pkill -9 httpd")
@@ -99,7 +101,7 @@ def test_alt_text_describes_cluster_state() -> None:
 
 def test_resource_keeps_row_after_failover() -> None:
     before, after = (
-        {text.get_text(): text.get_position() for text in plot_small(story(name)).axes[0].texts}
+        {text.get_text(): text.get_position() for text in plot_small(get_sample_session(name)).axes[0].texts}
         for name in ("settled", "failover")
     )
     assert before["vip"][1] == after["vip"][1]
@@ -128,9 +130,9 @@ def test_default_size_shows_entire_large_cluster() -> None:
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED[::6])
 def test_recorded_configurations_fit(case: str) -> None:
-    if not is_supported(recorded(case)):
+    if not is_supported(load_recorded_cib(case)):
         pytest.skip("not applicable: the configuration is not supported")
-    assert find_defects(plot_small(recorded(case))) == []
+    assert find_defects(plot_small(load_recorded_cib(case))) == []
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

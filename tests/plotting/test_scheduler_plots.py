@@ -17,7 +17,7 @@ from hasim.plotting.scores import plot_scores
 from hasim.plotting.transition import plot_transition
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
-from tests.support.sample_sessions import RECORDED, large, story
+from tests.support.sample_sessions import RECORDED, build_large_cib, get_sample_session
 
 Plot = Callable[..., Axes]
 each_plot = pytest.mark.parametrize("plot", [plot_constraints, plot_transition, plot_scores])
@@ -37,7 +37,7 @@ def test_recorded_configuration_is_legible(plot: Plot, case: str) -> None:
 def test_large_cluster_fits_small_subplot(plot: Plot) -> None:
     figure = Figure(figsize=(7, 3))
     ax, other = figure.subplots(1, 2)
-    assert plot(large(), ax=ax) is ax
+    assert plot(build_large_cib(), ax=ax) is ax
     assert find_defects(figure) == []
     assert "not shown" in " ".join(read_texts(figure))
     assert all(text.get_fontsize() >= 4.9 and text.get_window_extent().x1 <= ax.bbox.x1 + 3 for text in ax.texts)
@@ -48,7 +48,7 @@ def test_large_cluster_fits_small_subplot(plot: Plot) -> None:
 @each_plot
 def test_plot_supports_styles_resizing_and_vector_formats(plot: Plot) -> None:
     with pyplot.style.context("dark_background"):
-        ax = plot(story("failover"), lang="ja")
+        ax = plot(get_sample_session("failover"), lang="ja")
     assert "white" in {text.get_color() for text in ax.texts}
     ax.figure.set_size_inches(3, 2)
     assert find_defects(ax.figure) == []
@@ -72,25 +72,25 @@ def test_every_constraint_is_labeled(lang: str) -> None:
 
 
 def test_omitted_constraints_are_counted() -> None:
-    texts = read_texts(plot_constraints(large()).figure)
+    texts = read_texts(plot_constraints(build_large_cib()).figure)
     shown = sum(bool(re.match(r"(location|colocation|order)( |$)", text)) for text in texts)
-    assert f"{len(large().constraints.children) - shown} more constraints are not shown." in texts
+    assert f"{len(build_large_cib().constraints.children) - shown} more constraints are not shown." in texts
 
 
 def test_transition_shows_progress() -> None:
-    ax = plot_transition(story("halfway"))
+    ax = plot_transition(get_sample_session("halfway"))
     assert {"▶ in progress", "pending", "node1", "node2"} <= set(read_texts(ax.figure))
     assert "stop vip on node1 (after stop httpd on node1): pending." in ax.get_label()
 
 
 def test_unknown_transition_creates_no_figure() -> None:
     with pytest.raises(ValueError, match="99"):
-        plot_transition(story("failover"), 99)
+        plot_transition(get_sample_session("failover"), 99)
     assert not pyplot.get_fignums()
 
 
 def test_score_row_shows_values_and_assignment() -> None:
-    ax = plot_scores(story("failover"))
+    ax = plot_scores(get_sample_session("failover"))
     cells = sorted((*text.get_position(), text.get_text()) for text in ax.texts)
     row = next(y for _, y, text in cells if text == "httpd")
     assert [text for _, y, text in cells if y == row] == ["httpd", "−INF", "INF", "node2"]

@@ -13,7 +13,7 @@ from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_timelines
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.plot_oracle import assert_plots_match, read_failcounts
-from tests.support.sample_sessions import story
+from tests.support.sample_sessions import get_sample_session
 
 
 def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
@@ -23,7 +23,7 @@ def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
 
 
 def test_lines_and_bands_match_tables() -> None:
-    session = story("outage")
+    session = get_sample_session("outage")
     ax = session.plot.failcounts()
     assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
     assert ax.lines[0].get_drawstyle() == "steps-post"
@@ -33,7 +33,7 @@ def test_lines_and_bands_match_tables() -> None:
 
 
 def test_bars_match_placement_table() -> None:
-    session = story("failover")
+    session = get_sample_session("failover")
     bars = read_extents(session.plot.history(), "placement")
     expected = session.placement().query("resource == 'httpd'")[["start", "end"]].fillna(session.time)
     assert [[max(0, left), right] for left, low, right, high in bars if low < 1 < high] == expected.to_numpy().tolist()
@@ -61,7 +61,7 @@ def test_instance_started_outside_cluster_is_plotted() -> None:
 
 
 def test_recent_view_keeps_earlier_fail_counts() -> None:
-    session = story("failover").fork()
+    session = get_sample_session("failover").fork()
     for _ in range(13):
         session.wait(20)
         session.fault("plug", node="node1")
@@ -73,8 +73,8 @@ def test_recent_view_keeps_earlier_fail_counts() -> None:
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])
 def test_figures_have_no_layout_defects(name: str, lang: str) -> None:
-    assert find_defects(story(name).plot(lang=lang)) == []
-    assert find_defects(plot_timelines(story(name), lang=lang)) == []
+    assert find_defects(get_sample_session(name).plot(lang=lang)) == []
+    assert find_defects(plot_timelines(get_sample_session(name), lang=lang)) == []
 
 
 @pytest.mark.parametrize("kind", PLOT_KINDS)
@@ -82,7 +82,7 @@ def test_plots_use_given_axes_and_style(kind: str) -> None:
     with plt.rc_context({"text.color": "#123456"}):
         figure, (empty, used) = plt.subplots(2)
         assert getattr(Session("bare").plot, kind)(ax=empty) is empty
-        assert getattr(story("failover").plot, kind)(ax=used) is used
+        assert getattr(get_sample_session("failover").plot, kind)(ax=used) is used
     assert plt.get_fignums() == [figure.number]
     figure.savefig(file := io.StringIO(), format="svg")
     assert "#123456" in file.getvalue()
@@ -91,7 +91,7 @@ def test_plots_use_given_axes_and_style(kind: str) -> None:
 @pytest.mark.filterwarnings("error::UserWarning")
 @pytest.mark.parametrize(("extension", "magic"), [("pdf", b"%PDF"), ("eps", b"%!PS"), ("jpg", b"\xff\xd8")])
 def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: bytes) -> None:
-    story("failover").plot(lang="ja").savefig(file := io.BytesIO(), format=extension)
+    get_sample_session("failover").plot(lang="ja").savefig(file := io.BytesIO(), format=extension)
     assert file.getvalue().startswith(magic)
 
 
@@ -101,7 +101,7 @@ def test_every_fault_has_label() -> None:
 
 @pytest.mark.parametrize("kind", PLOT_KINDS)
 def test_invalid_arguments_leave_no_figure(kind: str) -> None:
-    plot, axes = story("outage").plot, plt.subplots(2)[1]
+    plot, axes = get_sample_session("outage").plot, plt.subplots(2)[1]
     before = plt.get_fignums()
     with pytest.raises(TypeError, match="single matplotlib Axes"):
         getattr(plot, kind)(ax=axes)

@@ -28,7 +28,7 @@ FILES = {
 }
 
 
-def archive(folder: Path, contents: dict[str, str] = FILES) -> str:
+def create_archive(folder: Path, contents: dict[str, str] = FILES) -> str:
     """Create an archive with the layout of a Pacemaker release and return its URL."""
     path = folder / "release.tar.gz"
     with tarfile.open(path, "w:gz") as made:
@@ -39,21 +39,21 @@ def archive(folder: Path, contents: dict[str, str] = FILES) -> str:
     return path.as_uri()
 
 
-def files(folder: Path) -> set[str]:
+def list_files(folder: Path) -> set[str]:
     return {each.relative_to(folder).as_posix() for each in folder.rglob("*") if each.is_file()}
 
 
 def test_all_cases_are_fetched_by_default(tmp_path: Path) -> None:
     suite = tmp_path / "suite"
-    assert fetch(archive(tmp_path), suite) == 3
-    assert files(suite) == {"args.json", "xml/simple.xml", "xml/dated.xml", "xml/other.xml", "exp/dated.exp"}
+    assert fetch(create_archive(tmp_path), suite) == 3
+    assert list_files(suite) == {"args.json", "xml/simple.xml", "xml/dated.xml", "xml/other.xml", "exp/dated.exp"}
     assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"], "other": ["-t", "2005-021"]}
 
 
 def test_only_requested_cases_are_fetched(tmp_path: Path) -> None:
     suite = tmp_path / "suite"
-    assert fetch(archive(tmp_path), suite, {"dated"}) == 1
-    assert files(suite) == {"args.json", "xml/dated.xml", "exp/dated.exp"}
+    assert fetch(create_archive(tmp_path), suite, {"dated"}) == 1
+    assert list_files(suite) == {"args.json", "xml/dated.xml", "exp/dated.exp"}
     assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"]}
 
 
@@ -68,10 +68,10 @@ def test_command_fails_until_suite_is_complete(
         fetch_suite.main()
 
     missing = (tmp_path / "missing.tar.gz").as_uri()
-    for url, message in ((archive(tmp_path), "such as dated"), (missing, "Could not fetch")):
+    for url, message in ((create_archive(tmp_path), "such as dated"), (missing, "Could not fetch")):
         with pytest.raises(SystemExit, match=r"^1$"):
             run(url)
         assert message in capsys.readouterr().err
-    run(archive(tmp_path, {f"cts/scheduler/{kind}/dated.{kind}": "" for kind in fetch_suite.KINDS}))
+    run(create_archive(tmp_path, {f"cts/scheduler/{kind}/dated.{kind}": "" for kind in fetch_suite.KINDS}))
     run(missing)
     assert "already" in capsys.readouterr().out

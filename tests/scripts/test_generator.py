@@ -11,7 +11,7 @@ from scripts.real_nodes.compare import read_state
 from scripts.real_nodes.session_generator import generate_session
 from tests.support import generate_seeds
 
-NOT_MODELLED = 3
+UNSUPPORTED_STATUS = 3
 
 
 def test_session_is_determined_by_seed() -> None:
@@ -27,6 +27,6 @@ def test_random_sessions_use_only_simulated_features() -> None:
         world = Session.from_header(head).world
         for line in lines:
             step = run_step(world, parse_input(line, world.nodes))
-            assert step.result.exit != NOT_MODELLED, (seed, line, step.result.stderr)
+            assert step.result.exit != UNSUPPORTED_STATUS, (seed, line, step.result.stderr)
             world = step.world
         assert {"nodes", "resources", "running"} <= set(read_state(world)), seed

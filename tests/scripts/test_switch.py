@@ -14,16 +14,16 @@ AGENT = Path(__file__).parents[2] / "scripts" / "real_nodes" / "fence_agent.py"
 
 
 def _fence(**given: object) -> subprocess.CompletedProcess[str]:
-    told = "".join(f"{name}={value}\n" for name, value in given.items())
-    return subprocess.run([sys.executable, str(AGENT)], input=told, capture_output=True, text=True, timeout=30)
+    output = "".join(f"{name}={value}\n" for name, value in given.items())
+    return subprocess.run([sys.executable, str(AGENT)], input=output, capture_output=True, text=True, timeout=30)
 
 
 def test_agent_switches_named_outlet() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
-    with socket.create_server(("127.0.0.1", 0)) as door:
-        device = {"ip": "127.0.0.1", "ipport": door.getsockname()[1]}
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        device = {"ip": "127.0.0.1", "ipport": listener.getsockname()[1]}
         switch = PowerSwitchServer(
-            door, PowerOutlets(dict.fromkeys(power, ""), lambda name: power[name] == "on", power.__setitem__)
+            listener, PowerOutlets(dict.fromkeys(power, ""), lambda name: power[name] == "on", power.__setitem__)
         )
         assert _fence(**device, action="off", plug=2).returncode == 0
         assert power == {"node1": "on", "node2": "off"}
@@ -38,10 +38,10 @@ def test_agent_switches_named_outlet() -> None:
 
 def test_bmc_switches_only_its_machine() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
-    with socket.create_server(("127.0.0.1", 0)) as door:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
         boards = {"node1": "127.0.0.9", "node2": "127.0.0.1"}
-        switch = PowerSwitchServer(door, PowerOutlets(boards, lambda name: power[name] == "on", power.__setitem__))
-        assert _fence(ip="127.0.0.1", ipport=door.getsockname()[1], action="off", plug="node1").returncode == 0
+        switch = PowerSwitchServer(listener, PowerOutlets(boards, lambda name: power[name] == "on", power.__setitem__))
+        assert _fence(ip="127.0.0.1", ipport=listener.getsockname()[1], action="off", plug="node1").returncode == 0
         assert power == {"node1": "on", "node2": "off"}
         switch.close()
 

@@ -46,7 +46,7 @@ def healthy() -> Session:
     return session
 
 
-BREAKS = {
+SCENARIOS = {
     "nothing": [],
     "a crash": [("alpha", "kill -9 $(cat /var/run/httpd/httpd.pid)")],
     "a start that fails": [
@@ -60,10 +60,10 @@ BREAKS = {
 }
 
 
-@pytest.mark.parametrize("name", BREAKS)
+@pytest.mark.parametrize("name", SCENARIOS)
 def test_restored_status_matches_and_is_stable(healthy: Session, name: str) -> None:
     session = healthy.fork(name)
-    for node, line in BREAKS[name]:
+    for node, line in SCENARIOS[name]:
         session.run(node, line)
     session.settle()
     resumed = reimport(session)

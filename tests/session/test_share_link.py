@@ -77,7 +77,7 @@ def test_line_wrapping_is_tolerated() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "expected"),
     [
         ("", "not a session link"),
         ("hello", "not a session link"),
@@ -88,8 +88,8 @@ def test_line_wrapping_is_tolerated() -> None:
         ("hasim1.abcdef.abcdef", "checksum"),
     ],
 )
-def test_invalid_link_error_states_reason(text: str, said: str) -> None:
-    with pytest.raises(LinkError, match=said):
+def test_invalid_link_error_states_reason(text: str, expected: str) -> None:
+    with pytest.raises(LinkError, match=expected):
         decode_link(text)
 
 

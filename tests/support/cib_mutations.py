@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from hasim.cib import Cib, Element
 from tests.support.cib_strategies import clusters
 
-ABSURD = (
+INVALID_VALUES = (
     "",
     " ",
     "-1",
@@ -138,5 +138,5 @@ def _mutation(draw: st.DrawFn, root: Element, paths: list[tuple[int, ...]]) -> E
 def _value(draw: st.DrawFn, root: Element) -> str:
     """Draw an invalid value, or a value that occurs elsewhere in the document."""
     if draw(st.booleans()):
-        return draw(st.sampled_from(ABSURD))
+        return draw(st.sampled_from(INVALID_VALUES))
     return draw(st.sampled_from(sorted({value for element in root.walk() for value in element.attributes.values()})))

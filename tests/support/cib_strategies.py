@@ -19,14 +19,14 @@ from hasim.cib import Cib, Element
 from hasim.core.scheduler.history.digest import parameter_digest
 from tests import support
 
-MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
+EXAMPLES_OVERRIDE = int(os.environ.get("HASIM_EXAMPLES") or "0")
 """An override for the number of examples per property."""
 
 
 def make_settings(examples: int) -> settings:
     """Return Hypothesis settings for this number of examples, or for a quarter of it without ``--exhaustive``."""
     return settings(
-        max_examples=MORE or (examples if support.EXHAUSTIVE else ceil(examples / 4)),
+        max_examples=EXAMPLES_OVERRIDE or (examples if support.EXHAUSTIVE else ceil(examples / 4)),
         deadline=None,
         database=None,
         verbosity=Verbosity.quiet,

@@ -13,7 +13,7 @@ from hasim.tools.crm.language.draft_cib import DraftCib
 from hasim.tools.crm.language.load import load
 from hasim.tools.runtime import shell_runner
 
-Deed = Callable[[Simulation], object]
+Intervention = Callable[[Simulation], object]
 PID_FILE = "/etc/httpd/run/httpd.pid"
 CONF = "/etc/corosync/corosync.conf"
 assert shell_runner, "units run commands, which the shell provides"
@@ -29,7 +29,7 @@ def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
     return build_initial_world({"scenario": "two-servers", "dialect": dialect, **head})
 
 
-def after(world: World, *interventions: Deed, settled: bool = True) -> World:
+def after(world: World, *interventions: Intervention, settled: bool = True) -> World:
     """Apply the interventions in order, settling after each, and return the resulting world."""
     for step in interventions:
         sim = Simulation(world)
@@ -40,7 +40,7 @@ def after(world: World, *interventions: Deed, settled: bool = True) -> World:
     return world
 
 
-def kill_httpd(node: str) -> Deed:
+def kill_httpd(node: str) -> Intervention:
     """Return an intervention that kills the web server's main process."""
 
     def intervention(sim: Simulation) -> None:
@@ -49,7 +49,7 @@ def kill_httpd(node: str) -> Deed:
     return intervention
 
 
-def kill_daemon(node: str, name: str) -> Deed:
+def kill_daemon(node: str, name: str) -> Intervention:
     """Return an intervention that kills a daemon."""
 
     def intervention(sim: Simulation) -> None:
@@ -59,17 +59,17 @@ def kill_daemon(node: str, name: str) -> Deed:
     return intervention
 
 
-def fault(name: str, **where: object) -> Deed:
+def fault(name: str, **where: object) -> Intervention:
     """Return an intervention that injects a fault."""
     return lambda sim: apply_fault(sim, name, where)
 
 
-def wait(seconds: float) -> Deed:
+def wait(seconds: float) -> Intervention:
     """Return an intervention that advances the clock."""
     return lambda sim: sim.wait(int(seconds * 1000))
 
 
-def commit(text: str, node: str = "node1") -> Deed:
+def commit(text: str, node: str = "node1") -> Intervention:
     """Return an intervention that commits crm configure statements in one transaction."""
 
     def intervention(sim: Simulation) -> None:
@@ -81,7 +81,7 @@ def commit(text: str, node: str = "node1") -> Deed:
     return intervention
 
 
-def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
+def write(node: str, path: str, edit: Callable[[str], str]) -> Intervention:
     """Return an intervention that edits a file."""
 
     def intervention(sim: Simulation) -> None:
@@ -91,7 +91,7 @@ def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
     return intervention
 
 
-def cleanup(resource: str, node: str) -> Deed:
+def cleanup(resource: str, node: str) -> Intervention:
     """Return an intervention that is equivalent to ``crm_resource --cleanup``."""
 
     def intervention(sim: Simulation) -> None:

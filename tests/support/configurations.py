@@ -5,7 +5,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.core.scheduler import Decision
 from hasim.views.session_protocol import find_scheduler_input
-from tests.support.sample_sessions import is_supported, recorded
+from tests.support.sample_sessions import is_supported, load_recorded_cib
 
 ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
@@ -34,7 +34,7 @@ ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm
 
 def load_case(name: str) -> tuple[Cib, Decision]:
     """Return a recorded CIB and the scheduler's result, or skip the test if the CIB is unsupported."""
-    cib = recorded(name)
+    cib = load_recorded_cib(name)
     if not is_supported(cib):
         pytest.skip("not applicable: unsupported configuration")
     current = find_scheduler_input(cib)

@@ -14,9 +14,9 @@ from tests.support import RECORDINGS
 from tests.support.scheduler_oracle import run_simulated
 
 SUITE = Path(os.environ.get("HASIM_CTS", RECORDINGS / "pacemaker-cts"))
-RATCHET = Path(__file__).parents[1] / "data" / "conformance.json"
+BASELINE_PATH = Path(__file__).parents[1] / "data" / "conformance.json"
 TIERS = ("transition", "actions", "status", "summary", "scores", "graph")
-REFUSED = 3
+UNSUPPORTED_STATUS = 3
 
 
 @dataclass(slots=True)
@@ -34,7 +34,7 @@ def list_cases() -> list[str]:
 
 def load_baseline() -> dict[str, list[str]]:
     """Map each tier to the cases that must keep passing."""
-    kept: dict[str, list[str]] = json.loads(RATCHET.read_text(encoding="utf-8"))
+    kept: dict[str, list[str]] = json.loads(BASELINE_PATH.read_text(encoding="utf-8"))
     return kept
 
 
@@ -43,7 +43,7 @@ def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
     arguments = json.loads((SUITE / "args.json").read_text(encoding="utf-8")) if (SUITE / "args.json").exists() else {}
     given = ["crm_simulate", "-x", str(SUITE / "xml" / f"{name}.xml"), *arguments.get(name, [])]
     report = run_simulated([*given, "-S"])
-    if report.exit == REFUSED:
+    if report.exit == UNSUPPORTED_STATUS:
         return CaseVerdict(refused=True)
     graph = workdir / "graph.xml"
     scores = run_simulated([*given, "-sSQ", "-G", str(graph)])

@@ -122,7 +122,7 @@ _ADDRESS = re.compile("0x7[0-9a-f]{11}")
 """The real crm names a comment by its memory address, which differs between runs."""
 
 
-def _comparable(output: CrmOutput) -> CrmOutput:
+def _normalize(output: CrmOutput) -> CrmOutput:
     """Sort the error lines, because the real checker reports problems in arbitrary order, and mask addresses."""
     return CrmOutput(
         output.exit, _ADDRESS.sub("0x7f0000000450", output.stdout), "\n".join(sorted(output.stderr.split("\n")))
@@ -134,7 +134,7 @@ def has_crashed(output: CrmOutput) -> bool:
     return "Traceback (most recent call last)" in output.stderr
 
 
-_NAMED_FAULTS = (
+_CRASH_SITES = (
     "in head_id_format",  # A property or defaults set that only references another set
     "in quote_wrap",  # A recipient or date without a value
     "in _is_complex",  # An alert with attribute sets in an unexpected order
@@ -149,7 +149,7 @@ _NAMED_FAULTS = (
 
 def find_crash_site(output: CrmOutput) -> str:
     """Return the name of the crash site, or an empty string for an unknown one."""
-    return next((site for site in reversed(_NAMED_FAULTS) if site in output.stderr), "")
+    return next((site for site in reversed(_CRASH_SITES) if site in output.stderr), "")
 
 
 @dataclass(frozen=True)
@@ -170,7 +170,7 @@ class CrmComparison:
     @property
     def is_identical(self) -> bool:
         """Whether output, exit status and file are identical."""
-        if _comparable(self.theirs) != _comparable(self.ours):
+        if _normalize(self.theirs) != _normalize(self.ours):
             return False
         theirs, ours = self.their_cib, self.our_cib
         return theirs.configuration == ours.configuration and theirs.status == ours.status
@@ -181,7 +181,7 @@ class CrmComparison:
         lines += [f"  | {line}" for line in (typed if len(typed) < 20 else [f"{len(typed)} lines"])]
         if self.theirs.exit != self.ours.exit:
             lines.append(f"exit status: real {self.theirs.exit}, ours {self.ours.exit}")
-        theirs, ours = _comparable(self.theirs), _comparable(self.ours)
+        theirs, ours = _normalize(self.theirs), _normalize(self.ours)
         for label, real, simulated_text in (
             ("stdout", theirs.stdout, ours.stdout),
             ("stderr", theirs.stderr, ours.stderr),

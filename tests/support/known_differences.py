@@ -42,7 +42,7 @@ def find_unexplained_differences(cib: Cib, real: SimulateOutput, ours: SimulateO
     return remaining
 
 
-def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> bool:
+def has_retried_clone_instance(_cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> bool:
     """Return whether a clone instance was assigned provisionally, so that its scores were printed twice.
 
     To keep instances in place, 2.1.5 tries each instance once, whereas 2.1.7 and later retry in a loop.
@@ -55,7 +55,7 @@ def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateO
     )
 
 
-def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_multiple_colocations(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a resource has several colocations, including those implied by groups and clones.
 
     2.1.5 applies them in one pass, whereas 3.0 applies mandatory colocations first.
@@ -69,19 +69,19 @@ def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: Simulate
     return any(count > 1 or name in groups for name, count in counted.items())
 
 
-def optional_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether there is an anti-colocation, whose dependent no longer moves the primary since 2.1.7."""
     return any(_score(constraint) < 0 for constraint in cib.constraints.all("rsc_colocation"))
 
 
-def optional_colocation_of_a_clone(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_optional_clone_colocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a clone is the dependent of a finite positive colocation, which 2.1.5 ignores for instances."""
     clones = {clone.id for clone in cib.resources.all("clone")}
     constraints = cib.constraints.all("rsc_colocation")
     return any(constraint.get("rsc") in clones and 0 < _score(constraint) < 1_000_000 for constraint in constraints)
 
 
-def colocation_with_roles(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_role_colocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a colocation involves roles or a promotable clone. 2.1.5 adds it to promotion scores twice."""
     promotable = {clone.id for clone in cib.resources.all("clone") if _meta(clone, "promotable") == "true"}
     return any(
@@ -91,7 +91,7 @@ def colocation_with_roles(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput
     )
 
 
-def promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether there is a promotable group, whose sorting, roles, and pseudo-actions changed in 2.1.8 and 3.0."""
     return any(
         clone.first("group") is not None and _meta(clone, "promotable") == "true"
@@ -99,19 +99,19 @@ def promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> 
     )
 
 
-def ordered_clone_siblings(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_ordered_clone(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether there is an ordered clone. 2.1.5 orders each instance only after its direct predecessor."""
     return len(cib.nodes.children) > 2 and any(
         _meta(clone, "ordered") == "true" for clone in cib.resources.all("clone")
     )
 
 
-def cancel_in_the_history(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_canceled_monitor(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a monitor is canceled. 2.1.5 treats the resulting history entry as a sign of activity."""
     return any(" cancel=" in line for line in real.actions)
 
 
-def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_member_without_predecessor(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a group member is active while its predecessor is not.
 
     3.0 stops the member before starting the predecessor. 2.1.5 has no such ordering: if the member cannot be stopped,
@@ -120,7 +120,7 @@ def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours:
     """
     groups = (
         descendant
-        for resource in _unpacked(cib).resources
+        for resource in _unpack(cib).resources
         for descendant in resource.walk()
         if isinstance(descendant, Group)
     )
@@ -128,16 +128,16 @@ def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours:
     return any(member.active_on and not before.active_on for before, member in pairs)
 
 
-def unmanaged_part_on_an_offline_node(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_unmanaged_member_on_offline_node(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether an unmanaged member of a group or clone is active on an offline node.
 
     If the parent is not active elsewhere, 2.1.5 omits it from the status, whereas 3.0 shows it.
     """
-    parts = (leaf for leaf in _unpacked(cib).leaves() if leaf.parent is not None and not leaf.managed)
+    parts = (leaf for leaf in _unpack(cib).leaves() if leaf.parent is not None and not leaf.managed)
     return any(not node.online for part in parts for node in part.active_on)
 
 
-def order_after_a_serialized_one(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
+def has_order_after_serialize(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether an order constraint follows a Serialize order of the same pair. 2.1.5 drops it as a duplicate."""
     serialized = set()
     for constraint in cib.constraints.all("rsc_order"):
@@ -150,27 +150,27 @@ def order_after_a_serialized_one(cib: Cib, _real: SimulateOutput, _ours: Simulat
 
 
 DIFFERENCES = (
-    KnownDifference("clone-instances-tried-again", clone_instances_tried_again, PLACEMENT),
-    KnownDifference("mandatory-colocations-first", mandatory_colocations_first, PLACEMENT),
-    KnownDifference("optional-anticolocation", optional_anticolocation, PLACEMENT),
-    KnownDifference("optional-colocation-of-a-clone", optional_colocation_of_a_clone, PLACEMENT),
-    KnownDifference("colocation-with-roles", colocation_with_roles, PLACEMENT),
-    KnownDifference("promotable-group", promotable_group, PLACEMENT),
-    KnownDifference("ordered-clone-siblings", ordered_clone_siblings, frozenset({"actions"})),
-    KnownDifference("cancel-in-the-history", cancel_in_the_history, frozenset({"status"})),
+    KnownDifference("clone-instances-tried-again", has_retried_clone_instance, PLACEMENT),
+    KnownDifference("mandatory-colocations-first", has_multiple_colocations, PLACEMENT),
+    KnownDifference("optional-anticolocation", has_anticolocation, PLACEMENT),
+    KnownDifference("optional-colocation-of-a-clone", has_optional_clone_colocation, PLACEMENT),
+    KnownDifference("colocation-with-roles", has_role_colocation, PLACEMENT),
+    KnownDifference("promotable-group", has_promotable_group, PLACEMENT),
+    KnownDifference("ordered-clone-siblings", has_ordered_clone, frozenset({"actions"})),
+    KnownDifference("cancel-in-the-history", has_canceled_monitor, frozenset({"status"})),
     KnownDifference(
         "member-active-without-the-one-before",
-        member_active_without_the_one_before,
+        has_member_without_predecessor,
         frozenset({"summary", "actions", "status", "exit"}),
     ),
-    KnownDifference("order-after-a-serialized-one", order_after_a_serialized_one, PLACEMENT),
+    KnownDifference("order-after-a-serialized-one", has_order_after_serialize, PLACEMENT),
     KnownDifference(
-        "unmanaged-part-on-an-offline-node", unmanaged_part_on_an_offline_node, frozenset({"current", "status"})
+        "unmanaged-part-on-an-offline-node", has_unmanaged_member_on_offline_node, frozenset({"current", "status"})
     ),
 )
 
 
-def _unpacked(cib: Cib) -> WorkingSet:
+def _unpack(cib: Cib) -> WorkingSet:
     return unpack_cluster(cib, int(cib.root.get("execution-date") or NOW))
 
 

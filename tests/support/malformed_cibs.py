@@ -248,7 +248,7 @@ def _operation(**attributes: str) -> str:
     return document(primitive("a"), states=with_history(f"<lrm_rsc_op {text}/>"))
 
 
-NONSENSE = {
+INVALID_VALUES = {
     **{f"score-{text or 'empty'}": _score(text) for text in ("", "x", "1e9", "9" * 20, "--5", "+-INFINITY")},
     **{
         f"{name}-{value or 'empty'}": _meta(name, value)
@@ -363,12 +363,12 @@ FAMILIES = {
     "cycles": CYCLES,
     "dangling": DANGLING,
     "duplicates": DUPLICATES,
-    "nonsense": NONSENSE,
+    "nonsense": INVALID_VALUES,
     "huge": HUGE,
 }
 """All documents, by defect."""
 
-TEXTS = (
+MALICIOUS_NAMES = (
     "web\nreboot\n",
     "web$(reboot)",
     "web`reboot`",

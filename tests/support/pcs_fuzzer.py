@@ -8,9 +8,9 @@ from hasim.cib import Cib
 from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from tests.support.pcs_sequences import BASE
 
-__all__ = ["STARTED", "generate_sequence"]
+__all__ = ["INITIAL_CIB", "generate_sequence"]
 
-STARTED = BASE.replace(
+INITIAL_CIB = BASE.replace(
     "<resources/>",
     '<resources><primitive id="a" class="ocf" type="Dummy" provider="pacemaker"><operations>'
     '<op name="monitor" interval="10s" timeout="20s" id="a-monitor-interval-10s"/></operations></primitive>'
@@ -38,7 +38,7 @@ class PcsFuzzer:
 
     def __init__(self, seed: int, cib: str = "") -> None:
         self.random = random.Random(seed)
-        parsed = Cib.parse(cib or STARTED)
+        parsed = Cib.parse(cib or INITIAL_CIB)
         resources = [element for element in parsed.resources.walk() if element.tag in RESOURCE_TAGS]
         known = () if not cib else tuple(element.id for element in resources) * 2
         self.ids = (*known, "a", "b", "c", "d", "g", "a-clone", "b-clone", "k")
@@ -140,7 +140,7 @@ class PcsFuzzer:
             f"stonith level delete {self.one('1', '2')} target {self.node()}",
         )
 
-    def screen(self) -> str:
+    def query(self) -> str:
         """Generate a read-only command."""
         return self.one(
             "resource",
@@ -157,7 +157,7 @@ class PcsFuzzer:
             "resource defaults",
         )
 
-    def less(self) -> str:
+    def uncommon(self) -> str:
         """Generate a less common command for ACLs, alerts, tags, bundles, defaults with rules, or output formats."""
         choose, id, primitive, node = self.one, self.id, self.primitive, self.node
         known = choose(*self.constraints)
@@ -202,7 +202,10 @@ class PcsFuzzer:
     def sequence(self, length: int = 4) -> list[str]:
         """Generate a sequence of random commands."""
         kinds = [self.create, self.change, self.change, self.shape, self.constraint, self.constraint, self.other]
-        lines = [self.random.choice([*kinds, self.screen, self.less, self.less, self.less])() for _ in range(length)]
+        lines = [
+            self.random.choice([*kinds, self.query, self.uncommon, self.uncommon, self.uncommon])()
+            for _ in range(length)
+        ]
         return [" ".join(line.split()) for line in lines]
 
 

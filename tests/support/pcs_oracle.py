@@ -70,7 +70,7 @@ def _normalize(text: str) -> str:
     return re.sub(r"Last updated: .*", "Last updated: now", text).replace("/cib.xml", "cib.xml").strip("\n")
 
 
-def _need_agents() -> None:
+def _require_agents() -> None:
     """Skip the test if the resource agents, which pcs queries for metadata, are not installed."""
     if not Path("/usr/lib/ocf/resource.d/heartbeat/IPaddr2").exists():
         pytest.skip("the resource agents are absent")
@@ -82,7 +82,7 @@ class RealPcs:
     def __init__(self, folder: Path) -> None:
         self._program = require_program("pcs")
         require_program("pacemakerd")  # Its package provides the daemons that describe cluster properties.
-        _need_agents()
+        _require_agents()
         self.path = folder / "cib.xml"
 
     @cached_property

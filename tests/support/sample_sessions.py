@@ -10,11 +10,11 @@ from hasim.session import Session
 from tests import support
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
-STORIES = ("settled", "failover", "outage", "split", "sixteen", "halfway", "expiring")
+SAMPLE_NAMES = ("settled", "failover", "outage", "split", "sixteen", "halfway", "expiring")
 
 
 @cache
-def story(name: str) -> Session:
+def get_sample_session(name: str) -> Session:
     """Return the named sample session."""
     session = Session("tutorial", nodes=[f"node{n}" for n in range(1, 17)] if name == "sixteen" else None)
     if name in ("failover", "outage"):
@@ -48,7 +48,7 @@ def story(name: str) -> Session:
 
 
 @cache
-def large() -> Cib:
+def build_large_cib() -> Cib:
     """Return a cluster of 32 nodes and 250 resources."""
     return cluster(32, 250)
 
@@ -58,7 +58,7 @@ RECORDED = tuple(path.stem for path in support.list_recordings("pacemaker-cts/xm
 
 
 @cache
-def recorded(name: str) -> Cib:
+def load_recorded_cib(name: str) -> Cib:
     """Return the named configuration from the regression suite."""
     return Cib.parse(support.require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 

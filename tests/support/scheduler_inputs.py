@@ -110,7 +110,7 @@ def _state(
     )
 
 
-def placed(document: Cib, now: int = NOW) -> WorkingSet:
+def assign_resources(document: Cib, now: int = NOW) -> WorkingSet:
     """Assign all resources and return the working set, including the causes of all scores."""
     cluster = unpack_cluster(document, now, explain=True)
     prepare(cluster)
@@ -118,12 +118,12 @@ def placed(document: Cib, now: int = NOW) -> WorkingSet:
     return cluster
 
 
-def nodes_of(cluster: WorkingSet) -> dict[str, str]:
+def get_assignments(cluster: WorkingSet) -> dict[str, str]:
     """Map each primitive to its assigned node ("" for none)."""
     return {leaf.id: leaf.assigned.name if leaf.assigned else "" for leaf in cluster.leaves()}
 
 
-def last_scores(cluster: WorkingSet, resource: str, function: str = "pcmk__primitive_assign") -> dict[str, int]:
+def get_final_scores(cluster: WorkingSet, resource: str, function: str = "pcmk__primitive_assign") -> dict[str, int]:
     """Return the scores of a resource by node, as last printed by `function`."""
     return {
         record.node: record.score

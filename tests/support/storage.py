@@ -9,6 +9,6 @@ BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"
 
 
-def shared_disk(sim: Simulation) -> None:
+def format_shared_disk(sim: Simulation) -> None:
     """Create a file system on the shared disk."""
     format_device(sim, sim.nodes[0], "/dev/sdb1", "xfs")

@@ -18,37 +18,37 @@ from hasim.tools.equivalents import (
     translate_runtime_command,
 )
 from tests.support import generate_seeds, oracle_cache, require_program
-from tests.tools.pacemaker.config_change_fuzzer import BASE, drawn_change
+from tests.tools.pacemaker.config_change_fuzzer import BASE, generate_change
 from tests.tools.pacemaker.harness import run_tool
 
-OURS = tuple(CommandLanguage)
+COMMAND_LANGUAGES = tuple(CommandLanguage)
 
 
-def _needs_a_live_cluster(line: str) -> bool:
+def _needs_live_cluster(line: str) -> bool:
     """Return whether crm checks over the network that the node exists, which fails on a CIB file."""
     return line.startswith(("crm node standby", "crm node online"))
 
 
-def _on_a_file(line: str) -> str:
+def _adapt_to_file(line: str) -> str:
     """Adapt a line for a CIB file, where crm_attribute requires a node even for defaults."""
     return line.replace("crm_attribute --type", "crm_attribute --node node1 --type")
 
 
-def played(before: Cib, lines: list[str], dialect: Dialect = Dialect.V2_1) -> Cib:
+def apply_simulated(before: Cib, lines: list[str], dialect: Dialect = Dialect.V2_1) -> Cib:
     """Return the document after running the simulated programs on it."""
     cluster = CibFile(before.text())
     for line in lines:
-        done = run_tool(_on_a_file(line), cluster, dialect=dialect)
+        done = run_tool(_adapt_to_file(line), cluster, dialect=dialect)
         assert done.status == 0, (line, done.out, done.err)
     return cluster.query()
 
 
-def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
+def apply_real(before: Cib, lines: list[str], folder: Path) -> Cib:
     """Return the document after the real programs ran on it."""
     path = folder / "cib.xml"
     path.write_text(before.text(), encoding="utf-8")
     for line in lines:
-        words = shlex.split(_on_a_file(line))
+        words = shlex.split(_adapt_to_file(line))
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "CIB_file": str(path)}
         if words[0] == "pcs":
             words = ["pcs", "-f", str(path), *words[1:]]
@@ -60,20 +60,20 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
 @pytest.mark.exhaustive(sample=40)
 @pytest.mark.parametrize("seed", generate_seeds(200))
 def test_translated_commands_apply_change_in_simulated_tools(seed: int) -> None:
-    after = drawn_change(seed)
+    after = generate_change(seed)
     commands = translate_change(BASE, after)
-    for language in OURS:
+    for language in COMMAND_LANGUAGES:
         lines = [command.line for command in commands[language]]
-        if not any(map(_needs_a_live_cluster, lines)):
-            assert is_equivalent_config(played(BASE, lines), after), (language, lines)
+        if not any(map(_needs_live_cluster, lines)):
+            assert is_equivalent_config(apply_simulated(BASE, lines), after), (language, lines)
 
 
 @pytest.mark.parametrize("dialect", [Dialect.V1_1, Dialect.V3_0])
 @pytest.mark.parametrize("seed", generate_seeds(60))
 def test_pcs_commands_use_syntax_of_release(seed: int, dialect: Dialect) -> None:
-    after = drawn_change(seed)
+    after = generate_change(seed)
     lines = [command.line for command in translate_change(BASE, after, dialect)[CommandLanguage.PCS]]
-    assert is_equivalent_config(played(BASE, lines, dialect), after), lines
+    assert is_equivalent_config(apply_simulated(BASE, lines, dialect), after), lines
 
 
 @pytest.mark.parametrize(
@@ -96,14 +96,14 @@ def test_runtime_commands_use_syntax_of_release(line: str, expected: list[str]) 
 def test_translated_commands_apply_change_in_real_tools(language: CommandLanguage, seed: int, tmp_path: Path) -> None:
     for program in {"crm": ("crm", "cibadmin"), "pcs": ("pcs", "cibadmin"), "low-level": ("cibadmin",)}[language]:
         require_program(program)
-    after = drawn_change(seed)
+    after = generate_change(seed)
     lines = [command.line for command in translate_change(BASE, after)[language]]
-    if not any(map(_needs_a_live_cluster, lines)):
-        assert is_equivalent_config(really_played(BASE, lines, tmp_path), after), lines
+    if not any(map(_needs_live_cluster, lines)):
+        assert is_equivalent_config(apply_real(BASE, lines, tmp_path), after), lines
 
 
 @pytest.mark.parametrize(
-    ("line", "language", "said"),
+    ("line", "language", "expected"),
     [
         ("crm_resource -C -r vip -N node1", CommandLanguage.CRM, ["crm resource cleanup vip node1"]),
         (
@@ -124,20 +124,18 @@ def test_translated_commands_apply_change_in_real_tools(language: CommandLanguag
         ("crm_failcount -G -r x -N node1", CommandLanguage.PCS, ["pcs resource failcount show x node=node1"]),
     ],
 )
-def test_runtime_commands_exist_in_every_language(line: str, language: CommandLanguage, said: list[str]) -> None:
-    assert [command.line for command in translate_runtime_command(line)[language]] == said
+def test_runtime_commands_exist_in_every_language(line: str, language: CommandLanguage, expected: list[str]) -> None:
+    assert [command.line for command in translate_runtime_command(line)[language]] == expected
 
 
 def test_every_runtime_command_is_recognized_in_each_form() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
     for row in runtime_commands.ROWS:
-        for language, spoken in zip(CommandLanguage, row, strict=True):
-            for line in (form.format(**names) for form in spoken):
+        for language, forms in zip(CommandLanguage, row, strict=True):
+            for line in (form.format(**names) for form in forms):
                 commands = translate_runtime_command(line)
                 assert commands, line
-                assert not spoken or [command.line for command in commands[language]] == [spoken[0].format(**names)], (
-                    line
-                )
+                assert not forms or [command.line for command in commands[language]] == [forms[0].format(**names)], line
 
 
 @pytest.mark.parametrize("program", ["crm", "pcs"])
@@ -148,7 +146,7 @@ def test_every_runtime_command_exists(program: str) -> None:
     from hasim.tools.pcs.command_registry import find_command
 
     for line in (
-        form for row in runtime_commands.ROWS for spoken in row for form in spoken if form.startswith(f"{program} ")
+        form for row in runtime_commands.ROWS for forms in row for form in forms if form.startswith(f"{program} ")
     ):
         words = [word for word in line.split()[1:] if not word.startswith("-")]
         if program == "pcs":

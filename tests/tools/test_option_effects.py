@@ -55,7 +55,7 @@ def world() -> World:
 
 
 @cache
-def outcome(line: str) -> object:
+def compute_outcome(line: str) -> object:
     """Return a line's output and exit status, and the later state of the machines except for their shells.
 
     A line with the prefix ``bare:`` runs on a server without cluster software, and a line with ``tty:`` runs on a
@@ -72,18 +72,18 @@ def outcome(line: str) -> object:
     if tty and tty.wait and isinstance(tty.wait.request, FollowRequest):
         return render_live_output(sim.freeze(), tty.wait)
     ended = sim.time
-    sim.run_until(ended + A_WHILE)
+    sim.run_until(ended + BOOT_TIME_MS)
     shell = first.machines["node1"].shell
     machines = {name: replace(machine, shell=shell) for name, machine in sim.machines.items()}
     return result, machines, ended
 
 
-A_WHILE = 20_000
+BOOT_TIME_MS = 20_000
 """The time that a machine needs to boot, in milliseconds."""
 
 
 @cache
-def lines_of(program: str) -> list[str]:
+def list_option_lines(program: str) -> list[str]:
     """Return the lines that exercise a program's options, or only its name if there are none."""
     text = Path(__file__).with_name("option_lines.txt").read_text(encoding="utf-8")
     rows = (line.partition(": ") for line in text.splitlines() if not line.startswith("#"))
@@ -149,7 +149,7 @@ VALUES = {
 """Sample values for the options that do not accept 1."""
 
 
-def spelled(option: str, value: str = "1") -> str:
+def format_option(option: str, value: str = "1") -> str:
     """Return an option as it is typed."""
     name = option.rstrip("=")
     value = "xml" if name == "output-as" else value
@@ -160,9 +160,9 @@ def spelled(option: str, value: str = "1") -> str:
 
 def has_effect(spec: OptionSummary, option: str) -> bool:
     """Return whether the option changes the outcome of any of the program's lines."""
-    typed = spelled(option, VALUES.get((spec.program, option.rstrip("=")), "1"))
-    lines = [(line.replace("%", "", 1), line.replace("%", typed, 1)) for line in lines_of(spec.program)]
-    return any(outcome(without) != outcome(with_it) for without, with_it in lines)
+    typed = format_option(option, VALUES.get((spec.program, option.rstrip("=")), "1"))
+    lines = [(line.replace("%", "", 1), line.replace("%", typed, 1)) for line in list_option_lines(spec.program)]
+    return any(compute_outcome(without) != compute_outcome(with_it) for without, with_it in lines)
 
 
 PREPARED = frozenset(

@@ -70,7 +70,7 @@ message node1 test
 """
 
 
-def plain(text: str) -> str:
+def mask_uuids(text: str) -> str:
     return re.sub(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID", text)
 
 
@@ -95,8 +95,8 @@ def test_disk_commands_match_real_sbd(tmp_path: Path) -> None:
             timeout=60,
         )
         ours = session.run("node1", " ".join(["sbd", *(DISKS.get(word, word) for word in words)]))
-        expected = [plain(text.replace(f"{tmp_path}/", "")) for text in (real.stdout, real.stderr)]
+        expected = [mask_uuids(text.replace(f"{tmp_path}/", "")) for text in (real.stdout, real.stderr)]
         actual = [
-            plain(re.sub(r"/dev/\w+", lambda match: NAMES[match[0]], text)) for text in (ours.stdout, ours.stderr)
+            mask_uuids(re.sub(r"/dev/\w+", lambda match: NAMES[match[0]], text)) for text in (ours.stdout, ours.stderr)
         ]
         assert (real.returncode, *expected) == (ours.exit, *actual), line

@@ -9,7 +9,7 @@ from hasim.core.scheduler import unpack_cluster
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster_builder import build_cluster_view
-from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story
+from tests.support.sample_sessions import RECORDED, SAMPLE_NAMES, get_sample_session, is_supported, load_recorded_cib
 
 
 @pytest.fixture(scope="module")
@@ -111,7 +111,7 @@ def test_partitions_are_numbered(session: Session) -> None:
 
 
 def test_stopping_resource_is_pending_not_dead() -> None:
-    resources = {resource.id: resource for resource in build_cluster_view(story("halfway")).resources}
+    resources = {resource.id: resource for resource in build_cluster_view(get_sample_session("halfway")).resources}
     assert {task for resource in resources.values() for task in resource.pending.values()} == {"stop"}
     assert all(not resource.dead & resource.pending.keys() for resource in resources.values())
 
@@ -126,16 +126,16 @@ def test_unmanaged_resource_is_marked(session: Session) -> None:
 
 @pytest.mark.conformance
 def test_view_of_cib_shows_guest_nodes_and_failures() -> None:
-    view = build_cluster_view(recorded("whitebox-fail1"))
+    view = build_cluster_view(load_recorded_cib("whitebox-fail1"))
     assert {node.name: node.kind for node in view.nodes if node.kind} == {"lxc1": "guest", "lxc2": "guest"}
     failed = {resource.id: resource.failed for resource in view.resources if resource.failed}
     assert "container1" in failed
     assert not view.has_network
 
 
-@pytest.mark.parametrize("name", STORIES)
+@pytest.mark.parametrize("name", SAMPLE_NAMES)
 def test_graph_edges_and_alt_text_match_running(name: str) -> None:
-    session = story(name)
+    session = get_sample_session(name)
     running = session.running()
     assert set(session.placement_graph().edges) == {
         (resource, node) for resource in running for node in running[resource]
@@ -148,18 +148,18 @@ def test_graph_edges_and_alt_text_match_running(name: str) -> None:
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
 def test_description_mentions_every_active_resource(case: str) -> None:
-    cib = recorded(case)
+    cib = load_recorded_cib(case)
     if not is_supported(cib):
         pytest.skip("not applicable: the configuration is not supported")
     cluster = unpack_cluster(cib, read_timestamp(cib))
-    view, said = build_cluster_view(cib), describe_placement(build_cluster_view(cib), "en")
+    view, output = build_cluster_view(cib), describe_placement(build_cluster_view(cib), "en")
     resources = {resource.id: resource for resource in view.resources}
     for leaf in cluster.leaves():
         for node in leaf.active_on if leaf.role > Role.STOPPED and not leaf.implied else ():
             resource = resources[leaf.configured_id]
             assert node.name in resource.roles or node.name in resource.failed or node.name in resource.blocked
-            assert leaf.configured_id in said
-    assert all(node.name in said for node in view.nodes)
+            assert leaf.configured_id in output
+    assert all(node.name in output for node in view.nodes)
 
 
 CIB = """<cib execution-date="1700000000"><configuration><crm_config/><nodes/>

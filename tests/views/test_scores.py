@@ -5,7 +5,7 @@ import pytest
 from hasim.cib import INFINITY
 from hasim.views.scores import build_score_matrix
 from tests.support.configurations import load_case
-from tests.support.sample_sessions import RECORDED, story
+from tests.support.sample_sessions import RECORDED, get_sample_session
 
 
 @pytest.mark.conformance
@@ -22,7 +22,7 @@ def test_matrix_contains_final_scores(case: str) -> None:
 
 
 def test_scores_match_why() -> None:
-    session = story("failover")
+    session = get_sample_session("failover")
     matrix = build_score_matrix(session)
     assert matrix is not None
     assert (matrix.scores["httpd"], matrix.assignments["httpd"]) == ({"node1": -INFINITY, "node2": INFINITY}, "node2")

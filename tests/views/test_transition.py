@@ -8,7 +8,7 @@ import pytest
 from hasim import Session
 from hasim.views.transition import build_transition_graph, simplify_transition
 from tests.support.configurations import load_case
-from tests.support.sample_sessions import RECORDED, story
+from tests.support.sample_sessions import RECORDED, get_sample_session
 
 
 def read_states(graph: nx.DiGraph[int]) -> dict[str, str]:
@@ -35,7 +35,7 @@ def test_simplification_preserves_actions_and_order(case: str) -> None:
 
 
 def test_settled_session_defaults_to_last_transition_with_actions() -> None:
-    graph = simplify_transition(story("failover").transition_graph())
+    graph = simplify_transition(get_sample_session("failover").transition_graph())
     actions = [graph.nodes[action] for action in nx.dag_longest_path(graph)]
     assert [(a["key"], a["node"], a["state"], bool(a["monitors"])) for a in actions] == [
         ("httpd_stop_0", "node1", "completed", False),
@@ -52,10 +52,10 @@ def test_new_session_defaults_to_startup_transition() -> None:
 
 
 def test_running_transition_shows_progress() -> None:
-    graph = story("halfway").transition_graph()
+    graph = get_sample_session("halfway").transition_graph()
     states = read_states(graph)
     assert (graph.graph["status"], states["httpd_stop_0"], states["vip_stop_0"]) == ("running", "in-flight", "pending")
-    assert read_states(story("halfway").transition_graph(graph.graph["number"])) == states
+    assert read_states(get_sample_session("halfway").transition_graph(graph.graph["number"])) == states
 
 
 def test_actions_after_failure_are_skipped() -> None:
@@ -73,7 +73,7 @@ def test_actions_after_failure_are_skipped() -> None:
 
 
 def test_transition_of_lost_dc_is_unconfirmed() -> None:
-    session = story("halfway").fork("outage")
+    session = get_sample_session("halfway").fork("outage")
     for node in session.nodes:
         session.fault("power-off", node=node)
     assert read_states(session.transition_graph())["vip_start_0"] == "unconfirmed"
@@ -81,4 +81,4 @@ def test_transition_of_lost_dc_is_unconfirmed() -> None:
 
 def test_unknown_transition_error_lists_available_numbers() -> None:
     with pytest.raises(ValueError, match=r"Transition 99 .* 5, 4, 3"):
-        story("failover").transition_graph(99)
+        get_sample_session("failover").transition_graph(99)

@@ -19,7 +19,7 @@ from hasim.cluster.daemons.daemon_state import OperationRequest
 from tests.support.clusters import servers
 
 ROOT = Path("/usr/lib/ocf")
-TIMEOUT = 20_000
+TIMEOUT_MS = 20_000
 PROGRAMS = (
     "exportfs",
     "virsh",
@@ -74,10 +74,10 @@ CASES = [
 ]
 
 
-def real(case: Case) -> int:
+def run_real_agent(case: Case) -> int:
     """Run the real agent and return its exit status."""
-    environment = {f"OCF_RESKEY_{name}": value for name, _, value in map(_pair, case.parameters.split())}
-    meta = {"OCF_RESKEY_CRM_meta_interval": str(case.every * 1000), "OCF_RESKEY_CRM_meta_timeout": str(TIMEOUT)}
+    environment = {f"OCF_RESKEY_{name}": value for name, _, value in map(_split_pair, case.parameters.split())}
+    meta = {"OCF_RESKEY_CRM_meta_interval": str(case.every * 1000), "OCF_RESKEY_CRM_meta_timeout": str(TIMEOUT_MS)}
     own = {"OCF_ROOT": str(ROOT), "OCF_RESOURCE_INSTANCE": "x", "OCF_RESOURCE_TYPE": case.agent, "HA_LOGTAG": "x"}
     path = ROOT / "resource.d" / "heartbeat" / case.agent
     done = subprocess.run(
@@ -90,12 +90,12 @@ def real(case: Case) -> int:
     return done.returncode
 
 
-def _pair(text: str) -> tuple[str, str, str]:
+def _split_pair(text: str) -> tuple[str, str, str]:
     return text.partition("=")
 
 
 @cache
-def _poor_world() -> World:
+def _build_world_like_host() -> World:
     """Return a cluster in which node1 lacks the same programs and units as the host."""
     sim = Simulation(servers())
     machine = sim.machines["node1"]
@@ -111,15 +111,15 @@ def _poor_world() -> World:
     return sim.freeze()
 
 
-def simulated(case: Case) -> int:
+def run_simulated_agent(case: Case) -> int:
     """Run the simulated agent and return its exit status."""
-    parameters = {name: value for name, _, value in map(_pair, case.parameters.split())}
+    parameters = {name: value for name, _, value in map(_split_pair, case.parameters.split())}
     request = OperationRequest(
-        "x", "ocf", "heartbeat", case.agent, case.operation, case.every * 1000, TIMEOUT, "", 0, parameters
+        "x", "ocf", "heartbeat", case.agent, case.operation, case.every * 1000, TIMEOUT_MS, "", 0, parameters
     )
     agent = find_agent("ocf", "heartbeat", case.agent)
     assert agent is not None
-    sim = Simulation(_poor_world())
+    sim = Simulation(_build_world_like_host())
     outcome = agent.execute(AgentCall(sim, "node1", request))
     assert isinstance(outcome, ActionResult), outcome
     return outcome.rc

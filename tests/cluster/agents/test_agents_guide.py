@@ -11,23 +11,23 @@ import pytest
 from hasim import Session
 
 GUIDE = Path(__file__).parents[3] / "docs" / "how-to/extend.md"
-PYTHON, TYPED = re.findall(r"(?ms)^```(?:python|bash)\n(.*?)^```", GUIDE.read_text(encoding="utf-8"))[:2]
+AGENT_SOURCE, SHELL_COMMANDS = re.findall(r"(?ms)^```(?:python|bash)\n(.*?)^```", GUIDE.read_text(encoding="utf-8"))[:2]
 NAME = "ocf:lesson:Counter"
 
 
 @pytest.fixture(autouse=True)
-def _registered(monkeypatch: pytest.MonkeyPatch) -> None:
+def _register_agent(monkeypatch: pytest.MonkeyPatch) -> None:
     """Register the documented agent class for the duration of a test."""
     register = import_module("hasim.cluster.agents.base")
     monkeypatch.setattr(register, "_agents", dict(register._agents))
-    exec(compile(PYTHON, str(GUIDE), "exec"), {})
+    exec(compile(AGENT_SOURCE, str(GUIDE), "exec"), {})
 
 
 def test_documented_resources_start_and_fail_over() -> None:
     session = Session("two-servers", configure="property stonith-enabled=false no-quorum-policy=ignore")
-    for line in TYPED.splitlines():
-        said = session.run("node1", line)
-        assert (said.exit, said.stderr) == (0, ""), line
+    for line in SHELL_COMMANDS.splitlines():
+        result = session.run("node1", line)
+        assert (result.exit, result.stderr) == (0, ""), line
     session.settle()
     running = session.running()
     assert {*running} == {"c", "d"}
@@ -45,13 +45,13 @@ def test_tools_validate_custom_agent_parameters() -> None:
 
 
 def test_custom_agent_is_not_stubbed_in_imported_cluster() -> None:
-    session = Session("own", cib=_configuration())
+    session = Session("own", cib=_build_cib())
     assert session.world.stub_agents == frozenset()
     (place,) = session.running()["c"]
     assert session.run(place, "cat /run/lesson-counter").stdout == "1\n"
 
 
-def _configuration() -> str:
+def _build_cib() -> str:
     primitive = '<primitive id="c" class="ocf" provider="lesson" type="Counter"/>'
     off = '<nvpair id="s" name="stonith-enabled" value="false"/>'
     return (

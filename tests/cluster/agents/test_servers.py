@@ -29,7 +29,7 @@ listen sql
 """
 
 
-def fail(session: Session, line: str, node: str = "node1") -> str:
+def run_failing(session: Session, line: str, node: str = "node1") -> str:
     result = session.run(node, line)
     assert result.exit not in (0, 3, 70), line
     return result.stderr
@@ -66,7 +66,7 @@ def test_nginx_recovers_and_fails_over(os: str, agent: str) -> None:
     assert run_for_stdout(session, f"curl -s {VIP}", "node2") == "node1\n"
     assert "Server: nginx" in run_for_stdout(session, f"curl -sI {VIP}")
     session.kill("app", settle=False)
-    assert "refused" in fail(session, f"curl {VIP}")
+    assert "refused" in run_failing(session, f"curl {VIP}")
     session.wait(20)
     assert session.view("node1").failcounts["app"] == {"node1": 1}
     assert 5 < session.downtime("site").seconds.iloc[-1] < 12
@@ -80,14 +80,14 @@ def test_nginx_reads_configuration() -> None:
     run_for_stdout(session, "systemctl start nginx", "node2")
     site = "server { listen 80; server_name node1; root /srv/a; location /far/ { proxy_pass http://node2/; } }"
     session.write("node1", "/etc/nginx/conf.d/a.conf", site.removesuffix("}"))
-    assert 'expecting "}" in /etc/nginx/conf.d/a.conf' in fail(session, "nginx -t")
+    assert 'expecting "}" in /etc/nginx/conf.d/a.conf' in run_failing(session, "nginx -t")
     session.write("node1", "/etc/nginx/conf.d/a.conf", site + "\nserver { listen 81; return 200 ok; }")
     assert run_for_stdout(session, "curl -s node1") == "node1\n"
     run_for_stdout(session, "nginx -t && nginx -s reload")
     assert run_for_stdout(session, "curl -s node1; curl -s node1/far/; curl -s node1:81") == "virtual\nnode2\nok"
-    assert "404" in fail(session, "curl -f node1/missing")
+    assert "404" in run_failing(session, "curl -f node1/missing")
     run_for_stdout(session, "nginx -s stop", "node2")
-    assert "502" in fail(session, "curl -f node1/far/")
+    assert "502" in run_failing(session, "curl -f node1/far/")
 
 
 def test_nginx_status_page_is_checked_at_depth_10() -> None:
@@ -102,18 +102,18 @@ def test_nginx_status_page_is_checked_at_depth_10() -> None:
 def test_servers_compete_for_ports_and_addresses() -> None:
     session = install("nginx httpd haproxy")
     run_for_stdout(session, "systemctl start httpd")
-    assert "98: Address already in use" in fail(session, "nginx")
+    assert "98: Address already in use" in run_failing(session, "nginx")
     run_for_stdout(session, "systemctl stop httpd; nginx")
-    fail(session, "systemctl start httpd")
+    run_failing(session, "systemctl start httpd")
     session.write("node1", "/root/h.cfg", f"listen web\n bind {VIP}:8000\n")
-    assert "Cannot assign requested address" in fail(session, "haproxy -f h.cfg")
+    assert "Cannot assign requested address" in run_failing(session, "haproxy -f h.cfg")
     run_for_stdout(session, "sysctl -w net.ipv4.ip_nonlocal_bind=1 && haproxy -f h.cfg")
 
 
 def test_haproxy_balances_between_reachable_backends() -> None:
     session = install("nginx haproxy mariadb-server")
     url = "https://raw.githubusercontent.com/someone/cluster-agents/master/haproxy"
-    assert "no such resource agent" in fail(session, "crm configure primitive app ocf:heartbeat:haproxy")
+    assert "no such resource agent" in run_failing(session, "crm configure primitive app ocf:heartbeat:haproxy")
     for node in ("node1", "node2"):
         session.write(node, "/etc/haproxy/haproxy.cfg", HAPROXY)
         assert (
@@ -127,9 +127,9 @@ def test_haproxy_balances_between_reachable_backends() -> None:
     run_for_stdout(session, "systemctl stop nginx", "node2")
     assert [run_for_stdout(session, f"curl -s {VIP}:8000") for _ in range(2)] == ["node1\n", "node1\n"]
     run_for_stdout(session, "systemctl stop nginx")
-    assert "503" in fail(session, f"curl -f {VIP}:8000")
+    assert "503" in run_failing(session, f"curl -f {VIP}:8000")
     session.write("node1", "/tmp/h.cfg", HAPROXY.replace("backend back\n    balance", "backend other\n    balance"))
-    assert "unable to find required default_backend" in fail(session, "haproxy -c -f /tmp/h.cfg")
+    assert "unable to find required default_backend" in run_failing(session, "haproxy -c -f /tmp/h.cfg")
 
 
 @pytest.mark.parametrize(("os", "agent"), [("el7", "ocf:heartbeat:mysql"), ("el9", "systemd:mysql")])
@@ -147,13 +147,13 @@ def test_database_moves_with_filesystem(os: str, agent: str) -> None:
     session.settle()
     run_for_stdout(session, "mysql -u root -psecret <<EOF\nCREATE DATABASE shop;\nGRANT ALL ON shop.* TO 'a'@'%';\nEOF")
     assert session.world.machines["node1"].is_active("mariadb.service") == agent.startswith("systemd")
-    assert "busy" in fail(session, "umount /var/lib/mysql")
-    assert "ERROR 2002" in fail(session, "mysqladmin ping", "node2")
+    assert "busy" in run_failing(session, "umount /var/lib/mysql")
+    assert "ERROR 2002" in run_failing(session, "mysqladmin ping", "node2")
     session.standby("node1")
     output = run_for_stdout(session, f"mysql -h {VIP} -N -e 'SELECT @@hostname; SHOW DATABASES'")
     assert output.split() == ["node2", "information_schema", "mysql", "performance_schema", "shop"]
     session.kill("app", settle=False)
-    assert "ERROR 2003" in fail(session, f"mysql -h {VIP} -e 'SELECT 1'")
+    assert "ERROR 2003" in run_failing(session, f"mysql -h {VIP} -e 'SELECT 1'")
     session.wait(30)
     assert run_for_stdout(session, f"mysqladmin -h {VIP} ping") == "mysqld is alive\n"
     result = session.run("node2", "mysql -e 'CREATE TABLE t (a INT)' shop")
@@ -185,7 +185,7 @@ def test_galera_is_promoted_without_replication() -> None:
 def test_debian_database_listens_on_loopback_only() -> None:
     session = install("mariadb-server", "ubuntu")
     assert "| node1      |" in run_for_stdout(session, "mysql -e 'select @@hostname'")
-    assert "ERROR 2003" in fail(session, "mysql -h node1", "node2")
+    assert "ERROR 2003" in run_failing(session, "mysql -h node1", "node2")
     run_for_stdout(
         session, "sed -i s/127.0.0.1/0.0.0.0/ /etc/mysql/mariadb.conf.d/50-server.cnf; systemctl restart mysql"
     )
@@ -262,7 +262,7 @@ def test_fence_agents_run_from_shell() -> None:
         ["node2", "on"],
     ]
     assert run_for_stdout(session, "fence_apc_snmp --ip=10.0.0.1 -l apc -p apc -o status -n 2") == "Status: ON\n"
-    assert 'power_switch="10.0.0.2"' in fail(session, "fence_ipmilan -P -a 10.0.0.2 -o status")
+    assert 'power_switch="10.0.0.2"' in run_failing(session, "fence_ipmilan -P -a 10.0.0.2 -o status")
     run_for_stdout(session, "pcs stonith create vms fence_xvm pcmk_host_map='node1:vm1;node2:vm2'")
     run_for_stdout(session, "fence_xvm -o off -H vm2")
     result = session.run("node1", "fence_virsh -a 10.0.0.1 -l root -n node2 -o status")

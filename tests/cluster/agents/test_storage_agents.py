@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cluster import Simulation, World, find_running, read_statuses
 from hasim.linux.storage.mount_table import list_mounts
 from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
-from tests.support.storage import BASE, FS, shared_disk
+from tests.support.storage import BASE, FS, format_shared_disk
 
 PG = """\
 primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" \\
@@ -20,23 +20,23 @@ clone ms drbd meta promotable=true notify=true
 RESOURCE = "resource r0 {\n device /dev/drbd0;\n disk /dev/sdb1;\n}\n"
 
 
-def data_directories(sim: Simulation) -> None:
+def create_data_directories(sim: Simulation) -> None:
     for node in sim.nodes:
         sim.machines[node] = sim.machines[node].with_file("/var/lib/pgsql/data/PG_VERSION", "15\n")
 
 
-def drbd_files(sim: Simulation) -> None:
+def create_drbd_files(sim: Simulation) -> None:
     for node in sim.nodes:
         machine = sim.machines[node].with_file("/etc/drbd.d/r0.res", RESOURCE)
         sim.machines[node] = machine.with_file("/usr/lib/ocf/resource.d/linbit/drbd", "", mode=0o755)
 
 
-def roles(world: World, resource: str) -> dict[str, str]:
+def get_roles(world: World, resource: str) -> dict[str, str]:
     return dict(next(iter(read_statuses(world).values())).resources[resource])
 
 
 def test_filesystem_fails_over() -> None:
-    world = after(servers(), shared_disk, commit(BASE + FS))
+    world = after(servers(), format_shared_disk, commit(BASE + FS))
     assert find_running(world) == {"fs": ["node1"]}
     assert [one.directory for one in list_mounts(world.machines["node1"])] == ["/mnt"]
     world = after(world, fault("power-off", node="node1"))
@@ -50,49 +50,49 @@ def test_filesystem_start_fails_without_device() -> None:
 
 
 def test_split_brain_causes_double_mount() -> None:
-    world = after(servers(), shared_disk, commit(BASE + FS), fault("cut", between=["node1", "node2"]))
+    world = after(servers(), format_shared_disk, commit(BASE + FS), fault("cut", between=["node1", "node2"]))
     assert find_running(world) == {"fs": ["node1", "node2"]}
     assert [record.kind for record in world.records].count("double-mount") == 1
 
 
 def test_crashed_postgres_primary_fails_to_restart() -> None:
-    world = after(servers(), data_directories, commit(BASE + PG), wait(30))
-    assert sorted(roles(world, "pg").values()) == ["Promoted", "Unpromoted"]
-    first = next(node for node, role in roles(world, "pg").items() if role == "Promoted")
+    world = after(servers(), create_data_directories, commit(BASE + PG), wait(30))
+    assert sorted(get_roles(world, "pg").values()) == ["Promoted", "Unpromoted"]
+    first = next(node for node, role in get_roles(world, "pg").items() if role == "Promoted")
     other = next(node for node in world.nodes if node != first)
     world = after(world, fault("power-off", node=first), wait(30))
-    assert roles(world, "pg") == {other: "Promoted"}
+    assert get_roles(world, "pg") == {other: "Promoted"}
     world = after(world, fault("power-on", node=first), wait(60))
-    assert roles(world, "pg") == {other: "Promoted"}
+    assert get_roles(world, "pg") == {other: "Promoted"}
     assert next(iter(read_statuses(world).values())).failcounts["pg"] == {first: 1_000_000}
 
 
 def test_killed_postgres_standby_is_restarted() -> None:
-    world = after(servers(), data_directories, commit(BASE + PG), wait(30))
-    standby = next(node for node, role in roles(world, "pg").items() if role == "Unpromoted")
+    world = after(servers(), create_data_directories, commit(BASE + PG), wait(30))
+    standby = next(node for node, role in get_roles(world, "pg").items() if role == "Unpromoted")
     world = after(world, kill_daemon(standby, "postgres"), wait(20))
-    assert roles(world, "pg")[standby] == "Unpromoted"
+    assert get_roles(world, "pg")[standby] == "Unpromoted"
 
 
 def test_drbd_secondary_is_promoted_after_primary_loss() -> None:
-    world = after(servers(), drbd_files, commit(BASE + DRBD), wait(30))
-    assert sorted(roles(world, "drbd").values()) == ["Promoted", "Unpromoted"]
-    first = next(node for node, role in roles(world, "drbd").items() if role == "Promoted")
+    world = after(servers(), create_drbd_files, commit(BASE + DRBD), wait(30))
+    assert sorted(get_roles(world, "drbd").values()) == ["Promoted", "Unpromoted"]
+    first = next(node for node, role in get_roles(world, "drbd").items() if role == "Promoted")
     other = next(node for node in world.nodes if node != first)
     world = after(world, fault("power-off", node=first), wait(30))
-    assert roles(world, "drbd") == {other: "Promoted"}
+    assert get_roles(world, "drbd") == {other: "Promoted"}
     world = after(world, fault("power-on", node=first), wait(60))
-    assert roles(world, "drbd") == {first: "Unpromoted", other: "Promoted"}
+    assert get_roles(world, "drbd") == {first: "Unpromoted", other: "Promoted"}
 
 
 def test_cloned_non_cluster_filesystem_does_not_start() -> None:
-    world = after(servers(), shared_disk, commit(f"{BASE}{FS}\nclone c fs"))
+    world = after(servers(), format_shared_disk, commit(f"{BASE}{FS}\nclone c fs"))
     assert find_running(world) == {"fs": []}
 
 
 def test_monitor_detects_lost_disk_at_check_level_10() -> None:
     """Without OCF_CHECK_LEVEL, a mount appears healthy after the path to its disk is lost."""
     for level, where in (("", "node1"), (" OCF_CHECK_LEVEL=10", "node2")):
-        world = after(servers(), shared_disk, commit(f"{BASE}{FS}{level}"))
+        world = after(servers(), format_shared_disk, commit(f"{BASE}{FS}{level}"))
         world = after(world, fault("disk-lost", node="node1", disk="/dev/sdb"), wait(40))
         assert find_running(world) == {"fs": [where]}

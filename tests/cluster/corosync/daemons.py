@@ -8,7 +8,7 @@ from hasim.cluster.corosync.votequorum import recalculate_quorum
 from hasim.cluster.daemons.daemon_state import CorosyncState, KnownPeer
 
 
-def daemon(options: str, count: int = 3) -> CorosyncState:
+def create_daemon(options: str, count: int = 3) -> CorosyncState:
     nodes = "".join(f"node {{\n name: n{i}\n nodeid: {i}\n ring0_addr: 10.0.0.{i}\n}}\n" for i in range(1, count + 1))
     text = (
         f"totem {{\nversion: 2\n}}\nnodelist {{\n{nodes}}}\nquorum {{\nprovider: corosync_votequorum\n{options}\n}}\n"
@@ -18,5 +18,5 @@ def daemon(options: str, count: int = 3) -> CorosyncState:
     return CorosyncState(1, conf, 1, waiting=conf.wait_for_all, seen=seen)
 
 
-def members(corosync: CorosyncState, *numbers: int) -> CorosyncState:
+def with_members(corosync: CorosyncState, *numbers: int) -> CorosyncState:
     return recalculate_quorum(corosync, tuple(f"n{i}" for i in numbers), list(numbers))

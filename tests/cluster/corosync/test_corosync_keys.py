@@ -16,11 +16,11 @@ from hasim.session import Session
 from tests.support import require_program
 
 CONF = "/etc/corosync/corosync.conf"
-ODD = "7"
+NON_DEFAULT_VALUE = "7"
 NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 
 
-def document(path: str, value: str) -> str:
+def format_single_key(path: str, value: str) -> str:
     """Return a configuration file that sets a single key."""
     *sections, key = path.split(".")
     return "".join(f"{name} {{\n" for name in sections) + f"{key}: {value}\n" + "}\n" * len(sections)
@@ -30,22 +30,22 @@ def document(path: str, value: str) -> str:
 def test_unsupported_key_is_reported(path: str) -> None:
     key = KEYS[path]
     for dialect in Dialect:
-        expected = [f"{path}: {ODD}"] if dialect in key.dialects else []
-        assert list(find_unsupported_settings(parse(document(path, ODD)), dialect)) == expected
+        expected = [f"{path}: {NON_DEFAULT_VALUE}"] if dialect in key.dialects else []
+        assert list(find_unsupported_settings(parse(format_single_key(path, NON_DEFAULT_VALUE)), dialect)) == expected
         for idle in key.idle:
-            assert list(find_unsupported_settings(parse(document(path, idle)), dialect)) == []
+            assert list(find_unsupported_settings(parse(format_single_key(path, idle)), dialect)) == []
 
 
 @pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.HARMLESS))
 def test_harmless_key_does_not_change_parsed_config(path: str) -> None:
     plain = "totem {\nversion: 2\n}\n"
-    with_key = read_conf(plain + document(path, "1"), Dialect.V1_1)
+    with_key = read_conf(plain + format_single_key(path, "1"), Dialect.V1_1)
     fields = {name: getattr(with_key, name) for name in with_key.__slots__ if name != "tree"}
     without = read_conf(plain, Dialect.V1_1)
     assert fields == {name: getattr(without, name) for name in fields}
 
 
-def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
+def create_stopped_cluster(dialect: Dialect, edit: str, node: str = "node2") -> Session:
     """Return a stopped two-node cluster with a sed edit applied to one node's corosync.conf."""
     session = Session("two-servers", dialect=dialect)
     for name in NODES:
@@ -55,10 +55,10 @@ def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
 
 
 def test_unsupported_setting_is_rejected_before_startup() -> None:
-    session = stopped(Dialect.V1_1, r"s/version: 2/version: 2\nheartbeat_failures_allowed: 3/")
+    session = create_stopped_cluster(Dialect.V1_1, r"s/version: 2/version: 2\nheartbeat_failures_allowed: 3/")
     before = session.world
-    said = session.run("node2", "systemctl start pacemaker")
-    assert (said.exit, said.stderr) == (
+    result = session.run("node2", "systemctl start pacemaker")
+    assert (result.exit, result.stderr) == (
         3,
         "not simulated by hasim: the setting totem.heartbeat_failures_allowed: 3 in corosync.conf\n",
     )
@@ -67,7 +67,7 @@ def test_unsupported_setting_is_rejected_before_startup() -> None:
 
 
 def test_unsupported_setting_is_logged_at_boot() -> None:
-    session = stopped(Dialect.V2_1, r"s/version: 2/version: 2\nkey: secret/")
+    session = create_stopped_cluster(Dialect.V2_1, r"s/version: 2/version: 2\nkey: secret/")
     session.fault("power-off", node="node2")
     session.fault("power-on", node="node2")
     session.settle()
@@ -78,7 +78,7 @@ def test_unsupported_setting_is_logged_at_boot() -> None:
 
 
 def test_corosync_2_binds_to_loopback_with_unmatched_bindnetaddr() -> None:
-    session = stopped(Dialect.V1_1, "s/bindnetaddr: 192.168.0.0/bindnetaddr: 10.0.0.0/")
+    session = create_stopped_cluster(Dialect.V1_1, "s/bindnetaddr: 192.168.0.0/bindnetaddr: 10.0.0.0/")
     for name in NODES:
         assert session.run(name, "systemctl start pacemaker").exit == 0
     session.settle()
@@ -89,7 +89,7 @@ def test_corosync_2_binds_to_loopback_with_unmatched_bindnetaddr() -> None:
 
 @pytest.mark.parametrize("network", ["192.168.0.0", "192.168.0.202", "192.168.0.77"])
 def test_bindnetaddr_accepts_any_address_in_subnet(network: str) -> None:
-    session = stopped(Dialect.V1_1, f"s/bindnetaddr: 192.168.0.0/bindnetaddr: {network}/")
+    session = create_stopped_cluster(Dialect.V1_1, f"s/bindnetaddr: 192.168.0.0/bindnetaddr: {network}/")
     for name in NODES:
         session.run(name, "systemctl start pacemaker")
     session.settle()
@@ -106,7 +106,7 @@ def test_bindnetaddr_accepts_any_address_in_subnet(network: str) -> None:
     ],
 )
 def test_corosync_3_fails_to_start_with_invalid_config(edit: str, reason: str) -> None:
-    session = stopped(Dialect.V2_1, edit)
+    session = create_stopped_cluster(Dialect.V2_1, edit)
     assert session.run("node2", "systemctl start corosync").exit == 1
     assert reason in session.run("node2", "journalctl -u corosync").stdout
 
@@ -118,8 +118,8 @@ def test_reload_applies_timeouts_and_rejects_startup_settings() -> None:
     assert "= 5000" in session.run("node2", "corosync-cmapctl -g totem.token").stdout
     assert session.fork().run("node1", f"sed -i 's/token: 1000/token: 10/' {CONF}; corosync-cfgtool -R").exit == 7
     session.run("node2", f"sed -i 's/transport: udp/transport: udpu/' {CONF}")
-    said = session.run("node1", "corosync-cfgtool -R")
-    assert (said.exit, "without a restart of Corosync" in said.stderr) == (3, True)
+    result = session.run("node1", "corosync-cfgtool -R")
+    assert (result.exit, "without a restart of Corosync" in result.stderr) == (3, True)
 
 
 BROKEN = (
@@ -129,7 +129,7 @@ BROKEN = (
 )
 
 
-def objection(text: str) -> tuple[str, int]:
+def validate_conf(text: str) -> tuple[str, int]:
     """Return the error message and exit status for a configuration, or ``("", 0)`` if it is valid."""
     try:
         read_conf(text, Dialect.V2_1)
@@ -153,14 +153,14 @@ def test_validation_matches_real_corosync(line: str, tmp_path: Path) -> None:
     )
     theirs = done.stderr.replace(str(file), CONF)
     assert done.returncode in (0, 8), theirs
-    said, status = objection(text)
-    assert said in theirs
+    output, status = validate_conf(text)
+    assert output in theirs
     assert status == done.returncode
 
 
 def restart_with(text: str) -> Session:
     """Return a Corosync 2 cluster that was started with the given totem settings."""
-    session = stopped(Dialect.V1_1, "")
+    session = create_stopped_cluster(Dialect.V1_1, "")
     for name in NODES:
         quorum = "quorum {\nprovider: corosync_votequorum\nexpected_votes: 2\n}\n"
         session.write(name, CONF, f"totem {{\nversion: 2\n{text}\n}}\n{quorum}")
@@ -182,5 +182,7 @@ def test_clear_node_high_bit_applies_to_derived_node_id() -> None:
 
 
 def test_node_name_must_match_hostname() -> None:
-    result = stopped(Dialect.V2_1, "s/name: node2/name: secondary/").run("node2", "systemctl start corosync")
+    result = create_stopped_cluster(Dialect.V2_1, "s/name: node2/name: secondary/").run(
+        "node2", "systemctl start corosync"
+    )
     assert (result.exit, "node name secondary" in result.stderr) == (3, True)

@@ -8,24 +8,24 @@ from hasim import Session
 from tests.support.commands import run_command
 
 
-def members(session: Session) -> int:
-    return run_command(session, "crm_node -p").split().__len__()
+def count_members(session: Session) -> int:
+    return len(run_command(session, "crm_node -p").split())
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 def test_membership_survives_loss_of_one_link(dialect: str) -> None:
     session = Session("two-servers", dialect=dialect, links=2)
-    assert members(session) == 2
+    assert count_members(session) == 2
     session.fault("cut", between=["node1", "node2"])
     session.wait(30)
-    assert members(session) == 2
+    assert count_members(session) == 2
     assert session.view().nodes == {"node1": "online", "node2": "online"}
     session.fault("cut", between=["node1", "node2"], link=1)
     session.wait(30)
-    assert members(session) == 1
+    assert count_members(session) == 1
     session.fault("heal", between=["node1", "node2"], link=1)
     session.wait(30)
-    assert members(session) == 2
+    assert count_members(session) == 2
 
 
 def test_tools_show_status_of_each_link() -> None:

@@ -11,7 +11,7 @@ from hasim.linux.services import systemd
 from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write
 
 
-def time_of(world: World, kind: str, node: str) -> float:
+def get_elapsed_seconds(world: World, kind: str, node: str) -> float:
     """Return the seconds from the input to the node's first record of the given kind."""
     start = world.records[0].time
     return next(r.time - start for r in world.records if r.kind == kind and r.node == node) / 1000
@@ -35,8 +35,8 @@ def stop_cluster(node: str) -> object:
 
 def test_power_loss_is_detected_after_token_and_consensus_timeouts() -> None:
     world = after(tutorial(), fault("power-off", node="node1"))
-    assert 2.0 <= time_of(world, "membership", "node2") <= 2.3
-    assert time_of(world, "dc", "node2") <= 2.5
+    assert 2.0 <= get_elapsed_seconds(world, "membership", "node2") <= 2.3
+    assert get_elapsed_seconds(world, "dc", "node2") <= 2.5
     assert find_running(world) == {"vip": ["node2"], "httpd": ["node2"], "ping": ["node2"]}
     assert read_statuses(world)["node2"].nodes == {"node1": "offline", "node2": "online"}
     assert list(read_statuses(world)) == ["node2"]
@@ -44,7 +44,7 @@ def test_power_loss_is_detected_after_token_and_consensus_timeouts() -> None:
 
 def test_third_node_delays_failure_detection() -> None:
     world = after(servers(nodes=["n1", "n2", "n3"]), fault("power-off", node="n3"))
-    assert 3.4 <= time_of(world, "membership", "n1") <= 3.7
+    assert 3.4 <= get_elapsed_seconds(world, "membership", "n1") <= 3.7
 
 
 def test_first_dc_election_takes_twenty_seconds() -> None:
@@ -150,7 +150,7 @@ def test_partition_stops_both_sides_without_two_node() -> None:
     assert find_running(world)["vip"] == ["node1"]
 
 
-def _encrypted(text: str) -> str:
+def _enable_encryption(text: str) -> str:
     return (
         text.replace("crypto_cipher: none", "crypto_cipher: aes256")
         .replace("crypto_hash: none", "crypto_hash: sha256")
@@ -158,12 +158,12 @@ def _encrypted(text: str) -> str:
     )
 
 
-def _restarted_with_keys(**keys: str) -> World:
+def _restart_with_keys(**keys: str) -> World:
     """Restart both nodes with encryption enabled and the given authkeys."""
     world = after(servers(), stop_cluster("node1"), stop_cluster("node2"))
     sim = Simulation(world)
     for node in sim.nodes:
-        write(node, CONF, _encrypted)(sim)
+        write(node, CONF, _enable_encryption)(sim)
         if node in keys:
             sim.machines[node] = sim.machines[node].with_file("/etc/corosync/authkey", keys[node])
     for node in sim.nodes:
@@ -173,18 +173,18 @@ def _restarted_with_keys(**keys: str) -> World:
 
 
 def test_matching_authkeys_form_one_membership() -> None:
-    world = _restarted_with_keys(node1="secret", node2="secret")
+    world = _restart_with_keys(node1="secret", node2="secret")
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
 def test_different_authkeys_form_separate_memberships() -> None:
-    world = _restarted_with_keys(node1="secret", node2="other")
+    world = _restart_with_keys(node1="secret", node2="other")
     assert {name: view.dc for name, view in read_statuses(world).items()} == {"node1": "node1", "node2": "node2"}
     assert not any(view.quorate for view in read_statuses(world).values())
 
 
 def test_corosync_exits_with_status_8_without_authkey() -> None:
-    world = _restarted_with_keys(node1="secret")
+    world = _restart_with_keys(node1="secret")
     assert world.stacks["node2"].corosync is None
     assert world.machines["node2"].units["corosync.service"].status == 8
     assert world.stacks["node2"].launcher is None

@@ -11,10 +11,10 @@ from hasim.linux import power
 from hasim.linux.services import systemd
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 from hasim.tools.runtime.shell_runner import run_line
-from tests.support.clusters import CONF, Deed, after, fault, servers, write
+from tests.support.clusters import CONF, Intervention, after, fault, servers, write
 
 
-def device(votes: str, algorithm: str) -> str:
+def format_device(votes: str, algorithm: str) -> str:
     net = f"net {{\n host: {QNETD_ADDRESS}\n algorithm: {algorithm}\n tls: off\n}}"
     return f"device {{\n model: net\n{votes}{net}\n}}\n"
 
@@ -37,53 +37,53 @@ def with_device(world: World, text: str) -> World:
     return sim.freeze()
 
 
-def counts(world: World, node: str) -> tuple[int, int, int, bool]:
+def get_vote_counts(world: World, node: str) -> tuple[int, int, int, bool]:
     corosync = world.stacks[node].corosync
     assert corosync is not None
     return corosync.expected, corosync.total, corosync.quorum, corosync.quorate
 
 
-def wait(seconds: int) -> Deed:
+def wait(seconds: int) -> Intervention:
     return lambda sim: sim.wait(seconds * 1000)
 
 
 def test_ffsplit_favors_partition_with_lowest_node_id() -> None:
-    world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
-    assert counts(world, "node1") == counts(world, "node2") == (3, 3, 2, True)
+    world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"))
+    assert get_vote_counts(world, "node1") == get_vote_counts(world, "node2") == (3, 3, 2, True)
     world = after(world, fault("cut", between=["node1", "node2"]), wait(3), settled=False)
-    assert counts(world, "node1") == (3, 2, 2, True)
-    assert counts(world, "node2") == (3, 1, 2, False)
+    assert get_vote_counts(world, "node1") == (3, 2, 2, True)
+    assert get_vote_counts(world, "node2") == (3, 1, 2, False)
     world = after(world, fault("heal", between=["node1", "node2"]), wait(3), settled=False)
-    assert counts(world, "node2") == (3, 3, 2, True)
+    assert get_vote_counts(world, "node2") == (3, 3, 2, True)
 
 
 def test_ffsplit_favors_partition_connected_to_qnetd() -> None:
-    world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
+    world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"))
     world = after(world, fault("unplug", node="node1"), wait(20), settled=False)
-    assert counts(world, "node1") == (3, 1, 2, False)
-    assert counts(world, "node2") == (3, 2, 2, True)
+    assert get_vote_counts(world, "node1") == (3, 1, 2, False)
+    assert get_vote_counts(world, "node2") == (3, 2, 2, True)
 
 
 def test_device_vote_is_lost_while_qnetd_is_down() -> None:
-    world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
+    world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"))
     world = after(world, fault("host-down", host=QNETD_ADDRESS), wait(20), settled=False)
-    assert counts(world, "node1") == (3, 2, 2, True)
+    assert get_vote_counts(world, "node1") == (3, 2, 2, True)
     world = after(world, lambda sim: power.power_off(sim, "node2"), wait(5), settled=False)
-    assert counts(world, "node1") == (3, 1, 2, False)
+    assert get_vote_counts(world, "node1") == (3, 1, 2, False)
     world = after(world, fault("host-up", host=QNETD_ADDRESS), wait(6), settled=False)
-    assert counts(world, "node1") == (3, 2, 2, True)
+    assert get_vote_counts(world, "node1") == (3, 2, 2, True)
 
 
 def test_lms_keeps_last_node_quorate() -> None:
-    world = with_device(servers(nodes=["n1", "n2", "n3", "n4"]), device("", "lms"))
-    assert counts(world, "n1") == (7, 7, 4, True)
+    world = with_device(servers(nodes=["n1", "n2", "n3", "n4"]), format_device("", "lms"))
+    assert get_vote_counts(world, "n1") == (7, 7, 4, True)
     for node, total in (("n4", 6), ("n3", 5), ("n2", 4)):
         world = after(world, lambda sim, node=node: power.power_off(sim, node), wait(8), settled=False)
-        assert counts(world, "n1") == (7, total, 4, True)
+        assert get_vote_counts(world, "n1") == (7, total, 4, True)
 
 
 def test_quorumtool_shows_device() -> None:
-    world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
+    world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"))
     text = run_line(Simulation(world), "node1", "corosync-quorumtool -s").stdout
     assert "Flags:            Quorate Qdevice \n" in text
     assert "    Nodeid      Votes    Qdevice Name\n" in text

@@ -16,23 +16,23 @@ from hasim.cluster.corosync.votequorum import (
     recalculate_quorum,
 )
 from hasim.cluster.daemons.daemon_state import CorosyncState
-from tests.cluster.corosync.daemons import daemon, members
+from tests.cluster.corosync.daemons import create_daemon, with_members
 
 Counts = tuple[int, int, int, bool]
 """The expected votes, total votes, quorum threshold, and quorate flag."""
 
 
-def counts(corosync: CorosyncState) -> Counts:
+def get_vote_counts(corosync: CorosyncState) -> Counts:
     return corosync.expected, corosync.total, corosync.quorum, corosync.quorate
 
 
-def course(corosync: CorosyncState, *steps: tuple[int, ...]) -> list[Counts]:
+def replay_memberships(corosync: CorosyncState, *steps: tuple[int, ...]) -> list[Counts]:
     """Return the vote counts after each membership change, once last_man_standing_window has expired."""
     seen = []
     for step in steps:
-        corosync = members(corosync, *step)
+        corosync = with_members(corosync, *step)
         corosync = lower_expected_votes(corosync) if can_lower_expected_votes(corosync) else corosync
-        seen.append(counts(corosync))
+        seen.append(get_vote_counts(corosync))
     return seen
 
 
@@ -87,32 +87,32 @@ ALL4 = (1, 2, 3, 4)
 def test_vote_counts_match_recording(
     options: str, count: int, steps: list[tuple[int, ...]], recorded: list[Counts]
 ) -> None:
-    assert recorded == course(daemon(options, count), *steps)
+    assert recorded == replay_memberships(create_daemon(options, count), *steps)
 
 
 def test_allow_downscale_lowers_expected_votes_on_clean_leave() -> None:
-    three = members(daemon("allow_downscale: 1"), 1, 2, 3)
+    three = with_members(create_daemon("allow_downscale: 1"), 1, 2, 3)
     two = recalculate_quorum(three, ("n1", "n2"), [1, 2], orderly=True)
-    assert counts(two) == (2, 2, 2, True)
+    assert get_vote_counts(two) == (2, 2, 2, True)
     assert list_flags(two) == ["Quorate", "AllowDownscale"]
-    assert counts(members(two, 1)) == (2, 1, 2, False)
-    assert counts(members(two, 1, 2, 3)) == (3, 3, 2, True)
+    assert get_vote_counts(with_members(two, 1)) == (2, 1, 2, False)
+    assert get_vote_counts(with_members(two, 1, 2, 3)) == (3, 3, 2, True)
 
 
 def test_auto_tie_breaker_requires_even_node_count_or_wait_for_all() -> None:
-    assert list_flags(members(daemon("auto_tie_breaker: 1"), 1, 2, 3)) == ["Quorate"]
-    assert "AutoTieBreaker" in list_flags(members(daemon("auto_tie_breaker: 1\nwait_for_all: 1"), 1, 2, 3))
+    assert list_flags(with_members(create_daemon("auto_tie_breaker: 1"), 1, 2, 3)) == ["Quorate"]
+    assert "AutoTieBreaker" in list_flags(with_members(create_daemon("auto_tie_breaker: 1\nwait_for_all: 1"), 1, 2, 3))
 
 
 def test_joining_node_adopts_expected_votes_of_quorate_partition() -> None:
-    quorate = replace(members(daemon("wait_for_all: 1", 5), 1, 2, 3, 4, 5), expected=4)
-    newcomer = adopt_expected_votes(daemon("wait_for_all: 1", 5), quorate)
+    quorate = replace(with_members(create_daemon("wait_for_all: 1", 5), 1, 2, 3, 4, 5), expected=4)
+    newcomer = adopt_expected_votes(create_daemon("wait_for_all: 1", 5), quorate)
     assert (newcomer.expected, newcomer.waiting) == (4, False)
 
 
 @pytest.mark.parametrize(("votes", "accepted"), [(1, False), (2, True), (3, True), (4, False), (9, False)])
 def test_new_expected_votes_are_validated_against_membership(votes: int, accepted: bool) -> None:
-    assert can_set_expected_votes(members(daemon("", 4), 1, 2), votes) is accepted
+    assert can_set_expected_votes(with_members(create_daemon("", 4), 1, 2), votes) is accepted
 
 
 @pytest.mark.parametrize(
@@ -126,6 +126,6 @@ def test_new_expected_votes_are_validated_against_membership(votes: int, accepte
 )
 def test_options_incompatible_with_quorum_device_raise(option: str, words: str) -> None:
     with pytest.raises(ConfError) as caught:
-        daemon(f"{option}\ndevice {{\nmodel: net\nvotes: 1\nnet {{\nhost: 10.0.0.9\n}}\n}}")
+        create_daemon(f"{option}\ndevice {{\nmodel: net\nvotes: 1\nnet {{\nhost: 10.0.0.9\n}}\n}}")
     assert words in str(caught.value)
     assert caught.value.status == 20

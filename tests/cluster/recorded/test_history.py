@@ -13,16 +13,16 @@ from hasim.cluster import World
 from tests.support import require_program, require_shared
 from tests.support.clusters import after, fault, kill_daemon, kill_httpd, tutorial
 
-VARYING = {"transition-key", "transition-magic", "call-id", "last-rc-change", "exec-time"}
+VOLATILE_ATTRIBUTES = {"transition-key", "transition-magic", "call-id", "last-rc-change", "exec-time"}
 
 
-def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
+def read_history_entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
     """Return all operation history entries without the attributes that vary between runs."""
     found = {}
     for state in cib.status.all("node_state"):
         for element in state.walk():
             if element.tag == "lrm_rsc_op":
-                kept = {name: text for name, text in element.attributes.items() if name not in VARYING}
+                kept = {name: text for name, text in element.attributes.items() if name not in VOLATILE_ATTRIBUTES}
                 found[state.get("uname") or "", element.id] = kept
     return found
 
@@ -36,7 +36,7 @@ def test_operation_history_after_failover_matches_recording() -> None:
     )
     cib = after(tutorial(), *[kill_httpd("node1")] * 3).stacks["node1"].cib
     assert cib is not None
-    assert entries(cib) == entries(recorded)
+    assert read_history_entries(cib) == read_history_entries(recorded)
     assert list(cib.root.attributes) == list(recorded.root.attributes)
 
 
@@ -65,5 +65,5 @@ def test_real_tools_accept_cib_and_schedule_no_actions(name: str, tmp_path: Path
     assert (verify.returncode, verify.stderr) == (0, "")
     require_program("crm_simulate")
     simulate = subprocess.run(["crm_simulate", "-S", "-x", path], capture_output=True, text=True, check=False)
-    wanted = simulate.stdout.partition("Transition Summary:")[2].partition("Revised Cluster Status:")[0]
-    assert wanted.split() == ["Executing", "Cluster", "Transition:"]
+    expected = simulate.stdout.partition("Transition Summary:")[2].partition("Revised Cluster Status:")[0]
+    assert expected.split() == ["Executing", "Cluster", "Transition:"]

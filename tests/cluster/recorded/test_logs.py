@@ -13,7 +13,7 @@ from tests.support import DATA
 
 LOGS = ("/var/log/pacemaker/pacemaker.log", "/var/log/cluster/corosync.log")
 LINE = re.compile(r"\[ *\d+\] \((?P<function>\w+)\) \t(?P<text>.*)|corosync (?P<corosync>notice .*)")
-HELD = {
+COMPARED_FUNCTIONS = {
     "log_executor_event",
     "execute_rsc_action",
     "do_lrm_rsc_op",
@@ -47,12 +47,12 @@ STEPS: dict[str, set[str]] = {
 """The recorded steps, mapped to the lines that the simulated daemons are not expected to log."""
 
 
-def masked(lines: str) -> Iterator[str]:
+def normalize_log(lines: str) -> Iterator[str]:
     """Yield the log lines to compare, with the values that vary between runs masked."""
     for line in lines.splitlines():
         found = LINE.search(line)
         function = "corosync" if found and found["corosync"] else found["function"] if found else ""
-        if found and function in HELD:
+        if found and function in COMPARED_FUNCTIONS:
             text = re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", "UUID", found["corosync"] or found["text"])
             text = re.sub(r"\([0-9a-f]{8}\.[0-9a-f]+\)", "(RING)", text)
             text = re.sub(r"at \w{3} \d\d \d\d:\d\d:\d\d", "at TIME", text)
@@ -60,10 +60,10 @@ def masked(lines: str) -> Iterator[str]:
             yield f"{function}: " + " ".join(re.sub(r"(?<![a-z])\d+", "N", text).split())
 
 
-def written(course: IncidentTimeline) -> str:
+def simulate_log(timeline: IncidentTimeline) -> str:
     """Return the log output of both nodes from the trigger onward."""
     session = Session("tutorial")
-    for data in course.begin:
+    for data in timeline.begin:
         session.apply(data)
 
     def text() -> list[str]:
@@ -71,14 +71,14 @@ def written(course: IncidentTimeline) -> str:
         return [found.read(path) if found.exists(path) else "" for found in files for path in LOGS]
 
     before = text()
-    session.apply(course.trigger)
+    session.apply(timeline.trigger)
     session.apply(SETTLE)
     return "".join(now[len(old) :] for now, old in zip(text(), before, strict=True))
 
 
-@pytest.mark.parametrize("course", [c for c in TIMELINES if c.step in STEPS], ids=lambda course: course.step)
-def test_every_recorded_notice_is_logged(course: IncidentTimeline) -> None:
-    (path,) = (DATA / "timelines").glob(f"{course.step}-*")
-    recorded = list(masked(path.read_text(encoding="utf-8")))
+@pytest.mark.parametrize("timeline", [c for c in TIMELINES if c.step in STEPS], ids=lambda timeline: timeline.step)
+def test_every_recorded_notice_is_logged(timeline: IncidentTimeline) -> None:
+    (path,) = (DATA / "timelines").glob(f"{timeline.step}-*")
+    recorded = list(normalize_log(path.read_text(encoding="utf-8")))
     assert recorded
-    assert sorted(STEPS[course.step]) == sorted(set(recorded) - set(masked(written(course))))
+    assert sorted(STEPS[timeline.step]) == sorted(set(recorded) - set(normalize_log(simulate_log(timeline))))

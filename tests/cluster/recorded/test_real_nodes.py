@@ -19,19 +19,19 @@ def create_unfenced_cluster(*lines: str, dialect: str = "2.1") -> Session:
     return session
 
 
-def site() -> Session:
+def create_tutorial() -> Session:
     session = Session("tutorial")
     session.settle()
     return session
 
 
-def operations(session: Session) -> list[str]:
+def list_operations(session: Session) -> list[str]:
     """Return the non-recurring operations that completed during the last input, as ``resource operation``."""
     done = [record.details for record in session.history[-1].records if record.kind == "operation"]
     return [f"{one['resource']} {one['operation']}" for one in done if not one["interval"]]
 
 
-def failures(session: Session) -> list[str]:
+def list_failures(session: Session) -> list[str]:
     """Return the failed actions that crm_mon lists, without timestamps."""
     shown = session.run("node1", "crm_mon -1rf").stdout.partition("Failed Resource Actions:\n")[2]
     return [line[4:].split(" at ")[0] for line in shown.splitlines() if line]
@@ -52,7 +52,7 @@ def test_parameter_change_reloads_or_restarts_resource() -> None:
     for name in ("fake", "passwd", "state"):
         session.run("node1", f"crm_resource -r d -p {name} -v /run/other")
         session.settle()
-        done[name] = operations(session)
+        done[name] = list_operations(session)
     assert done == {"fake": ["d reload-agent"], "passwd": ["d reload-agent"], "state": ["d stop", "d start"]}
 
 
@@ -60,28 +60,28 @@ def test_cleanup_clears_clone_instance_failure() -> None:
     session = create_unfenced_cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     session.run("node2", "rm -f /run/Dummy-w.state")
     session.settle()
-    assert failures(session) == ["w 5s-interval monitor on node2 returned 'not running'"]
+    assert list_failures(session) == ["w 5s-interval monitor on node2 returned 'not running'"]
     session.run("node1", "crm resource cleanup w")
     session.settle()
-    assert (operations(session), failures(session)) == (["w monitor"], [])
+    assert (list_operations(session), list_failures(session)) == (["w monitor"], [])
 
 
 def test_last_node_stops_resources_right_after_dc_shutdown() -> None:
     session = create_unfenced_cluster(f"crm configure primitive d {DUMMY}")
     session.run("node1", "systemctl stop pacemaker corosync")
     session.run("node2", "systemctl stop pacemaker corosync")
-    assert (operations(session), session.running()["d"]) == (["d stop"], [])
+    assert (list_operations(session), session.running()["d"]) == (["d stop"], [])
 
 
 def test_refresh_all_returns_after_first_reply() -> None:
     answer = "Waiting for 1 reply from the controller\n... got reply (done)\n"
-    session = site()
+    session = create_tutorial()
     assert [session.run("node1", "crm_resource --refresh").stdout for _ in range(2)] == [answer, answer]
 
 
 def test_reprobe_option_is_accepted_only_by_1_1() -> None:
-    told = site().run("node1", "crm_resource --reprobe")
-    assert (told.stderr, told.exit) == ("crm_resource: Unknown option --reprobe\n", 64)
+    result = create_tutorial().run("node1", "crm_resource --reprobe")
+    assert (result.stderr, result.exit) == ("crm_resource: Unknown option --reprobe\n", 64)
     assert create_unfenced_cluster(dialect="1.1").run("node1", "crm_resource --reprobe").exit == 0
 
 
@@ -93,24 +93,24 @@ def test_interrupted_dummy_sleep_makes_next_probe_fail() -> None:
     session.run("node1", "crm_resource -r slow -p op_sleep -v 1")
     session.run("node1", "crm resource cleanup slow")
     session.settle()
-    assert failures(session) == ["slow probe on node1 returned 'error' (alternate universe collision)"]
+    assert list_failures(session) == ["slow probe on node1 returned 'error' (alternate universe collision)"]
     assert session.running()["slow"] == ["node2"]
 
 
 def test_apache_without_config_keeps_running_but_fails_to_start() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", "mv /etc/httpd/conf/httpd.conf /root/")
     session.settle()
     reason = "environment is invalid, resource considered stopped"
-    assert failures(session) == [f"httpd start on node1 returned 'not installed' ({reason})"]
+    assert list_failures(session) == [f"httpd start on node1 returned 'not installed' ({reason})"]
     assert session.running()["httpd"] == ["node1", "node2"]
 
 
 def test_missing_interface_is_fatal_configuration_error() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", "crm resource param vip set nic eth9")
     session.settle()
-    assert failures(session) == ["vip start on node1 returned 'not configured' ([findif] failed)"]
+    assert list_failures(session) == ["vip start on node1 returned 'not configured' ([findif] failed)"]
     assert session.view("node1").resources["vip"] == {}
 
 
@@ -118,7 +118,7 @@ def test_heartbeat_dummy_reports_missing_state_file() -> None:
     session = create_unfenced_cluster("crm configure primitive d ocf:heartbeat:Dummy op monitor interval=5s")
     session.run("node1", "rm -f /run/resource-agents/Dummy-d.state")
     session.settle()
-    assert failures(session) == [
+    assert list_failures(session) == [
         "d 5s-interval monitor on node1 returned 'not running' (No process state file found)",
     ]
 
@@ -143,16 +143,16 @@ def test_restart_output_lists_clone_and_dependents(name: str) -> None:
         f"crm configure primitive after {DUMMY}",
         "crm configure order o Mandatory: ws after",
     )
-    told = "" if name == "ws" else "Performing {} of 'target-role' on 'ws', the parent of 'w:0'\n"
-    wanted = RESTARTED.format(performing=told.format("update"), deleting=told.format("delete"))
-    assert session.run("node1", f"crm_resource --restart -r {name}").stdout == wanted
+    output = "" if name == "ws" else "Performing {} of 'target-role' on 'ws', the parent of 'w:0'\n"
+    expected = RESTARTED.format(performing=output.format("update"), deleting=output.format("delete"))
+    assert session.run("node1", f"crm_resource --restart -r {name}").stdout == expected
 
 
 def test_clone_restart_on_one_node_prints_nothing() -> None:
     session = create_unfenced_cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
-    told = session.run("node1", "crm_resource --restart -r ws -N node2")
-    assert (told.stdout, told.stderr, told.exit) == ("", "", 0)
-    assert operations(session) == ["w stop", "w start"]
+    result = session.run("node1", "crm_resource --restart -r ws -N node2")
+    assert (result.stdout, result.stderr, result.exit) == ("", "", 0)
+    assert list_operations(session) == ["w stop", "w start"]
     assert "cli-ban" not in session.run("node1", "crm configure show").stdout
 
 
@@ -160,33 +160,33 @@ def test_restart_timeout_reports_remaining_resources() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=30 op start timeout=60 op stop timeout=60"
     session = create_unfenced_cluster(f"crm configure primitive slow {slow}")
     session.wait(60)
-    told = session.run("node1", "crm_resource --restart -r slow --timeout 4")
-    wanted = "Could not complete shutdown of slow, 1 resources remaining\n"
-    assert told.stderr == wanted + "crm_resource: Error performing operation: Timeout occurred\n"
-    assert told.exit == 124
+    result = session.run("node1", "crm_resource --restart -r slow --timeout 4")
+    expected = "Could not complete shutdown of slow, 1 resources remaining\n"
+    assert result.stderr == expected + "crm_resource: Error performing operation: Timeout occurred\n"
+    assert result.exit == 124
 
 
 AGENT = "/usr/lib/ocf/resource.d/heartbeat/apache"
 
 
 def test_non_executable_agent_fails_with_insufficient_privileges() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", f"chmod 644 {AGENT}")
     session.settle()
     why = "'insufficient privileges' (Child process was unable to execute file)"
-    assert failures(session) == [f"httpd stop on node1 returned {why}"]
+    assert list_failures(session) == [f"httpd stop on node1 returned {why}"]
     session.run("node1", f"chmod 755 {AGENT}")
     session.run("node1", "crm resource cleanup httpd")
     session.settle()
-    assert (failures(session), session.view("node1").resources["httpd"]) == ([], {"node1": "Started"})
+    assert (list_failures(session), session.view("node1").resources["httpd"]) == ([], {"node1": "Started"})
 
 
 def test_missing_agent_is_reported_and_probed_as_stopped() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", f"mv {AGENT} /root/")
     session.settle()
     why = "Not installed: apache: No such file or directory"
-    assert failures(session) == [f"httpd stop on node1 could not be executed ({why})"]
+    assert list_failures(session) == [f"httpd stop on node1 could not be executed ({why})"]
     session.run("node1", "crm resource cleanup httpd")
     session.settle()
     assert session.view("node1").resources["httpd"] == {"node2": "Started"}
@@ -203,17 +203,17 @@ def test_first_monitor_failure_increments_fail_count() -> None:
 
 
 def test_cibadmin_error_names_request_and_prints_rejected_cib() -> None:
-    session = site()
+    session = create_tutorial()
     again = 'cibadmin -C -o constraints -X \'<rsc_location id="web_location" rsc="web" node="node2" score="1"/>\''
     assert session.run("node1", again).stderr == "Call cib_create failed: File exists\n"
-    told = session.run("node1", "cibadmin -C -o resources -X '<bogus id=\"b\"/>'")
-    assert told.stderr == "Call cib_create failed: Update does not conform to the configured schema\n"
-    assert told.stdout.startswith("<cib ")
-    assert '<bogus id="b"/>' in told.stdout
+    result = session.run("node1", "cibadmin -C -o resources -X '<bogus id=\"b\"/>'")
+    assert result.stderr == "Call cib_create failed: Update does not conform to the configured schema\n"
+    assert result.stdout.startswith("<cib ")
+    assert '<bogus id="b"/>' in result.stdout
 
 
 def test_cib_erase_rejoins_nodes_and_orphans_resources() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", "cibadmin -E --force")
     session.settle()
     shown = session.run("node1", "crm_mon -1r").stdout
@@ -224,7 +224,7 @@ def test_cib_erase_rejoins_nodes_and_orphans_resources() -> None:
 
 
 def test_simple_and_xml_status_start_with_pacemakerd_state() -> None:
-    session = site()
+    session = create_tutorial()
     first, line = session.run("node1", "crm_mon -s").stdout.splitlines()
     assert first.startswith("Status of pacemakerd: 'Pacemaker is running' (last updated ")
     assert line == "CLUSTER OK: 2 nodes online, 4 resource instances configured"
@@ -234,10 +234,10 @@ def test_simple_and_xml_status_start_with_pacemakerd_state() -> None:
 
 
 def test_crm_node_overflows_on_32_bit_node_id() -> None:
-    session = site()
+    session = create_tutorial()
     assert session.run("node1", "crm_node -i").stdout == "-1\n"
-    told = session.run("node1", "crm_node --name-for-id=3232235722")
-    assert (told.stderr, told.exit) == ("Node is not known to cluster\n", 68)
+    result = session.run("node1", "crm_node --name-for-id=3232235722")
+    assert (result.stderr, result.exit) == ("Node is not known to cluster\n", 68)
 
 
 def test_operation_digests_match_real_cluster() -> None:
@@ -282,16 +282,16 @@ def test_resource_with_pending_stop_has_no_role_in_step_json() -> None:
 
 
 def test_process_name_is_truncated_to_15_characters() -> None:
-    session = site()
+    session = create_tutorial()
     assert session.run("node1", "ps -eo comm | grep contr").stdout == "pacemaker-contr\n"
-    told = session.run("node1", "pgrep pacemaker-controld")
-    assert told.exit == 1
-    assert told.stderr.startswith("pgrep: pattern that searches for process name longer than 15 characters")
+    result = session.run("node1", "pgrep pacemaker-controld")
+    assert result.exit == 1
+    assert result.stderr.startswith("pgrep: pattern that searches for process name longer than 15 characters")
 
 
 def test_unanswered_ping_waits_for_share_of_monitor_timeout() -> None:
     """Two of three real monitors took 8 s, of which the last 6 s were spent waiting for a reply."""
-    session = site()
+    session = create_tutorial()
     session.fault("unreachable", node="node1", host="192.168.0.1")
     session.settle()
     records = [record for step in session.history for record in step.records]
@@ -303,7 +303,7 @@ def test_unanswered_ping_waits_for_share_of_monitor_timeout() -> None:
 
 def test_dc_loses_resources_when_cib_manager_is_killed() -> None:
     """In both real runs, the peer started the resources before a probe found them still active on the old DC."""
-    session = site()
+    session = create_tutorial()
     session.run("node1", "kill -9 $(pidof pacemaker-based)")
     session.settle()
     records = [record for record in session.history[-1].records if record.kind in ("operation", "operation-begin")]
@@ -336,9 +336,9 @@ def test_new_dc_sets_expected_member_only_for_join_partners() -> None:
 
 
 def test_failcount_set_without_cluster_reports_missing_resource() -> None:
-    session = site()
+    session = create_tutorial()
     session.run("node1", "systemctl stop pacemaker corosync")
-    told = session.run("node1", "crm resource failcount vip set node1 2")
-    assert told.stdout == "WARNING: resource.failcount: Resource vip not exists in this cluster\n"
-    assert told.stderr.startswith("ERROR: running cibadmin -Ql -o resources: Could not connect to the CIB")
-    assert told.exit == 0
+    result = session.run("node1", "crm resource failcount vip set node1 2")
+    assert result.stdout == "WARNING: resource.failcount: Resource vip not exists in this cluster\n"
+    assert result.stderr.startswith("ERROR: running cibadmin -Ql -o resources: Could not connect to the CIB")
+    assert result.exit == 0

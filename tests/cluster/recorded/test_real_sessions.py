@@ -21,21 +21,21 @@ from tests.support import ROOT
 FILES = sorted((ROOT / "tests" / "data" / "real-sessions").glob("*.session.jsonl"))
 
 
-def failed(step: Step) -> list[str]:
+def list_failed_actions(step: Step) -> list[str]:
     """Return the failed actions that crm_mon lists on node1, without timestamps."""
     asked = parse_input({"at": "node1", "run": "crm_mon -1rAf"}, step.world.nodes)
     listed = run_step(step.world, asked).result.stdout.partition("Failed Resource Actions:\n")[2]
     return sorted(line[4:].partition(" at ")[0] for line in listed.splitlines() if line)
 
 
-def seen(step: Step, wanted: dict[str, Any]) -> dict[str, Any]:
+def read_state(step: Step, wanted: dict[str, Any]) -> dict[str, Any]:
     """Return the simulated state in the format of the recorded state."""
-    told = step.to_json()
-    roles = {name: places for name, places in told["resources"].items() if places}
-    found: dict[str, Any] = {"nodes": told["nodes"], "resources": roles, "failcounts": told["failcounts"]}
+    output = step.to_json()
+    roles = {name: places for name, places in output["resources"].items() if places}
+    found: dict[str, Any] = {"nodes": output["nodes"], "resources": roles, "failcounts": output["failcounts"]}
     if "running" in wanted:
-        found["running"] = {name: told["running"].get(name, []) for name in wanted["running"]}
-    return found | ({"failed": failed(step)} if "failed" in wanted else {})
+        found["running"] = {name: output["running"].get(name, []) for name in wanted["running"]}
+    return found | ({"failed": list_failed_actions(step)} if "failed" in wanted else {})
 
 
 def test_recordings_exist() -> None:
@@ -47,8 +47,8 @@ def test_session_states_match_real_nodes(file: Path) -> None:
     head, *lines = map(json.loads, file.read_text(encoding="utf-8").splitlines())
     world = Session.from_header(head).world
     for number, line in enumerate(lines, 2):
-        wanted = line.pop("state", None)
+        expected = line.pop("state", None)
         step = run_step(world, parse_input(line, world.nodes))
         world = step.world
-        if wanted is not None:
-            assert (number, wanted) == (number, seen(step, wanted))
+        if expected is not None:
+            assert (number, expected) == (number, read_state(step, expected))

@@ -126,14 +126,14 @@ class CommandFuzzer(StatementFuzzer):
             ]
         )()
 
-    def shown(self, form: str) -> str:
+    def show_configuration(self, form: str) -> str:
         """Return the configuration as the simulated crm shows it."""
         with tempfile.TemporaryDirectory() as folder:
             return SimulatedCrm(self.cib, Path(folder)).run(("configure", "show", *form.split()), "").stdout
 
-    def damaged(self) -> str:
+    def mutate_configuration(self) -> str:
         """Return the configuration text with random manual edits."""
-        text = self.shown("")
+        text = self.show_configuration("")
         statements = text.replace("\\\n", "\0").split("\n")[:-1]
         statements = [
             statement for statement in statements if not statement.startswith("xml")
@@ -169,7 +169,9 @@ class CommandFuzzer(StatementFuzzer):
             self.batch,
             lambda: CrmCall(("configure",), self.lines(self.edit, self.show)),
             lambda: CrmCall((), f"configure\n{self.lines(self.edit, self.show)}commit\nup\n{self.operate()}\n"),
-            lambda: CrmCall(("configure", "load", self.one("update", "replace", "push"), "-"), self.damaged()),
+            lambda: CrmCall(
+                ("configure", "load", self.one("update", "replace", "push"), "-"), self.mutate_configuration()
+            ),
             lambda: CrmCall((*self.random.choice(options), *_words(f"configure {self.edit()}"))),
             lambda: CrmCall(_words(f"configure {self.show()}")),
         ]
@@ -217,7 +219,7 @@ def compare_on_recorded_cib(seed: int, folder: Path) -> Iterator[CrmComparison]:
     yield from compare_calls(cib, CommandFuzzer(seed, cib).calls(), folder)
 
 
-HOST = ("got no meta-data", "no such resource agent")
+HOST_AGENT_MESSAGES = ("got no meta-data", "no such resource agent")
 """The real crm's messages about agents that are not installed on the test host."""
 
 
@@ -225,7 +227,7 @@ def classify(comparison: CrmComparison) -> str:
     """Classify the difference in a comparison, or return an empty string if there is none."""
     if comparison.crashed:
         return "the real crm crashed"
-    if any(text in comparison.theirs.stderr for text in HOST):
+    if any(text in comparison.theirs.stderr for text in HOST_AGENT_MESSAGES):
         return "about agents of this host"
     if comparison.is_identical:
         return ""

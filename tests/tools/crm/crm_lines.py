@@ -2,12 +2,12 @@
 """Valid and invalid crm lines for every level, object kind, and command that works on a file.
 
 A line that starts with ``<`` is an interactive session whose parts are entered in turn at crm's prompt. Cases in which
-the real program is inconsistent, or behaves differently on a file, are excluded and listed in `NAMED`.
+the real program is inconsistent, or behaves differently on a file, are excluded and listed in `EXCLUDED_CASES`.
 """
 
 from __future__ import annotations
 
-NAMED = {
+EXCLUDED_CASES = {
     "cib commit of a changed shadow": "says that it is committed, and leaves the file of CIB_file as it was",
     "cib new without a name": "makes up a name by chance",
     "configure erase beside a location by pattern": "deletes half of it and says that the rest is strange",

@@ -29,7 +29,7 @@ class SequenceStep:
     stdin: str = ""
 
 
-def calls(text: str) -> list[SequenceStep]:
+def parse_steps(text: str) -> list[SequenceStep]:
     """Parse each line of the text into a step."""
     return [SequenceStep(tuple(shlex.split(line))) for line in text.strip().splitlines()]
 
@@ -37,7 +37,7 @@ def calls(text: str) -> list[SequenceStep]:
 QUIET = "configure property stonith-enabled=false no-quorum-policy=ignore\n"
 
 SEQUENCES: dict[str, list[SequenceStep]] = {
-    "tutorial": calls(
+    "tutorial": parse_steps(
         """
 configure property no-quorum-policy=ignore stonith-enabled=false
 configure rsc_defaults resource-stickiness=INFINITY migration-threshold=3
@@ -57,7 +57,7 @@ configure show related:httpd
 configure show nosuch
 """
     ),
-    "tut-delete": calls(
+    "tut-delete": parse_steps(
         """
 configure property no-quorum-policy=ignore stonith-enabled=false
 configure rsc_defaults resource-stickiness=INFINITY migration-threshold=3
@@ -78,7 +78,7 @@ configure erase
 configure show
 """
     ),
-    "more": calls(
+    "more": parse_steps(
         QUIET
         + """
 configure rsc_template T ocf:pacemaker:Dummy op monitor interval=10s timeout=30s params fake=1
@@ -126,7 +126,7 @@ configure delete T
 configure show
 """
     ),
-    "fence": calls(
+    "fence": parse_steps(
         """
 configure primitive st stonith:null params hostlist="node1 node2"
 configure primitive st2 stonith:external/ssh params hostlist="node1 node2"
@@ -140,7 +140,7 @@ configure primitive st3 stonith:null
 configure fencing_topology nosuch
 """
     ),
-    "rules": calls(
+    "rules": parse_steps(
         QUIET
         + """
 configure primitive a Dummy
@@ -181,7 +181,7 @@ configure delete a
 configure show
 """
     ),
-    "sets": calls(
+    "sets": parse_steps(
         QUIET
         + """
 configure primitive a Dummy
@@ -219,7 +219,7 @@ configure group g a d
 configure show
 """
     ),
-    "save": calls(
+    "save": parse_steps(
         QUIET
         + """
 configure primitive a Dummy
@@ -256,7 +256,7 @@ configure prim q Dummy
 configure primtive q2 Dummy
 """
     ),
-    "props": calls(
+    "props": parse_steps(
         QUIET
         + """
 configure primitive a ocf:pacemaker:Dummy
@@ -297,7 +297,7 @@ configure show
     ),
 }
 
-SEQUENCES["resources"] = calls(
+SEQUENCES["resources"] = parse_steps(
     QUIET
     + """
 configure primitive a ocf:pacemaker:Dummy
@@ -349,7 +349,7 @@ primitive a ocf:pacemaker:Dummy op monitor interval=10s timeout=20s OCF_CHECK_LE
 """,
     ),
     SequenceStep(("configure", "xml", OPERATIONS.replace("\n", ""))),
-    *calls(
+    *parse_steps(
         """
 resource trace x monitor
 resource untrace x monitor
@@ -361,7 +361,7 @@ resource untrace x
     ),
     SequenceStep(("configure", "show", "xml")),
 ]
-SEQUENCES["nodes"] = calls(
+SEQUENCES["nodes"] = parse_steps(
     """
 node show
 node standby node1

@@ -30,7 +30,7 @@ def crm(session: Session, line: str) -> tuple[int, str, str]:
     return result.exit, result.stdout, result.stderr
 
 
-def recorded(step: str) -> tuple[int, str, str]:
+def read_recording(step: str) -> tuple[int, str, str]:
     folder = require_shared("real-cluster", step)
     status = int((folder / "exit.txt").read_text(encoding="utf-8").strip() or 0)
     return status, *(
@@ -59,7 +59,7 @@ def test_output_matches_recorded_cluster(session, line, step):
     session.run("node1", "crm node standby node1")  # The recordings were made with web on node2.
     session.settle()
     session.run("node1", "crm node online node1")
-    assert crm(session, line) == recorded(step)
+    assert crm(session, line) == read_recording(step)
 
 
 def test_erase_is_rejected_while_resources_run(session):
@@ -77,7 +77,7 @@ def test_erase_in_standby_matches_recorded_cluster(session):
     for node in ("node1", "node2"):
         crm(session, f"node standby {node}")
     session.settle()
-    assert crm(session, "configure erase") == recorded("n4-erase-in-standby")
+    assert crm(session, "configure erase") == read_recording("n4-erase-in-standby")
     shown = crm(session, "configure show")[1]
     assert shown == "".join(
         f"node {id_}: {name} \\\n\tattributes standby=on\n"

@@ -16,11 +16,11 @@ from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
 from tests.tools.crm.statement_fuzzer import StatementFuzzer
 
-TOGETHER = 12
+BATCH_SIZE = 12
 """The number of lines per batch; batching saves crm from querying agent metadata for every line."""
 
 
-def single_calls(text: str) -> Iterator[CrmCall]:
+def parse_calls(text: str) -> Iterator[CrmCall]:
     """Yield one call per line. The parts of an interactive session become its standard input."""
     for line in text.strip().split("\n"):
         if line.startswith("<"):
@@ -29,12 +29,12 @@ def single_calls(text: str) -> Iterator[CrmCall]:
             yield CrmCall(tuple(shlex.split(line)))
 
 
-def together(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
+def batch_calls(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
     """Batch the commands that have no options or input; run the others individually."""
     waiting: list[str] = []
     for call in calls:
         alone = bool(call.stdin) or len(call.arguments) < 2 or call.arguments[0].startswith("-")
-        if waiting and (alone or len(waiting) == TOGETHER):
+        if waiting and (alone or len(waiting) == BATCH_SIZE):
             yield CrmCall(("-f", "-"), "\n".join(waiting) + "\n")
             waiting = []
         if alone:
@@ -45,31 +45,31 @@ def together(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
         yield CrmCall(("-f", "-"), "\n".join(waiting) + "\n")
 
 
-def differences(played: Iterator[CrmComparison]) -> str:
+def format_differences(played: Iterator[CrmComparison]) -> str:
     return "\n".join(str(comparison) for comparison in played if not comparison.crashed and not comparison.is_identical)
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", LINES)
 def test_lines_match_real_crm(name, tmp_path):
-    assert differences(compare_calls(CIB, together(single_calls(LINES[name])), tmp_path)) == ""
+    assert format_differences(compare_calls(CIB, batch_calls(parse_calls(LINES[name])), tmp_path)) == ""
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequences_match_real_crm(name, tmp_path):
     calls = [CrmCall(call.arguments, call.stdin) for call in SEQUENCES[name]]
-    assert differences(compare_calls(CIB, together(calls), tmp_path)) == ""
+    assert format_differences(compare_calls(CIB, batch_calls(calls), tmp_path)) == ""
 
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", generate_seeds(8, first=1))
 def test_generated_statements_match_real_crm(seed, tmp_path):
-    assert differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""
+    assert format_differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""
 
 
-def verb(words: list[str]) -> str:
+def get_command_name(words: list[str]) -> str:
     """Return the level and command of a line."""
     words = [word for word in words if not word.startswith("-")] or ["(options)"]
     return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib", "cibstatus") else words[0]
@@ -79,13 +79,13 @@ def test_differential_cases_include_at_least_800_commands():
     """Print the number of commands by level and command name."""
     count: Counter[str] = Counter()
     for text in LINES.values():
-        count.update(verb(line.lstrip("<").replace("|", " ").split()) for line in text.strip().split("\n"))
+        count.update(get_command_name(line.lstrip("<").replace("|", " ").split()) for line in text.strip().split("\n"))
     for calls in SEQUENCES.values():
         for call in calls:
-            count.update([verb(list(call.arguments))])
-            count.update(verb(["configure", *line.split()]) for line in split_logical_lines(call.stdin))
+            count.update([get_command_name(list(call.arguments))])
+            count.update(get_command_name(["configure", *line.split()]) for line in split_logical_lines(call.stdin))
     for seed in generate_seeds(8, first=1):
-        count.update(verb(line.split()) for line in StatementFuzzer(seed).text().splitlines())
+        count.update(get_command_name(line.split()) for line in StatementFuzzer(seed).text().splitlines())
     print("\n".join(f"{number:5} {name}" for name, number in sorted(count.items())))
     print(f"{sum(count.values()):5} in all")
     assert sum(count.values()) >= 800

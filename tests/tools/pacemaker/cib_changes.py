@@ -1,6 +1,6 @@
 """Seeded random mutations of a CIB's structure.
 
-`changed(text, seed)` applies up to eight changes, each of which keeps the CIB valid.
+`mutate_cib(text, seed)` applies up to eight changes, each of which keeps the CIB valid.
 """
 
 from __future__ import annotations
@@ -9,10 +9,10 @@ from tests.tools.pacemaker import cib_changes_configuration as configuration
 from tests.tools.pacemaker import cib_changes_status as status
 from tests.tools.pacemaker.cib_draft import MutableCib
 
-__all__ = ["changed"]
+__all__ = ["mutate_cib"]
 
 
-def changed(text: str, seed: int, most: int = 8) -> str:
+def mutate_cib(text: str, seed: int, most: int = 8) -> str:
     """Return the CIB with random changes applied."""
     draft = MutableCib(text, seed)
     for _ in range(draft.random.randint(1, most)):

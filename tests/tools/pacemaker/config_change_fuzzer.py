@@ -8,7 +8,7 @@ from collections.abc import Callable
 from hasim.cib import Cib, Element, parse_xml
 from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
-__all__ = ["BASE", "drawn_change"]
+__all__ = ["BASE", "generate_change"]
 
 
 def _primitive(id: str, more: str = "") -> str:
@@ -304,6 +304,6 @@ class ConfigChangeFuzzer:
         return cib.with_section(cib.section("tags").with_child(tag))
 
 
-def drawn_change(seed: int) -> Cib:
+def generate_change(seed: int) -> Cib:
     """Return `BASE` after a few random changes."""
     return ConfigChangeFuzzer(seed).change(BASE)

@@ -14,7 +14,7 @@ from tests.support.clusters import after, fault, kill_daemon, servers
 from tests.support.commands import run_in_world
 
 
-def masked(text: str) -> list[str]:
+def mask_output(text: str) -> list[str]:
     """Mask dates and the ring sequence number."""
     text = re.sub(r"^Date: .*$", "Date:", text, flags=re.MULTILINE)
     return re.sub(r"^(Ring ID: +\w+)\.\w+$", r"\1", text, flags=re.MULTILINE).splitlines()
@@ -25,7 +25,7 @@ def masked(text: str) -> list[str]:
 def test_quorumtool_with_two_nodes_matches_recording() -> None:
     recorded = require_shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
     answer = run_in_world(servers(), "corosync-quorumtool -s")
-    assert masked(answer.stdout) == masked(recorded)
+    assert mask_output(answer.stdout) == mask_output(recorded)
     assert answer.exit == 0
 
 
@@ -38,7 +38,7 @@ def test_quorumtool_on_lone_node_matches_recording() -> None:
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
     world = after(servers(), lambda sim: [step(sim) for step in off])
     answer = run_in_world(world, "corosync-quorumtool -s")
-    assert masked(answer.stdout) == masked(recorded.partition("\n[exit")[0])
+    assert mask_output(answer.stdout) == mask_output(recorded.partition("\n[exit")[0])
     assert answer.exit == 2
 
 

@@ -37,7 +37,7 @@ LINES = (
 )
 
 
-def faults(texts: list[str]) -> list[str]:
+def validate_documents(texts: list[str]) -> list[str]:
     """Return the schema errors of each document."""
     if not SCHEMA.exists():
         pytest.skip("the schema of formatted output is absent")
@@ -49,7 +49,7 @@ def faults(texts: list[str]) -> list[str]:
     return errors
 
 
-def documents(session: Session, *lines: str) -> list[str]:
+def collect_xml_output(session: Session, *lines: str) -> list[str]:
     """Run the lines on a node and return their output."""
     return [session.run("node1", f"{line} --output-as=xml").stdout for line in lines]
 
@@ -58,14 +58,16 @@ def documents(session: Session, *lines: str) -> list[str]:
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (create_fenced_cluster, FENCING)])
 def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
     """crmadmin -N is exempt, because the real tool violates the schema too."""
-    errors = faults(documents(make(), *lines))
+    errors = validate_documents(collect_xml_output(make(), *lines))
     assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
 
 
 def test_fencing_history_xml_lists_events_and_devices() -> None:
     session = create_fenced_cluster()
     session.run("node1", "stonith_admin -B node2")
-    past, last, devices = documents(session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L")
+    past, last, devices = collect_xml_output(
+        session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L"
+    )
     assert 'target="node2"' in past
     assert 'origin="node1" status="success" delegate="node1" completed="2026-11-23 02:00:' in past
     assert '<last-fenced target="node2" when="2026-11-23 02:00:' in last
@@ -74,9 +76,9 @@ def test_fencing_history_xml_lists_events_and_devices() -> None:
 
 def test_daemon_queries_support_xml_output() -> None:
     session = Session("tutorial", start="2026-11-23T02:00:00+00:00")
-    dc, state, launcher = documents(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
+    dc, state, launcher = collect_xml_output(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
     assert '<dc node_name="node1"/>' in dc
     assert '<crmd node_name="node1" state="S_IDLE" result="ok"/>' in state
     assert '<pacemakerd sys_from="pacemakerd" state="running" last_updated="2026-11-23 0' in launcher
-    (values,) = documents(session, "attrd_updater -n default_ping_set -Q -A")
+    (values,) = collect_xml_output(session, "attrd_updater -n default_ping_set -Q -A")
     assert '<attribute name="default_ping_set" value="1000" host="node1"/>' in values

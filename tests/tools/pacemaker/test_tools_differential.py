@@ -11,15 +11,15 @@ import pytest
 
 from tests.support import generate_seeds, oracle_cache, require_program
 from tests.tools.pacemaker.command_fuzzer import draw
-from tests.tools.pacemaker.tool_differences import DIFFERENCES, ToolOutcome, accepted
+from tests.tools.pacemaker.tool_differences import DIFFERENCES, ToolOutcome, find_excluded_parts
 from tests.tools.pacemaker.tool_sequences import sequences
 from tests.tools.runner import ENVIRONMENT, FILES, PATH, SimulatedTools, document, normalize_output
 
 SEQUENCES = sequences()
-DRAWN = int(os.environ.get("HASIM_EXAMPLES", "40"))
+GENERATED_COUNT = int(os.environ.get("HASIM_EXAMPLES", "40"))
 
 
-def real(folder: Path, line: str) -> ToolOutcome:
+def run_real_tool(folder: Path, line: str) -> ToolOutcome:
     name, *arguments = shlex.split(line)
     file = folder / "cib.xml"
     require_program(name)
@@ -39,8 +39,8 @@ def play(sequence: list[str], tmp_path: Path) -> None:
         (tmp_path / name).write_text(text, encoding="utf-8")
     ours = SimulatedTools(tmp_path)
     for line in sequence:
-        theirs, simulated = real(tmp_path, line), ours.run(line)
-        for part in sorted(theirs.differing(simulated) - accepted(line, theirs)):
+        theirs, simulated = run_real_tool(tmp_path, line), ours.run(line)
+        for part in sorted(theirs.differing(simulated) - find_excluded_parts(line, theirs)):
             assert (line, getattr(simulated, part)) == (line, getattr(theirs, part)), part
         if theirs.differing(simulated) & {"cib"}:
             break  # The CIBs have diverged, so later commands are not comparable.
@@ -55,7 +55,7 @@ def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=10)
-@pytest.mark.parametrize("seed", generate_seeds(DRAWN))
+@pytest.mark.parametrize("seed", generate_seeds(GENERATED_COUNT))
 def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES` sets the number of sequences."""
     play(draw(seed), tmp_path)
@@ -63,11 +63,11 @@ def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> Non
 
 def test_sequences_are_numerous_and_unique(capsys: pytest.CaptureFixture[str]) -> None:
     """Print the number of commands per tool as well."""
-    drawn = [draw(seed) for seed in generate_seeds(DRAWN)]
+    drawn = [draw(seed) for seed in generate_seeds(GENERATED_COUNT)]
     listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]
     counted = Counter(line.split()[0] for sequence in listed for line in sequence)
     with capsys.disabled():
-        print(f"\n{len(SEQUENCES)} sequences and {DRAWN} drawn ones, {counted.total()} commands")
+        print(f"\n{len(SEQUENCES)} sequences and {GENERATED_COUNT} drawn ones, {counted.total()} commands")
         for name, number in sorted(counted.items()):
             print(f"  {name:<16}{number:>5}")
     assert len(SEQUENCES) >= 200

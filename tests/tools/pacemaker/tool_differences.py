@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-__all__ = ["DIFFERENCES", "ToolDifference", "ToolOutcome", "accepted"]
+__all__ = ["DIFFERENCES", "ToolDifference", "ToolOutcome", "find_excluded_parts"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +66,6 @@ DIFFERENCES = (
 )
 
 
-def accepted(line: str, real: ToolOutcome) -> set[str]:
+def find_excluded_parts(line: str, real: ToolOutcome) -> set[str]:
     """Return the parts of an outcome that known differences exclude from comparison."""
     return {part for difference in DIFFERENCES if difference.holds(line, real) for part in difference.parts}

@@ -17,11 +17,11 @@ from hasim.tools.common.cib_file import MemoryFiles
 from tests.support.pcs_fuzzer import generate_sequence
 from tests.support.pcs_oracle import PcsOutput, RealPcs, run_simulated
 
-_CANNOT = ("Traceback", "Application of update diff", "validation of configuration is disabled", "not installed")
+_SKIP_MESSAGES = ("Traceback", "Application of update diff", "validation of configuration is disabled", "not installed")
 _LENGTH = 7
 
 
-def difference(theirs: PcsOutput, simulated: PcsOutput) -> str:
+def format_difference(theirs: PcsOutput, simulated: PcsOutput) -> str:
     """Describe the difference between two results in a few lines; empty if there is none."""
     expected, other = (
         "\n".join([str(output.status), output.out, output.err, write_xml(output.configuration)])
@@ -46,10 +46,10 @@ def play(real: RealPcs, path: Path, seed: int) -> str:
     files = MemoryFiles({"/cib.xml": cib})
     for line in generate_sequence(seed, cib, _LENGTH):
         theirs = real.run(line)
-        if theirs.status > 2 or any(phrase in theirs.err for phrase in _CANNOT):
+        if theirs.status > 2 or any(phrase in theirs.err for phrase in _SKIP_MESSAGES):
             return ""
         try:
-            mismatch = difference(theirs, run_simulated(files, line))
+            mismatch = format_difference(theirs, run_simulated(files, line))
         except Unsupported:
             return ""
         if mismatch:

@@ -19,7 +19,7 @@ def run_unchecked(session: Session, line: str, node: str = "node1") -> tuple[int
     return done.exit, done.stdout + done.stderr
 
 
-def where(session: Session, resource: str) -> str:
+def locate_resource(session: Session, resource: str) -> str:
     return run_unchecked(session, f"crm_resource --quiet --locate --resource {resource}")[1].split()[-1]
 
 
@@ -35,12 +35,12 @@ def test_move_leaves_no_constraint(tutorial: Session) -> None:
     status, text = run_unchecked(tutorial, "pcs resource move web node2")
     assert (status, text.splitlines()[-1]) == (0, "resource 'web' is running on node 'node2'")
     assert "cli-prefer" not in run_unchecked(tutorial, "cibadmin -Q -o constraints")[1]
-    assert where(tutorial, "httpd") == "node2"
+    assert locate_resource(tutorial, "httpd") == "node2"
 
 
 def test_node_standby_moves_resources_and_can_be_reverted(tutorial: Session) -> None:
     assert run_unchecked(tutorial, "pcs node standby --wait")[0] == 0
-    assert where(tutorial, "httpd") == "node2"
+    assert locate_resource(tutorial, "httpd") == "node2"
     assert " Standby: node1" in run_unchecked(tutorial, "pcs status nodes")[1]
     assert run_unchecked(tutorial, "pcs node unstandby") == (0, "")
 
@@ -120,13 +120,13 @@ def test_describe_shows_parameters_and_operations(tutorial: Session) -> None:
 
 def test_completion_and_help_use_command_definitions(tutorial: Session) -> None:
     scene = NodeCompletionSource(tutorial.world, "node1")
-    for line, wanted in [
+    for line, expected in [
         ("pcs resource mo", {"move", "move-with-constraint"}),
         ("pcs -f x.xml constraint loc", {"location"}),
         ("pcs resource move web --pro", {"--promoted"}),
         ("pcs resource move we", {"web", "web_location"}),
     ]:
-        assert {completion.text for completion in complete(line, len(line), scene)[1]} == wanted, line
+        assert {completion.text for completion in complete(line, len(line), scene)[1]} == expected, line
     assert "move <resource id> [<node>]" in get_help_at("pcs resource move", 17, scene)
 
 
@@ -148,9 +148,9 @@ def test_relocate_moves_to_preferred_nodes(tutorial: Session) -> None:
     for line in ("pcs resource defaults update resource-stickiness=50", "pcs constraint location web prefers node2=10"):
         assert run_unchecked(tutorial, line)[0] == 0
     assert "httpd prefers node2=INFINITY" in run_unchecked(tutorial, "pcs resource relocate dry-run")[1]
-    assert where(tutorial, "httpd") == "node1"
+    assert locate_resource(tutorial, "httpd") == "node1"
     assert run_unchecked(tutorial, "pcs resource relocate run web")[0] == 0
-    assert where(tutorial, "httpd") == "node2"
+    assert locate_resource(tutorial, "httpd") == "node2"
     assert "pcs-relocate" not in run_unchecked(tutorial, "cibadmin -Q -o constraints")[1]
 
 

@@ -13,7 +13,7 @@ import pytest
 from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
-from tests.support.pcs_fuzzer import STARTED, generate_sequence
+from tests.support.pcs_fuzzer import INITIAL_CIB, generate_sequence
 from tests.support.pcs_oracle import RealPcs, run_simulated
 from tests.support.pcs_sequences import BASE, SEQUENCES
 
@@ -26,7 +26,7 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
     program.close()
 
 
-def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
+def assert_same_results(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
     """Run commands through both implementations, starting from the same file."""
     real.begin(cib)
     files = MemoryFiles({"/cib.xml": cib})
@@ -40,13 +40,13 @@ def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_commands_match_real_pcs(real: RealPcs, name: str) -> None:
-    same(real, [line for line in SEQUENCES[name].split("\n") if line])
+    assert_same_results(real, [line for line in SEQUENCES[name].split("\n") if line])
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SECTIONS)
 def test_uncommon_commands_match_real_pcs(real: RealPcs, name: str) -> None:
-    same(real, [line for line in SECTIONS[name].split("\n") if line], STARTED)
+    assert_same_results(real, [line for line in SECTIONS[name].split("\n") if line], INITIAL_CIB)
 
 
 @pytest.mark.differential
@@ -62,11 +62,11 @@ def test_old_schema_uses_legacy_role_names(real: RealPcs) -> None:
         "resource config --output-format=json",
         "config --corosync_conf corosync.conf",
     ]
-    same(real, lines, STARTED.replace("pacemaker-3.9", "pacemaker-3.0"))
+    assert_same_results(real, lines, INITIAL_CIB.replace("pacemaker-3.9", "pacemaker-3.0"))
 
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=12)
 @pytest.mark.parametrize("seed", generate_seeds(120))
 def test_generated_commands_match_real_pcs(real: RealPcs, seed: int) -> None:
-    same(real, generate_sequence(seed), STARTED)
+    assert_same_results(real, generate_sequence(seed), INITIAL_CIB)

@@ -41,7 +41,7 @@ def pcs_cluster(servers: Session) -> Session:
 
 
 @pytest.fixture
-def arbitrated(pcs_cluster: Session) -> Session:
+def qdevice_cluster(pcs_cluster: Session) -> Session:
     run_command(pcs_cluster, "pcs qdevice setup model net --enable --start", "oak")
     run_command(pcs_cluster, f"pcs host auth oak -u hacluster -p acorn && {ADD_DEVICE}")
     return pcs_cluster
@@ -141,46 +141,48 @@ def test_default_stickiness_depends_on_os(os: str | None, is_sticky: bool) -> No
         ("ash", "systemctl stop corosync-qdevice", "systemctl start corosync-qdevice"),
     ],
 )
-def test_device_vote_is_lost_and_restored(arbitrated: Session, node: str, failure: str, repair: str) -> None:
-    assert count_votes(arbitrated) == 3
-    run_command(arbitrated, failure, node)
-    assert count_votes(arbitrated) == 2
-    run_command(arbitrated, repair, node)
-    assert count_votes(arbitrated) == 3
+def test_device_vote_is_lost_and_restored(qdevice_cluster: Session, node: str, failure: str, repair: str) -> None:
+    assert count_votes(qdevice_cluster) == 3
+    run_command(qdevice_cluster, failure, node)
+    assert count_votes(qdevice_cluster) == 2
+    run_command(qdevice_cluster, repair, node)
+    assert count_votes(qdevice_cluster) == 3
 
 
-def test_device_vote_is_lost_while_qnetd_host_is_off(arbitrated: Session) -> None:
-    arbitrated.power("oak", on=False)
-    assert count_votes(arbitrated) == 2
-    assert "State:\t\t\tConnect failed" in run_command(arbitrated, "pcs quorum device status")
-    arbitrated.power("oak", on=True)
-    assert count_votes(arbitrated) == 3
+def test_device_vote_is_lost_while_qnetd_host_is_off(qdevice_cluster: Session) -> None:
+    qdevice_cluster.power("oak", on=False)
+    assert count_votes(qdevice_cluster) == 2
+    assert "State:\t\t\tConnect failed" in run_command(qdevice_cluster, "pcs quorum device status")
+    qdevice_cluster.power("oak", on=True)
+    assert count_votes(qdevice_cluster) == 3
 
 
-def test_device_breaks_tie_after_restart(arbitrated: Session) -> None:
-    run_command(arbitrated, "pcs cluster stop --all && pcs cluster start --all --wait")
-    arbitrated.fault("cut", between=["ash", "elm"])
-    assert [count_votes(arbitrated, node) for node in ("ash", "elm")] == [2, 1]
-    assert "NACK" in run_command(arbitrated, "corosync-qnetd-tool -lv", "oak")
-    arbitrated.power("ash", on=False)
-    assert count_votes(arbitrated, "elm") == 2
+def test_device_breaks_tie_after_restart(qdevice_cluster: Session) -> None:
+    run_command(qdevice_cluster, "pcs cluster stop --all && pcs cluster start --all --wait")
+    qdevice_cluster.fault("cut", between=["ash", "elm"])
+    assert [count_votes(qdevice_cluster, node) for node in ("ash", "elm")] == [2, 1]
+    assert "NACK" in run_command(qdevice_cluster, "corosync-qnetd-tool -lv", "oak")
+    qdevice_cluster.power("ash", on=False)
+    assert count_votes(qdevice_cluster, "elm") == 2
 
 
-def test_quorum_device_can_be_updated_and_removed(arbitrated: Session) -> None:
+def test_quorum_device_can_be_updated_and_removed(qdevice_cluster: Session) -> None:
     assert "currently being used by cluster(s): 'grove'" in run_command(
-        arbitrated, "pcs qdevice stop net", "oak", status=1
+        qdevice_cluster, "pcs qdevice stop net", "oak", status=1
     )
-    assert "already defined" in run_command(arbitrated, ADD_DEVICE, status=1)
-    assert "not simulated by hasim" in run_command(arbitrated, "pcs quorum device update heuristics mode=on", status=3)
-    assert "  votes: 1\n  Model: net\n    algorithm: ffsplit\n" in run_command(arbitrated, "pcs quorum config")
-    run_command(arbitrated, "pcs quorum device update model algorithm=lms")
-    assert "Algorithm:\t\tLMS" in run_command(arbitrated, "pcs qdevice status net", "oak")
-    assert count_votes(arbitrated) == 3
-    run_command(arbitrated, "pcs quorum device remove")
-    assert "2Node Quorate" in run_command(arbitrated, "pcs quorum status", "elm")
-    assert "Can't connect to QDevice socket" in run_command(arbitrated, "pcs quorum device status", status=1)
-    run_command(arbitrated, "pcs qdevice destroy net", "oak")
-    assert "not been initialized" in run_command(arbitrated, "pcs qdevice start net", "oak", status=1)
+    assert "already defined" in run_command(qdevice_cluster, ADD_DEVICE, status=1)
+    assert "not simulated by hasim" in run_command(
+        qdevice_cluster, "pcs quorum device update heuristics mode=on", status=3
+    )
+    assert "  votes: 1\n  Model: net\n    algorithm: ffsplit\n" in run_command(qdevice_cluster, "pcs quorum config")
+    run_command(qdevice_cluster, "pcs quorum device update model algorithm=lms")
+    assert "Algorithm:\t\tLMS" in run_command(qdevice_cluster, "pcs qdevice status net", "oak")
+    assert count_votes(qdevice_cluster) == 3
+    run_command(qdevice_cluster, "pcs quorum device remove")
+    assert "2Node Quorate" in run_command(qdevice_cluster, "pcs quorum status", "elm")
+    assert "Can't connect to QDevice socket" in run_command(qdevice_cluster, "pcs quorum device status", status=1)
+    run_command(qdevice_cluster, "pcs qdevice destroy net", "oak")
+    assert "not been initialized" in run_command(qdevice_cluster, "pcs qdevice start net", "oak", status=1)
 
 
 def test_device_add_requires_prepared_host(pcs_cluster: Session) -> None:

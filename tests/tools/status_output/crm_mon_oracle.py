@@ -14,9 +14,9 @@ from hasim.tools.common.cib_file import CibFile
 from tests.support import oracle_cache, require_program
 from tests.tools.pacemaker.harness import run_tool
 
-__all__ = ["WAYS", "named", "screen_difference"]
+__all__ = ["OPTION_SETS", "diff_output", "fill_in_names"]
 
-WAYS = (
+OPTION_SETS = (
     *("-1", "-1 -r", "-1 -A", "-1 -f", "-1 -n", "-1 -nr", "-1 -o", "-1 -ot", "-1 -D", "-1 -b", "-1 -br", "-1 -bn"),
     *("-1 -bnr", "-1 -R", "-1 -RrAf", "-1 -Rn", "-1 -Rnr", "-1 -Rot", "-1 -rL", "-1 -c", "-1 -s", "-s", "-1 -bR"),
     *("-1 -brR", "-1 -nbR", "-1 --include=all", "-1 -r --include=all", "-1 -R --include=all -r", "-1 -i 5"),
@@ -64,7 +64,7 @@ DIFFERENCES: dict[str, Callable[[str, str], bool]] = {
 """Known differences for a CIB, or for a CIB with certain options."""
 
 
-def named(options: str, text: str, turn: int) -> str:
+def fill_in_names(options: str, text: str, turn: int) -> str:
     """Fill in node and resource names from the CIB, selected by `turn`."""
     nodes = re.findall(r'<node [^>]*uname="([^"]+)"', text) or ["nosuch"]
     resources = re.findall(r'<(?:primitive|group|clone|master|bundle) [^>]*?\bid="([^"]+)"', text) or ["nosuch"]
@@ -72,29 +72,29 @@ def named(options: str, text: str, turn: int) -> str:
     return options.format(node=shlex.quote(node), resource=shlex.quote(resource))
 
 
-def _undated(text: str) -> str:
+def _mask_dates(text: str) -> str:
     return re.sub(r'(Last updated: |last_update time="|Last updated: </span><span>).*', r"\1", text)
 
 
-def _real(path: Path, line: str) -> tuple[int, str]:
+def _run_real(path: Path, line: str) -> tuple[int, str]:
     """Return the real tool's exit status (a negative signal number if it crashes or hangs) and output."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     require_program("crm_mon")
     done = oracle_cache.run_cached_program(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
-    return done.returncode, _undated(done.stdout)
+    return done.returncode, _mask_dates(done.stdout)
 
 
-def _ours(path: Path, line: str) -> tuple[int, str]:
+def _run_simulated(path: Path, line: str) -> tuple[int, str]:
     try:
         ran = run_tool(f"crm_mon {line}", CibFile(path.read_text(encoding="utf-8")), now=int(time.time()))
     except Unsupported as refusal:
         return 3, f"refused: {refusal}"
-    return ran.status, _undated(ran.out)
+    return ran.status, _mask_dates(ran.out)
 
 
-def screen_difference(path: Path, line: str) -> str:
+def diff_output(path: Path, line: str) -> str:
     """Return the differing lines, or an empty string if there are none or the real tool crashes or hangs."""
-    theirs, ours = _real(path, line), _ours(path, line)
+    theirs, ours = _run_real(path, line), _run_simulated(path, line)
     if (
         ours == theirs
         or theirs[0] < 0

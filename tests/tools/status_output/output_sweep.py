@@ -22,8 +22,8 @@ from tests.support import ROOT, list_recordings
 from tests.support.cib_strategies import clusters, make_settings
 from tests.support.crm_oracle import CrmCall, compare_calls, find_crash_site, has_crashed
 from tests.support.schema_cibs import generate_cib, list_schemas
-from tests.tools.pacemaker.cib_changes import changed
-from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
+from tests.tools.pacemaker.cib_changes import mutate_cib
+from tests.tools.status_output.crm_mon_oracle import OPTION_SETS, diff_output, fill_in_names
 
 __all__ = ["OutputMismatch", "differences"]
 
@@ -72,7 +72,7 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
     else:
         path = chance.choice(_sources())
         source, text = path.stem, path.read_text(encoding="utf-8")
-    return source, changed(text, seed)
+    return source, mutate_cib(text, seed)
 
 
 def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[OutputMismatch]:
@@ -87,9 +87,9 @@ def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[Out
             yield OutputMismatch(source, seed, "crm configure show", str(comparison))
     path = folder / "cib.xml"
     path.write_text(text, encoding="utf-8")
-    for way in ("-1rAf", *random.Random(seed).sample(WAYS, 2)):
-        line = named(way, text, seed)
-        if difference := screen_difference(path, line):
+    for way in ("-1rAf", *random.Random(seed).sample(OPTION_SETS, 2)):
+        line = fill_in_names(way, text, seed)
+        if difference := diff_output(path, line):
             yield OutputMismatch(source, seed, f"crm_mon {line}", difference)
 
 

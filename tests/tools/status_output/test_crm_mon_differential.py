@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import ROOT, generate_seeds, list_recordings, require_program
-from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
+from tests.tools.status_output.crm_mon_oracle import OPTION_SETS, diff_output, fill_in_names
 from tests.tools.status_output.output_sweep import differences
 
 CIBS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
@@ -15,19 +15,19 @@ PEERS = list_recordings("peer", "xml/*.xml")
 
 
 def choose_cibs(way: str) -> list[Path]:
-    return [*CIBS, *CIBS][WAYS.index(way) % len(CIBS) :: 7][:6]
+    return [*CIBS, *CIBS][OPTION_SETS.index(way) % len(CIBS) :: 7][:6]
 
 
 def _compare(path: Path, way: str, turn: int) -> str:
     """Return a description of the differences, or an empty string if there are none."""
-    line = named(way, path.read_text(encoding="utf-8"), turn)
-    mismatch = screen_difference(path, line)
+    line = fill_in_names(way, path.read_text(encoding="utf-8"), turn)
+    mismatch = diff_output(path, line)
     return f"crm_mon {line} on {path.name}\n{mismatch}" if mismatch else ""
 
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=25)
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", OPTION_SETS)
 def test_corpus_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""
     chosen = choose_cibs(way)
@@ -50,9 +50,9 @@ def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> No
 @pytest.mark.exhaustive(sample=7)
 @pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", OPTION_SETS)
 def test_recorded_cib_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different twentieth of the large and unusual clusters."""
-    number = WAYS.index(way)
+    number = OPTION_SETS.index(way)
     chosen = PEERS[number % 20 :: 20]
     assert [mismatch for turn, path in enumerate(chosen, number) if (mismatch := _compare(path, way, turn))] == []

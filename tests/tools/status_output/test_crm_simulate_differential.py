@@ -48,7 +48,7 @@ def cib() -> str:
     return text
 
 
-def content(text: str | None) -> object:
+def normalize_document(text: str | None) -> object:
     """Return the elements of a CIB or graph without timestamps and release-specific attributes.
 
     2.1.5 increments version numbers, tags failed operations with their resource and node, and counts a fatal failure as
@@ -78,14 +78,14 @@ def read(path: Path) -> str | None:
     return path.read_text(encoding="utf-8") if path.exists() else None
 
 
-def ours_in(files: SimulatedTools, path: PurePath) -> str | None:
+def read_simulated(files: SimulatedTools, path: PurePath) -> str | None:
     try:
         return files.files.read(str(path))
     except OSError:
         return None
 
 
-def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
+def run_real_on_cib(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
     """Run the real program on a CIB, and return its result and simulated tools that have the same initial file."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     require_program("crm_simulate")
@@ -101,13 +101,15 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
 @pytest.mark.parametrize("change", CHANGES)
 def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> None:
     line = f"crm_simulate -x cib.xml {mode} {change}"
-    done, ours = on_file(line, cib(), tmp_path)
+    done, ours = run_real_on_cib(line, cib(), tmp_path)
     assert ours.run(line).status == done.returncode
     for name in ("out.xml", "cib.xml"):
-        assert content(ours_in(ours, tmp_path / name)) == content(read(tmp_path / name)), name
+        assert normalize_document(read_simulated(ours, tmp_path / name)) == normalize_document(read(tmp_path / name)), (
+            name
+        )
 
 
-def document(text: str) -> str:
+def normalize_xml_output(text: str) -> str:
     """Normalize XML output by masking times, file names, and fail counts.
 
     2.1.5 writes "value++" to the CIB and expands it later, and it counts a fatal failure as 1.
@@ -119,11 +121,11 @@ def document(text: str) -> str:
     return re.sub(r'request="[^"]*"', "", text)
 
 
-def both(line: str, cib_text: str, folder: Path) -> tuple[tuple[int, str], tuple[int, str]]:
+def run_both(line: str, cib_text: str, folder: Path) -> tuple[tuple[int, str], tuple[int, str]]:
     """Return the exit status and document of the real and the simulated program, in that order."""
-    done, files = on_file(line, cib_text, folder)
+    done, files = run_real_on_cib(line, cib_text, folder)
     ours = files.run(line)
-    return (done.returncode, document(done.stdout)), (ours.status, document(ours.out))
+    return (done.returncode, normalize_xml_output(done.stdout)), (ours.status, normalize_xml_output(ours.out))
 
 
 ONLY_SCORES = ("-s", "-U", "-d")
@@ -133,7 +135,7 @@ ONLY_SCORES = ("-s", "-U", "-d")
 @pytest.mark.differential
 @pytest.mark.parametrize("change", [change for change in CHANGES if change not in ONLY_SCORES])
 def test_xml_output_matches_real_tool(change: str, tmp_path: Path) -> None:
-    theirs, simulated = both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
+    theirs, simulated = run_both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
     assert simulated == theirs
 
 
@@ -148,11 +150,11 @@ CASES = (
 @pytest.mark.parametrize("name", CASES)
 def test_regression_case_xml_matches_real_tool(name: str, tmp_path: Path) -> None:
     text = require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
-    theirs, simulated = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
+    theirs, simulated = run_both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
     assert simulated == theirs
 
 
-def told(text: str) -> Counter[tuple[str, ...]]:
+def count_score_entries(text: str) -> Counter[tuple[str, ...]]:
     """Return the resources and nodes that appear in the scores."""
     names = ("id", "resource", "node", "comment")
     elements = (
@@ -167,8 +169,8 @@ AMOUNTS = ("capacity", "utilization")
 @pytest.mark.differential
 @pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
 def test_scores_cover_same_resources_and_nodes_as_real_tool(options: str, tmp_path: Path) -> None:
-    theirs, simulated = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
-    assert (simulated[0], told(simulated[1])) == (theirs[0], told(theirs[1]))
+    theirs, simulated = run_both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
+    assert (simulated[0], count_score_entries(simulated[1])) == (theirs[0], count_score_entries(theirs[1]))
 
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])

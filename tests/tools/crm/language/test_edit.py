@@ -23,7 +23,7 @@ primitive d ocf:pacemaker:Dummy
 """
 
 
-def draft_of(text: str = "", **options) -> DraftCib:
+def create_draft(text: str = "", **options) -> DraftCib:
     draft = DraftCib(Cib.empty(), **options)
     assert load(draft, BASE + text), [message.text for message in draft.messages]
     draft.messages.clear()
@@ -35,15 +35,15 @@ def apply_statement(draft: DraftCib, line: str) -> bool:
     return create(draft, line.split())
 
 
-def shown(draft: DraftCib) -> str:
+def format_draft(draft: DraftCib) -> str:
     return format_configuration(draft.cib.configuration, CibSchema(draft.cib.root.get("validate-with") or ""))
 
 
-def said(draft: DraftCib) -> list[str]:
+def list_messages(draft: DraftCib) -> list[str]:
     return [f"{message.level}: {message.text}" for message in draft.messages]
 
 
-def element(draft: DraftCib, id_: str) -> str:
+def format_element(draft: DraftCib, id_: str) -> str:
     match = draft.cib.by_id(id_)
     assert match is not None
     return "".join(part.strip() for part in write_xml(match).split("\n"))
@@ -57,17 +57,17 @@ def test_tutorial_commands_generate_recorded_ids():
     assert apply_statement(draft, command)
     assert apply_statement(draft, "property no-quorum-policy=ignore")
     assert apply_statement(draft, "location web_location httpd rule -inf: not_defined x or x lt 1000")
-    assert element(draft, "httpd") == (
+    assert format_element(draft, "httpd") == (
         '<primitive id="httpd" class="ocf" provider="heartbeat" type="apache">'
         '<instance_attributes id="httpd-instance_attributes"><nvpair name="configfile" '
         'value="/etc/httpd/conf/httpd.conf" id="httpd-instance_attributes-configfile"/></instance_attributes>'
         '<operations><op name="monitor" interval="10s" id="httpd-monitor-10s"/></operations></primitive>'
     )
-    assert element(draft, "cib-bootstrap-options") == (
+    assert format_element(draft, "cib-bootstrap-options") == (
         '<cluster_property_set id="cib-bootstrap-options"><nvpair name="no-quorum-policy" value="ignore" '
         'id="cib-bootstrap-options-no-quorum-policy"/></cluster_property_set>'
     )
-    assert element(draft, "web_location-rule") == (
+    assert format_element(draft, "web_location-rule") == (
         '<rule score="-INFINITY" boolean-op="or" id="web_location-rule">'
         '<expression operation="not_defined" attribute="x" id="web_location-rule-expression"/>'
         '<expression operation="lt" attribute="x" value="1000" id="web_location-rule-expression-0"/></rule>'
@@ -75,84 +75,86 @@ def test_tutorial_commands_generate_recorded_ids():
 
 
 def test_duplicate_id_is_rejected():
-    draft = draft_of()
+    draft = create_draft()
     assert not apply_statement(draft, "primitive a ocf:pacemaker:Dummy")
-    assert said(draft) == ["ERROR: Cannot create primitive with ID 'a': Found existing primitive with same ID."]
+    assert list_messages(draft) == [
+        "ERROR: Cannot create primitive with ID 'a': Found existing primitive with same ID."
+    ]
 
 
 def test_dialect_1_1_uses_legacy_messages():
-    draft = draft_of(dialect=Dialect.V1_1)
+    draft = create_draft(dialect=Dialect.V1_1)
     assert not apply_statement(draft, "primitive a ocf:pacemaker:Dummy")
     assert not apply_statement(draft, "location l nosuch 100: node1")
     assert apply_statement(draft, "order o 100: a b")
-    assert said(draft) == [
+    assert list_messages(draft) == [
         "ERROR: a: id is already in use",
         "ERROR: constraint l references a resource nosuch which doesn't exist",
     ]
-    assert 'score="100"' in element(draft, "o")
+    assert 'score="100"' in format_element(draft, "o")
 
 
 def test_grouping_redirects_constraints_to_group():
-    draft = draft_of("location l a 100: node1\ncolocation k inf: a b\n")
+    draft = create_draft("location l a 100: node1\ncolocation k inf: a b\n")
     assert apply_statement(draft, "group g a b")
-    assert said(draft) == [
+    assert list_messages(draft) == [
         "INFO: modified colocation:k from a to g",
         "INFO: modified location:l from a to g",
         "INFO: modified colocation:k from b to g",
-    ] or said(draft) == [
+    ] or list_messages(draft) == [
         "INFO: modified location:l from a to g",
         "INFO: modified colocation:k from a to g",
         "INFO: modified colocation:k from b to g",
     ]
     assert draft.cib.by_id("k") is None  # A group cannot be colocated with itself.
-    assert 'rsc="g"' in element(draft, "l")
+    assert 'rsc="g"' in format_element(draft, "l")
 
 
 def test_group_member_cannot_be_cloned():
-    draft = draft_of("group g a b\n")
+    draft = create_draft("group g a b\n")
     assert not apply_statement(draft, "clone cl a")
-    assert said(draft) == ["ERROR: Cannot create clone:cl: Child primitive:a already in group:g"]
+    assert list_messages(draft) == ["ERROR: Cannot create clone:cl: Child primitive:a already in group:g"]
 
 
 def test_deleting_group_keeps_members():
-    draft = draft_of("group g a b\nlocation l g 100: node1\n")
+    draft = create_draft("group g a b\nlocation l g 100: node1\n")
     assert delete(draft, ["g"])
-    assert said(draft) == ["INFO: modified location:l from g to a"]
+    assert list_messages(draft) == ["INFO: modified location:l from g to a"]
     assert [child.id for child in draft.cib.resources.children] == ["c", "d", "a", "b"]
 
 
 def test_deleting_last_member_deletes_group():
-    draft = draft_of("group g a\n")
+    draft = create_draft("group g a\n")
     assert delete(draft, ["a"])
     assert draft.cib.by_id("g") is None
     assert draft.cib.by_id("a") is None
 
 
 def test_delete_removes_constraints():
-    draft = draft_of("colocation k inf: a b\norder o Mandatory: a b c\nlocation l a 100: node1\ntag t a b\n")
+    draft = create_draft("colocation k inf: a b\norder o Mandatory: a b c\nlocation l a 100: node1\ntag t a b\n")
     assert delete(draft, ["a"])
-    assert said(draft) == [
+    assert list_messages(draft) == [
         "INFO: hanging colocation:k deleted",
         "INFO: constraint order:o updated",
         "INFO: hanging location:l deleted",
-    ] or sorted(said(draft)) == sorted(
+    ] or sorted(list_messages(draft)) == sorted(
         [
             "INFO: hanging colocation:k deleted",
             "INFO: constraint order:o updated",
             "INFO: hanging location:l deleted",
         ]
     )
-    assert 'first="b" then="c"' in element(draft, "o")  # The two remaining resources need no set.
+    assert 'first="b" then="c"' in format_element(draft, "o")  # The two remaining resources need no set.
 
 
 def test_running_resource_is_not_deleted():
-    draft = draft_of(is_running=lambda id_: id_ == "a")
+    draft = create_draft(is_running=lambda id_: id_ == "a")
     before = draft.cib
     assert not delete(draft, ["a"])
-    assert said(draft) == ["ERROR: resource a is running, can't delete it"]
+    assert list_messages(draft) == ["ERROR: resource a is running, can't delete it"]
     draft.messages.clear()
     assert not erase(draft)
-    assert said(draft) == [
+    assert list_messages(draft) == [
         "WARNING: resource a is running, can't delete it",
         "ERROR: CIB erase aborted (nothing was deleted)",
     ]
@@ -160,21 +162,21 @@ def test_running_resource_is_not_deleted():
 
 
 def test_erase_keeps_nodes():
-    draft = draft_of("group g a b\nproperty stonith-enabled=false\nlocation l g 100: node1\n")
+    draft = create_draft("group g a b\nproperty stonith-enabled=false\nlocation l g 100: node1\n")
     assert erase(draft)
-    assert shown(draft) == "node 1: node1\nnode 2: node2"
+    assert format_draft(draft) == "node 1: node1\nnode 2: node2"
 
 
 def test_rename_updates_constraints():
-    draft = draft_of("location l a 100: node1\n")
+    draft = create_draft("location l a 100: node1\n")
     assert rename(draft, "a", "aa")
-    assert said(draft) == ["INFO: modified location:l from a to aa"]
+    assert list_messages(draft) == ["INFO: modified location:l from a to aa"]
     assert not rename(draft, "b", "c")
-    assert said(draft)[1:] == ["ERROR: c: id is already in use"]
+    assert list_messages(draft)[1:] == ["ERROR: c: id is already in use"]
 
 
 def test_load_is_atomic():
-    draft = draft_of()
+    draft = create_draft()
     before = draft.cib
     assert not load(draft, "primitive e ocf:pacemaker:Dummy\nprimitive f\n")
     assert [(message.line, message.text) for message in draft.messages] == [
@@ -220,7 +222,7 @@ def test_edit_leaves_other_objects_unchanged(path):
     ],
 )
 def test_bad_practice_is_reported(statement, level, expected):
-    draft = draft_of()
+    draft = create_draft()
     assert apply_statement(draft, statement)
     messages = DiagnosticList()
     assert check_objects(draft, messages, list(draft.changed)) == level
@@ -228,7 +230,7 @@ def test_bad_practice_is_reported(statement, level, expected):
 
 
 def test_unique_parameters_must_differ():
-    draft = draft_of("primitive v1 IPaddr2 ip=10.0.0.1\n")
+    draft = create_draft("primitive v1 IPaddr2 ip=10.0.0.1\n")
     assert apply_statement(draft, "primitive v2 IPaddr2 ip=10.0.0.1")
     messages = DiagnosticList()
     assert check_objects(draft, messages, list(draft.changed)) == 2
@@ -238,7 +240,7 @@ def test_unique_parameters_must_differ():
 
 
 def test_hyphenated_parameter_is_normalized():
-    draft = draft_of()
+    draft = create_draft()
     assert apply_statement(draft, "primitive v IPaddr2 ip=10.0.0.1 cidr-netmask=24")
     match = draft.cib.by_id("v")
     assert match is not None
@@ -253,6 +255,6 @@ def test_edits_return_new_documents():
 
 
 def test_failed_load_replace_leaves_only_nodes() -> None:
-    draft = draft_of()
+    draft = create_draft()
     assert not load(draft, "prmitive e ocf:pacemaker:Dummy", "replace")
-    assert shown(draft) == "node 1: node1\nnode 2: node2"
+    assert format_draft(draft) == "node 1: node1\nnode 2: node2"

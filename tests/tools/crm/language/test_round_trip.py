@@ -15,7 +15,7 @@ from hasim.tools.crm.language.schema import CibSchema
 from tests.support import generate_seeds, list_recordings
 from tests.support.schema_cibs import generate_cib, list_schemas
 
-DRAWN = [(schema, seed) for schema in list_schemas() for seed in generate_seeds(2)]
+GENERATED = [(schema, seed) for schema in list_schemas() for seed in generate_seeds(2)]
 RECORDED = list_recordings("peer", "xml/*.xml")
 
 
@@ -25,25 +25,25 @@ def read(text: str) -> Cib:
     return cib.with_section(normalize_for_storage(cib.configuration))
 
 
-def text_of(cib: Cib) -> str:
+def format_cib(cib: Cib) -> str:
     return format_configuration(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
 
 
-def says_a_name_twice(configuration: Element) -> bool:
+def has_duplicate_names(configuration: Element) -> bool:
     """Return whether a set repeats a name; statements keep only the last value."""
     sets = [[pair.get("name") for pair in element.all("nvpair")] for element in configuration.walk()]
     return any(len(names) != len(set(names)) for names in sets)
 
 
-def holds_comments(configuration: Element) -> bool:
+def has_comments(configuration: Element) -> bool:
     """Return whether the configuration has comments, which gain a ``#`` prefix on reloading."""
     return any(element.tag == "#comment" for element in configuration.walk())
 
 
-def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
+def assert_round_trip(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
     draft = DraftCib(cib)
-    assert load(draft, text_of(cib)), [message.text for message in draft.messages]
-    if not says_a_name_twice(cib.configuration) and not holds_comments(cib.configuration):
+    assert load(draft, format_cib(cib)), [message.text for message in draft.messages]
+    if not has_duplicate_names(cib.configuration) and not has_comments(cib.configuration):
         assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration))
     for method in methods:
         draft = DraftCib(cib)
@@ -53,10 +53,10 @@ def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=8)
-@pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
-@pytest.mark.parametrize(("schema", "seed"), DRAWN)
+@pytest.mark.skipif(not GENERATED, reason="Pacemaker's schemas are not installed")
+@pytest.mark.parametrize(("schema", "seed"), GENERATED)
 def test_generated_configuration_round_trips(schema, seed):
-    check(read(generate_cib(schema, seed, plain=True)))
+    assert_round_trip(read(generate_cib(schema, seed, plain=True)))
 
 
 @pytest.mark.conformance
@@ -68,7 +68,7 @@ def test_recorded_configurations_round_trip(first):
 
     def problem(number: int, path: Path) -> str:
         try:
-            check(read(path.read_text(encoding="utf-8")), (METHODS[number % len(METHODS)],))
+            assert_round_trip(read(path.read_text(encoding="utf-8")), (METHODS[number % len(METHODS)],))
         except AssertionError as error:
             return f"{path.stem}: {error}"
         return ""

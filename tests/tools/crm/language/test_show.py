@@ -13,12 +13,12 @@ ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"
 """crmsh names a comment between objects by its memory address, which is unpredictable."""
 
 
-def schema_of(cib: Cib) -> CibSchema:
+def get_schema(cib: Cib) -> CibSchema:
     return CibSchema(cib.root.get("validate-with") or "")
 
 
-def text_of(cib: Cib, hidden: tuple[str, ...] = ()) -> str:
-    return format_configuration(cib.configuration, schema_of(cib), hidden)
+def format_cib(cib: Cib, hidden: tuple[str, ...] = ()) -> str:
+    return format_configuration(cib.configuration, get_schema(cib), hidden)
 
 
 def lines(text: str) -> list[str]:
@@ -40,7 +40,7 @@ def test_show_matches_recorded_crmsh_output():
     mismatches = []
     for name in CASES:
         expected = lines(require_shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
-        if lines(text_of(read(name), ("passw*",))) != expected:
+        if lines(format_cib(read(name), ("passw*",))) != expected:
             mismatches.append(name)
     assert mismatches == []
 
@@ -54,14 +54,14 @@ def test_shown_text_can_be_reloaded(first):
     changed, different = [], []
     for name in CASES[first::4]:
         cib = read(name)
-        text = text_of(cib)
+        text = format_cib(cib)
         same = DraftCib(cib)
         # Comments gain a "#" prefix on reloading.
         commented = any(element.tag == "#comment" for element in cib.configuration.walk())
         if not load(same, text) or not (commented or same.cib.configuration == cib.configuration):
             changed.append(name)
-        empty = DraftCib(Cib.empty(validate_with=schema_of(cib).name))
-        if not load(empty, text) or text_of(empty.cib) != text:
+        empty = DraftCib(Cib.empty(validate_with=get_schema(cib).name))
+        if not load(empty, text) or format_cib(empty.cib) != text:
             different.append(name)
     assert changed == []
     assert set(different) <= {
@@ -78,11 +78,11 @@ def test_show_matches_recorded_cluster():
         cib = Cib.parse((folder / "cib.xml").read_text(encoding="utf-8"))
         recorded = (folder / "crm_configure_show.txt").read_text(encoding="utf-8")
         expected = [line for line in recorded.splitlines() if not line.startswith("[")]
-        assert text_of(cib).splitlines() == expected
+        assert format_cib(cib).splitlines() == expected
 
 
 def test_values_matching_pattern_are_hidden():
     draft = DraftCib(Cib.empty())
     assert load(draft, "primitive p ocf:pacemaker:Dummy passwd=secret fake=x")
-    assert 'passwd="******"' in text_of(draft.cib, ("passw*",))
-    assert "secret" in text_of(draft.cib)
+    assert 'passwd="******"' in format_cib(draft.cib, ("passw*",))
+    assert "secret" in format_cib(draft.cib)
