@@ -25,7 +25,7 @@ from scripts import browser
 
 WARM_UP = 1
 ACTIONS = ("kill", "power-off", "standby")
-UNDO = ".hasim-act-undo"
+UNDO = ".hasim-action-undo"
 LARGE = """\
 from hasim import Session
 from hasim.lab import Board
@@ -150,7 +150,7 @@ def time_peer(page: Any, clicks: int) -> float:
 
 def click_action(page: Any, action: str) -> dict[str, float]:
     """Click Kill, Undo or an item in the menu of node1, skip the animation, and return the timings."""
-    button = f".hasim-act-{action}"
+    button = f".hasim-action-{action}"
     if action not in ("kill", "undo"):
         page.click("[data-hasim-selection='node:node1']")
         button = f"[data-hasim-menu-item='{action}']"
@@ -208,7 +208,7 @@ def measure_growth(page: Any, clicks: int) -> None:
     """Click repeatedly, and print the growth in memory, widgets, and DOM elements."""
     before = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
     for _ in range(clicks // (2 * CHUNK)):
-        page.evaluate(CYCLES, [[".hasim-act-kill", UNDO], CHUNK])
+        page.evaluate(CYCLES, [[".hasim-action-kill", UNDO], CHUNK])
     after = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
     names = ("kernel MiB", "widgets", "page heap MiB", "page elements")
     grown = ", ".join(f"{name} {a:.0f} -> {b:.0f}" for name, a, b in zip(names, before, after, strict=True))

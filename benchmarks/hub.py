@@ -188,7 +188,7 @@ async def _paced(course: LoadMeasurements, learner: SimulatedLearner, options: L
     """Click with seeded random pauses of between zero and twice the pace."""
     chance = random.Random(learner.name)
     for _ in range(options.clicks):
-        for way, mark in (("paced kill", "hasim-act-kill"), ("paced undo", "hasim-act-undo")):
+        for way, mark in (("paced kill", "hasim-action-kill"), ("paced undo", "hasim-action-undo")):
             await asyncio.sleep(chance.uniform(0, 2 * options.pace))
             await course.click(learner, way, mark)
 
@@ -196,8 +196,8 @@ async def _paced(course: LoadMeasurements, learner: SimulatedLearner, options: L
 async def _rush(course: LoadMeasurements, clicks: int) -> None:
     """Make all learners click simultaneously."""
     for _ in range(clicks):
-        await course.together("rush", lambda learner: course.click(learner, "rush kill", "hasim-act-kill"))
-        await course.together("rush", lambda learner: course.click(learner, "rush undo", "hasim-act-undo"))
+        await course.together("rush", lambda learner: course.click(learner, "rush kill", "hasim-action-kill"))
+        await course.together("rush", lambda learner: course.click(learner, "rush undo", "hasim-action-undo"))
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ def main() -> None:
                 page.goto(f"{site.address}/{LESSON}")
                 page.wait_for_selector("#hasim-loading progress")
                 film = time.monotonic() - began
-                page.wait_for_selector(".hs-diagram", timeout=240_000)
+                page.wait_for_selector(".hasim-diagram", timeout=240_000)
                 picture = time.monotonic() - began
                 busy = sum(sum(each.cpu_times()[:2]) for each in chromium())
             plain = sum(path.stat().st_size for path in site.sent) / 1e6

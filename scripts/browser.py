@@ -55,9 +55,9 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
   target.click();
   const tick = () => {
     const stage = find(), passed = performance.now() - start;
-    if (!stage?.querySelector('.hs-diagram')) blank++;
+    if (!stage?.querySelector('.hasim-diagram')) blank++;
     else if (ms === null && stage.dataset.hasimAnimation !== before) ms = passed;
-    if (skip && ms !== null && stage?.dataset.hasimPlaying === 'true') stage.querySelector('.hs-view').click();
+    if (skip && ms !== null && stage?.dataset.hasimPlaying === 'true') stage.querySelector('.hasim-viewport').click();
     if (ms !== null && stage?.dataset.hasimPlaying === 'false')
       return resolve({ms, blank, at: performance.timeOrigin + start});
     if (passed > 60000) return reject(new Error('the picture did not change'));

@@ -67,7 +67,7 @@
       if (step.textContent !== messages.steps[phase] + counter) step.textContent = messages.steps[phase] + counter;
       bar.value = Math.max(bar.value, isReady ? 90 : fetchedAt ? 40 + 50 * (1 - Math.exp(-secondsSinceFetch / 10)) : 40 * loadedBytes / totalBytes);
       const isIdle = performance.now() - busyAt > MAX_IDLE_SECONDS * 1000, isLate = performance.now() - startedAt > TIMEOUT_SECONDS * 1000;
-      if (document.querySelector(".hs-diagram") || isIdle || isLate) close();
+      if (document.querySelector(".hasim-diagram") || isIdle || isLate) close();
     }, 200);
     const close = () => { clearInterval(timer); overlay.remove(); };
     skip.onclick = close;

@@ -41,7 +41,7 @@ def save_screenshot(lang: str) -> None:
             for cell in ("start", "kill-1", "kill-2"):
                 browser.run_cell(page, cell)
             browser.run_cell(page, "kill-3").get_by_role("button", name="node2", exact=True).click()
-            page.wait_for_selector("[data-hasim-playing=false] .hs-node[data-node=node2] [data-key=httpd]")
+            page.wait_for_selector("[data-hasim-playing=false] .hasim-node[data-node=node2] [data-key=httpd]")
             page.wait_for_selector(browser.PLOT)
             page.wait_for_timeout(3000)  # Let the plot and the fonts load.
             page.screenshot(path=IMAGES / f"lesson-{lang}.png")

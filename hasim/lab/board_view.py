@@ -39,7 +39,7 @@ class BoardView:
         self.name = f"board-{uuid4().hex[:12]}"
         self.cell_id = get_cell_id()
         self.cluster_widget = ClusterWidget(board=self.name)
-        self.cluster_widget.add_class("hasim-live")
+        self.cluster_widget.add_class("hasim-diagram-pane")
         self.animator = ClusterAnimator(self.cluster_widget, controller.lang)
         self._note, self._log = widgets.HTML(), widgets.HTML()
         self._log.add_class("hasim-output")

@@ -16,7 +16,7 @@ from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 
-COMM_TARGET = "hasim.stage"
+COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
 PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
 """The MIME type of the output that stands in for a docked Board in its cell."""

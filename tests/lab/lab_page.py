@@ -24,7 +24,7 @@ TRUTH = "[(v.title, v.controller.session.world.time) for v in [__import__('hasim
 SHOWN = """() => {
   const stage = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
   if (!stage) return null;
-  const box = stage.querySelector(".hs-nodes").getBoundingClientRect();
+  const box = stage.querySelector(".hasim-nodes").getBoundingClientRect();
   const seen = box.top >= 0 && box.bottom <= innerHeight && box.right <= innerWidth && box.width > 100;
   return [stage.dataset.hasimStage, Number(stage.dataset.hasimTime), seen, stage.dataset.hasimPlaying];
 }"""
@@ -38,13 +38,14 @@ RESTART = """async () => {
 DIAGRAM_IN_VIEW = """() => {
   const board = [...document.querySelectorAll('.hasim-controls')].find((each) => each.offsetParent);
   const box = (name) => board.querySelector(name).getBoundingClientRect();
-  const frame = box('.hasim-live');
-  const parts = [...board.querySelectorAll('.hasim-live :is(.hs-caption, .hs-node, .hs-client, .hs-host)')];
+  const frame = box('.hasim-diagram-pane');
+  const parts = [...board.querySelectorAll(
+    '.hasim-diagram-pane :is(.hasim-caption, .hasim-node, .hasim-client, .hasim-device)')];
   const contains = (outer, inner) => inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1
     && inner.left >= outer.left - 1 && inner.right <= outer.right + 1;
   const viewport = {top: 0, left: 0, bottom: innerHeight, right: innerWidth};
   return parts.length > 1 && parts.every((part) => contains(frame, part.getBoundingClientRect()))
-    && [frame, box('.hasim-act-more'), box('.hasim-panels')].every((each) => contains(viewport, each))
+    && [frame, box('.hasim-action-more'), box('.hasim-panels')].every((each) => contains(viewport, each))
     && box('.hasim-panels').height >= 150;
 }"""
 """JavaScript that returns whether the toolbar, the diagram, and the tabs are visible without scrolling."""
@@ -107,7 +108,7 @@ class LabPage:
 
     def board(self) -> Any:
         """Wait until the Board's diagram is rendered."""
-        return self.page.wait_for_selector(".hs-diagram")
+        return self.page.wait_for_selector(".hasim-diagram")
 
     def shows(self, place: str, text: str) -> None:
         """Wait until the first element that matches the selector contains the text."""
@@ -120,7 +121,8 @@ class LabPage:
     def runs(self, resource: str, node: str, note: str = "") -> None:
         """Wait until the diagram is idle and shows the resource running on the node, with an optional note."""
         item = (
-            f".hs-node[data-node='{node}'] .hs-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
+            f".hasim-node[data-node='{node}'] "
+            f".hasim-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
         )
         self.page.locator(f".hasim-cluster-view[data-hasim-playing='false'] {item}", has_text=note).wait_for()
 
@@ -157,7 +159,7 @@ class LabPage:
     def choose(self, selection: str, item: str) -> None:
         """Choose an item from the menu of a selection in the diagram, or from the "overflow" menu."""
         in_diagram = f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{selection}']"
-        self.page.click(f"{'.hasim-act-more' if selection == 'overflow' else in_diagram}:visible")
+        self.page.click(f"{'.hasim-action-more' if selection == 'overflow' else in_diagram}:visible")
         self.page.click(f".hasim-menu [data-hasim-menu-item='{item}']")
 
     @contextmanager

@@ -101,8 +101,8 @@ def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path
     try:
         browser.wait_for_server(f"http://127.0.0.1:{port}/api/status", server, tmp_path / "server.log")
         page.goto(f"http://127.0.0.1:{port}/{path}?token=secret")
-        page.wait_for_selector("[data-hasim-stage] .hs-diagram", timeout=180_000)
-        assert "node1" in page.inner_text(".hs-client")
+        page.wait_for_selector("[data-hasim-stage] .hasim-diagram", timeout=180_000)
+        assert "node1" in page.inner_text(".hasim-client")
         page.wait_for_selector(browser.PLOT, timeout=180_000)
     finally:
         server.terminate()

@@ -10,8 +10,8 @@ from docs.generators.diagrams import MOMENTS, run_large_cluster, run_lesson, sho
 pytestmark = pytest.mark.browser
 
 MEASURE = """() => {
-  const view = document.querySelector(".hs-view").getBoundingClientRect();
-  const diagram = document.querySelector(".hs-diagram");
+  const view = document.querySelector(".hasim-viewport").getBoundingClientRect();
+  const diagram = document.querySelector(".hasim-diagram");
   const outside = [...diagram.querySelectorAll("div, span")].filter((element) => {
     const { width, top, bottom, left, right } = element.getBoundingClientRect();
     return width && Math.max(view.top - top, bottom - view.bottom, view.left - left, right - view.right) > 1;

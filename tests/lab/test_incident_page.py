@@ -31,7 +31,7 @@ def test_arrow_keys_step_through_transitions(lab_page: Any, tmp_path: Path) -> N
     page.emulate_media(reduced_motion="no-preference")
     page.goto(file.as_uri())
     page.wait_for_selector("details.current[open]")
-    assert "ここから記録が始まります" in page.inner_text(".hs-caption")
+    assert "ここから記録が始まります" in page.inner_text(".hasim-caption")
     for _ in range(20):
         page.keyboard.press("ArrowRight")
     page.wait_for_selector("[data-node='node2'] [data-key='httpd']")
@@ -41,7 +41,7 @@ def test_arrow_keys_step_through_transitions(lab_page: Any, tmp_path: Path) -> N
     lab_page.photograph("incident")
     page.click("#transitions summary >> nth=0")
     page.wait_for_selector("[data-node='node1'] [data-key='httpd']")
-    lab_page.click_and_observe(".hs-replay", "() => !!document.querySelector('[data-hasim-playing=true]')")
+    lab_page.click_and_observe(".hasim-replay", "() => !!document.querySelector('[data-hasim-playing=true]')")
 
 
 def test_hostile_names_are_escaped() -> None:

@@ -42,7 +42,7 @@ RUN_HALF = """async (end) => {
 SAVE = "() => window.jupyterapp.commands.execute('docmanager:save')"
 STATUS = "from hasim.lab import libraries; libraries.get_plot_status('en')"
 MINUTES = 60_000
-FAILED = "[data-node=node1] [data-key=httpd] .hs-note:has-text('1')"
+FAILED = "[data-node=node1] [data-key=httpd] .hasim-resource-note:has-text('1')"
 
 
 @pytest.fixture(scope="module")
@@ -108,7 +108,7 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
     with jupyterlite.serve_site(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-        page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)
+        page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)
         assert site.stub_requested.wait(60)
         assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(translate("libraries.loading", "en"))
         jupyterlite.run_cell(
@@ -133,14 +133,14 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     page.context.on("request", lambda request: requests.append(request.url))
     page.on("pageerror", lambda error: errors.append(str(error)))
     page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")
-    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)
+    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)
     page.wait_for_function(browser.READY)
     cells = page.evaluate(RUN_HALF, HALF)
     printed = {name: text for name, text, _ in cells}
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
-    page.wait_for_selector(".hs-diagram")
-    assert "クライアント" in page.inner_text(".hs-client")  # The language follows the folder name.
+    page.wait_for_selector(".hasim-diagram")
+    assert "クライアント" in page.inner_text(".hasim-client")  # The language follows the folder name.
     assert 1 <= page.locator(".hasim-controls").count()
     clicked(page)
     photograph(page)
@@ -169,8 +169,8 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
     page.wait_for_selector("#hasim-loading", state="detached", timeout=4 * MINUTES)
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")
-        browser.click(page, ".hasim-act-kill")
-    assert "served by node2" in page.inner_text(".hs-client")
+        browser.click(page, ".hasim-action-kill")
+    assert "served by node2" in page.inner_text(".hasim-client")
     page.locator(".hasim-tabs > .lm-TabBar:visible").get_by_text(translate("tab.terminal", "en")).click()
     check_command_and_edit(page, uses_jupyterlab_components=True)
     photograph(page)
@@ -181,9 +181,9 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
 def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSite, page: Any) -> None:
     """The kernel runs in the page, so a reload also terminates it."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)  # The lesson starts automatically.
+    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)  # The lesson starts automatically.
     page.wait_for_function(browser.READY)
-    browser.click(page, ".hasim-act-kill")
+    browser.click(page, ".hasim-action-kill")
     page.wait_for_selector(FAILED)
     for end in (RESTART, SAVE):
         page.evaluate(end)
@@ -209,11 +209,11 @@ def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any)
 def clicked(page: Any) -> None:
     """Check that the Kill and Undo buttons work, and that clicking a node opens its menu."""
     page.wait_for_selector("[data-hasim-playing='false']")
-    before = page.inner_text(".hs-diagram")
-    browser.click(page, ".hasim-act-kill")
-    assert before != page.inner_text(".hs-diagram")
-    page.click(".hasim-act-undo")
-    page.wait_for_function("text => document.querySelector('.hs-diagram').innerText === text", arg=before)
+    before = page.inner_text(".hasim-diagram")
+    browser.click(page, ".hasim-action-kill")
+    assert before != page.inner_text(".hasim-diagram")
+    page.click(".hasim-action-undo")
+    page.wait_for_function("text => document.querySelector('.hasim-diagram').innerText === text", arg=before)
     page.click("[data-hasim-selection='node:node1']")
     page.wait_for_selector(".hasim-menu [data-hasim-menu-item]")
     page.keyboard.press("Escape")
@@ -222,5 +222,5 @@ def clicked(page: Any) -> None:
 def photograph(page: Any) -> None:
     wanted = os.environ.get("HASIM_SCREENSHOTS")
     if wanted:
-        page.locator(".hs-diagram").first.scroll_into_view_if_needed()
+        page.locator(".hasim-diagram").first.scroll_into_view_if_needed()
         page.screenshot(path=Path(wanted) / "lite-ja.png")

@@ -40,5 +40,5 @@ def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
 def test_site_displays_plot(page: Any, lang: str) -> None:
     with jupyterlite.serve_site(Path(SITE), isolated=False) as site:
         page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
-        page.wait_for_selector(".hs-diagram", timeout=240_000)
+        page.wait_for_selector(".hasim-diagram", timeout=240_000)
         check_notebook_api(page, lang)

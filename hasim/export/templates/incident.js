@@ -4,8 +4,8 @@ const viewData = JSON.parse(document.getElementById("view-data").textContent);
 const container = document.getElementById("cluster-view");
 const model = { get: (name) => ({ view_data: viewData, board: "incident", scores: {} })[name], on() {}, off() {}, send() {} };
 render({ model, el: container });
-container.querySelector(".hs-view").after(document.getElementById("plot"));
-container.querySelector(".hs-view").after(container.querySelector(".hs-replay")); // the transitions replace the list of events
+container.querySelector(".hasim-viewport").after(document.getElementById("plot"));
+container.querySelector(".hasim-viewport").after(container.querySelector(".hasim-replay")); // the transitions replace the list of events
 
 const frameButtons = [...container.querySelectorAll("[data-frame]")];
 const transitions = [...document.querySelectorAll("[data-first-frame]")];

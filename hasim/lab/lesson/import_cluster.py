@@ -20,7 +20,7 @@ class ClusterImportPanel:
         self.board: Board | None = None
         self.box = ConfigUpload(lang, self._open)
         self.widget = widgets.VBox([self.box.widget])
-        self.widget.add_class("hasim-bring")
+        self.widget.add_class("hasim-import-cluster")
 
     def _open(self, imported: ImportedConfig) -> None:
         session = imported.create_session(self.lang)

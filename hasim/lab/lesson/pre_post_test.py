@@ -67,7 +67,7 @@ class PrePostTestPanel:
         self._page = widgets.HTML()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
-        self.widget.add_class("hasim-short-test")
+        self.widget.add_class("hasim-pre-post-test")
         self._ask()
 
     def _ask(self) -> None:

@@ -35,7 +35,7 @@ PLAIN_ROLES = ("Started",)
 def render_dry_run(dry_run: DryRun, lang: str) -> str:
     """Render the complete report."""
     parts = [_render_accepted(dry_run, lang)] if dry_run.accepted else [_render_rejected(dry_run, lang)]
-    return f'<div class="hasim-trial" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+    return f'<div class="hasim-dry-run" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
 def _render_rejected(dry_run: DryRun, lang: str) -> str:

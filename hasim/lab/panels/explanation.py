@@ -144,7 +144,7 @@ def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins:
         owners[depth + 1] = cause.resource or owners[depth]
     body = "".join(rows) or "".join(f'<div style="{LINE}">{escape(line.strip())}</div>' for line in rest)
     edge = BREAKDOWN_STYLE.format(edge=CHOSEN if chosen else OTHER)
-    return f'<div class="hasim-bill" style="{edge}"><b>{escape(head)}</b>{mark}{body}</div>'
+    return f'<div class="hasim-score-breakdown" style="{edge}"><b>{escape(head)}</b>{mark}{body}</div>'
 
 
 def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementIndex, lang: str) -> str:
@@ -167,7 +167,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
         for text, here in origins.get_context(statement)
     )
     context = f'<pre style="{LINE};white-space:pre-wrap;margin:2px 0 4px 1em">{rows}</pre>'
-    return f'<details class="hasim-origin" style="{ORIGIN}"><summary>{said}</summary>{context}</details>'
+    return f'<details class="hasim-config-source" style="{ORIGIN}"><summary>{said}</summary>{context}</details>'
 
 
 def _highlight(statement: str, word: str) -> str:

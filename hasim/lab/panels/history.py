@@ -79,7 +79,7 @@ class HistoryPanel:
             0, 0, 0, description=translate("panel.travel.moment", self._lang), continuous_update=False,
             layout=widgets.Layout(width="auto", flex="1 1 12em"), style={"description_width": "initial"},
         )  # fmt: skip
-        self._slider.add_class("hasim-moment")
+        self._slider.add_class("hasim-history-slider")
         self._slider.observe(self._on_slider_change, "value")
         self._play = self._button("play", self._controller.toggle_replay, "play")
         self._unfold = self._button("unfold", self._controller.split_last_wait, "search-plus")
@@ -92,7 +92,7 @@ class HistoryPanel:
             *((translate(f"moment.{kind}", lang), kind) for kind in NOTABLE_KINDS),
         ]
         self._kind = widgets.Dropdown(options=kinds, layout=_width("16em"))
-        self._kind.add_class("hasim-interest")
+        self._kind.add_class("hasim-history-filter")
         earlier = self._button("earlier", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
         later = self._button("later", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
         return widgets.HBox([create_label(translate("panel.travel.jump", lang)), self._kind, earlier, later])

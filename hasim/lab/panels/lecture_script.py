@@ -20,7 +20,7 @@ class LectureScriptPanel:
             accept=".jsonl,.json,.txt", multiple=False, description=translate("teach.load", lang),
             layout=widgets.Layout(width="auto", margin="2px"),
         )  # fmt: skip
-        self._upload.add_class("hasim-script-file")
+        self._upload.add_class("hasim-lecture-file")
         self._upload.observe(self._on_upload, "value")
         self._error = widgets.HTML()
         self._list = widgets.HTML()

@@ -109,4 +109,4 @@ def _render_line(new: bool, line: str, lang: str) -> str:
     mark = (
         f'<span title="{escape(translate("panel.logs.new", lang))}" style="display:inline-block;width:1.5ch">▸</span>'
     )
-    return f'<div class="hasim-new" style="{NEW}">{mark}{escape(line)}</div>'
+    return f'<div class="hasim-logs-new" style="{NEW}">{mark}{escape(line)}</div>'

@@ -51,7 +51,7 @@ class SaveOpenPanel:
         opens = create_button(translate("keep.open", lang), self._open_pasted, icon="folder-open-o")
         named = {"link": as_link, "link-text": self._link, "report": as_report, "paste": self._paste, "open": opens}
         for key, made in {**named, "upload": self._upload}.items():
-            made.add_class(f"hasim-keep-{key}")
+            made.add_class(f"hasim-save-{key}")
         out = widgets.HBox([self._file, as_link, as_report, self._report])
         into = widgets.HBox([self._upload, opens])
         self._where = widgets.HTML()

@@ -9,7 +9,7 @@ const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab]";
 
 /** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
 function labelFields(root) {
-  root.querySelector(".hasim-act-more")?.setAttribute("aria-haspopup", "menu");
+  root.querySelector(".hasim-action-more")?.setAttribute("aria-haspopup", "menu");
   for (const page of root.querySelectorAll(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)")) page.tabIndex = 0; // it may scroll
   for (const field of root.querySelectorAll("select, textarea, input:not([type=hidden]), [role=slider]")) {
     const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
@@ -60,7 +60,7 @@ function initialize({ model }) {
 
   const findView = () => [...document.querySelectorAll(viewSelector)].find((view) => view.offsetParent !== null);
   const findElement = (selection) => selection === OVERFLOW
-    ? findView()?.closest(".hasim-controls").querySelector(".hasim-act-more")
+    ? findView()?.closest(".hasim-controls").querySelector(".hasim-action-more")
     : findView()?.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
   const getTarget = (event) => (event.target instanceof Element ? event.target : null);
   const consume = (event) => { event.preventDefault(); event.stopImmediatePropagation(); };
@@ -149,7 +149,7 @@ function initialize({ model }) {
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
     if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
-    if (target.closest(".hs-events[open]") || (event.key === " " && target.closest(".hs-events"))) return; // see caption.js
+    if (target.closest(".hasim-caption-events[open]") || (event.key === " " && target.closest(".hasim-caption-events"))) return; // see caption.js
     if (event.key === "Escape" && target.closest(".hasim-dialog")) leaveDialog();
     consume(event);
     model.send({ key: event.key });
@@ -159,7 +159,7 @@ function initialize({ model }) {
     const target = getTarget(event);
     const wasOpen = menu?.selection;
     if (menu && !menu.box.contains(target)) closeMenu(false);
-    if (target?.closest(`.hasim-${board} .hasim-act-more`) && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
+    if (target?.closest(`.hasim-${board} .hasim-action-more`) && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
     if (target?.closest(`.hasim-${board} .hasim-dialog-close`)) leaveDialog();
     const clicked = target?.closest(CLICKABLE);
     if (clicked?.closest(viewSelector))

@@ -97,7 +97,7 @@ class ConfigUpload:
         )
         self._upload.observe(self._on_upload, "value")
         go = create_button(translate("own.go", lang), self._on_paste, style="primary", icon="sign-in")
-        for key, control in (("text", self._text), ("upload", self._upload), ("go", go)):
+        for key, control in (("text", self._text), ("upload", self._upload), ("submit", go)):
             control.add_class(f"hasim-import-{key}")
         intro = widgets.HTML(f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("own.intro", lang))}</div>')
         self._told = widgets.HTML()
@@ -113,7 +113,7 @@ class ConfigUpload:
         events = [(translate(f"own.ask.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
         go = create_button(translate("own.ask.go", lang), self._forecast, style="primary", icon="question")
-        for key, control in (("node", self._node), ("event", self._event), ("ask", go)):
+        for key, control in (("node", self._node), ("event", self._event), ("predict", go)):
             control.add_class(f"hasim-import-{key}")
         labels = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
         return widgets.HBox(

@@ -34,7 +34,7 @@ class RemedyPicker:
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._do = create_button(translate("ways.do", lang), self.apply, icon="check")
         self._try = create_button(translate("ways.try", lang), self.apply_on_branch, icon="code-fork")
-        for control, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "do"), (self._try, "try")):
+        for control, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "apply"), (self._try, "try")):
             control.add_class(f"hasim-remedies-{kind}")
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")

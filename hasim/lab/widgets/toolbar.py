@@ -44,7 +44,7 @@ class Toolbar(ObservingView):
             "resource": self._resource, "kill": self._kill, "cleanup": self._cleanup, "move": self._move,
             "target": self._node, "undo": self._undo, "play": self._play, "more": more,
         }  # fmt: skip
-        self.widget = widgets.HBox([control.add_class(f"hasim-act-{key}") for key, control in controls.items()])
+        self.widget = widgets.HBox([control.add_class(f"hasim-action-{key}") for key, control in controls.items()])
         self.widget.add_class("hasim-toolbar")
         self._observe(controller, "selected", self.refresh)
         self._observe(controller, "clock_running", self._update_play_button)
@@ -140,7 +140,7 @@ class AutosaveBar(ObservingView):
         resume = create_button(translate("keep.resume", lang), self._resume, style="primary", icon="play")
         afresh = create_button(translate("keep.afresh", lang), self._decline, icon="file-o")
         resume.add_class("hasim-resume")
-        afresh.add_class("hasim-afresh")
+        afresh.add_class("hasim-start-over")
         self._buttons = widgets.HBox([resume, afresh])
         self.widget = widgets.VBox([self._text, self._buttons])
         self.widget.add_class("hasim-autosave")
@@ -200,12 +200,12 @@ class LectureBar(ObservingView):
             "both": self._both, "text": self._text,
         }  # fmt: skip
         for key, button in parts.items():
-            button.add_class(f"hasim-script-{key}")
+            button.add_class(f"hasim-lecture-{key}")
         self._position = widgets.HTML()
-        self._position.add_class("hasim-script-where")
+        self._position.add_class("hasim-lecture-position")
         navigation = [self._back, self._next, self._reveal, self._resume, self._position]
         self.widget = widgets.HBox([*navigation, self._both, self._text])
-        self.widget.add_class("hasim-script")
+        self.widget.add_class("hasim-lecture")
 
     def _leave_large_mode(self) -> None:
         self._controller.large = False

@@ -6,11 +6,11 @@ const createButton = (className, text, onclick) => Object.assign(createElement("
 /** Create the caption. `onSelect` receives the index of the frame whose events were clicked. */
 // biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
 function createCaption({ onSelect, onReplay, onDownload }) {
-  const element = createElement("div", "hs-caption"), headline = createElement("div", "hs-headline");
-  const clock = createElement("time", "hs-clock"), disclosure = createElement("details", "hs-events");
-  const toggle = createElement("summary", ""), overlay = createElement("div", "hs-playback"), list = createElement("ol", "");
-  const replay = createButton("hs-replay", "", () => { close(); onReplay(); });
-  const download = createButton("hs-download", "", onDownload);
+  const element = createElement("div", "hasim-caption"), headline = createElement("div", "hasim-headline");
+  const clock = createElement("time", "hasim-clock"), disclosure = createElement("details", "hasim-caption-events");
+  const toggle = createElement("summary", ""), overlay = createElement("div", "hasim-event-list"), list = createElement("ol", "");
+  const replay = createButton("hasim-replay", "", () => { close(); onReplay(); });
+  const download = createButton("hasim-download", "", onDownload);
   overlay.append(list, replay, download);
   disclosure.append(toggle, overlay);
   element.append(headline, clock, disclosure);
@@ -81,7 +81,7 @@ function createCaption({ onSelect, onReplay, onDownload }) {
     show(data, index, { isResult, lastPlayed, hint }) {
       const frame = data.frames[index], text = (isResult && data.summary) || frame.text || data.summary || hint;
       clock.textContent = frame.clock;
-      headline.replaceChildren(data.question ? createElement("strong", "hs-question", data.question) : text);
+      headline.replaceChildren(data.question ? createElement("strong", "hasim-question", data.question) : text);
       if (isResult && data.translation) headline.append(createElement("p", "", data.translation));
       [current, played] = [index, lastPlayed];
       markItems();

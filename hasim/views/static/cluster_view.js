@@ -7,7 +7,7 @@ function render({ model, el }) {
   root.dataset.hasimBoard = model.get("board");
   root.tabIndex = 0;
   root.setAttribute("role", "region");
-  const [view, announcement] = ["hs-view", "hs-announcement"].map((name) => createElement("div", name));
+  const [view, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
   const narration = createCaption({
     onSelect: (index) => { stop(); drawFrame(index, measureStart(), index === data.frames.length - 1); },
     onReplay: () => play(),
@@ -50,7 +50,7 @@ function render({ model, el }) {
   function drawDiagram(previousBoxes) {
     isDrawDeferred = isPressed && data.skip_animation;
     if (isDrawDeferred) return;
-    if (data.placeholder) view.replaceChildren(createElement("div", "hs-placeholder", data.placeholder));
+    if (data.placeholder) view.replaceChildren(createElement("div", "hasim-diagram-placeholder", data.placeholder));
     else diagram.show(createScene(current, isResultShown), previousBoxes);
   }
 

@@ -55,7 +55,7 @@ function createSvgElement(tag, attributes, parent) {
 }
 
 function createIcon(kind) {
-  const icon = createSvgElement("svg", { viewBox: "0 0 24 24", class: "hs-icon", "aria-hidden": "true" });
+  const icon = createSvgElement("svg", { viewBox: "0 0 24 24", class: "hasim-icon", "aria-hidden": "true" });
   createSvgElement("path", { d: ICONS[kind] || ICONS.service }, icon);
   return icon;
 }
@@ -71,7 +71,7 @@ function makeSelectable(element, selection, ...labels) {
 
 function createCountdown(countdown) {
   if (!countdown) return null;
-  const element = createElement("span", "hs-countdown", countdown.text);
+  const element = createElement("span", "hasim-countdown", countdown.text);
   element.style.setProperty("--fraction", countdown.fraction);
   return element;
 }
@@ -82,20 +82,20 @@ function createResource({ id, key, kind, role, note, clone, selection, css_class
   const origin = scene.moved[key], isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = scene.frame.monitors[selection] || (scene.hasScores && scene.scores.monitors?.[selection]);
   const flags = { clone, promoted: isPromoted, moved: origin, selected: scene.scores.members?.includes(id) };
-  const element = createBox(["hs-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
-    createIcon(kind), createText("hs-id", id), createText("hs-tag", clone && `${scene.labels.clone} ${role && clone}`), createText("hs-role", role),
-    createText("hs-origin", origin && `← ${origin}`), createElement("span", "hs-note", note), createCountdown(monitor));
+  const element = createBox(["hasim-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
+    createIcon(kind), createText("hasim-resource-id", id), createText("hasim-tag", clone && `${scene.labels.clone} ${role && clone}`), createText("hasim-resource-role", role),
+    createText("hasim-previous-node", origin && `← ${origin}`), createElement("span", "hasim-resource-note", note), createCountdown(monitor));
   element.dataset.key = key;
   element.title = [id, origin && `← ${origin}`, note].filter(Boolean).join(" ");
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
 
 function createResources(resources, scene) {
-  const container = createBox("hs-resources"), groups = new Map();
+  const container = createBox("hasim-resources"), groups = new Map();
   for (const resource of resources) {
     if (resource.group && !groups.has(resource.group)) {
-      const label = createBox("hs-group-name", createText("hs-tag", `${scene.labels.group} `), resource.group);
-      groups.set(resource.group, container.appendChild(createBox("hs-group", label)));
+      const label = createBox("hasim-group-name", createText("hasim-tag", `${scene.labels.group} `), resource.group);
+      groups.set(resource.group, container.appendChild(createBox("hasim-group", label)));
     }
     (groups.get(resource.group) || container).append(createResource(resource, scene));
   }
@@ -104,25 +104,25 @@ function createResources(resources, scene) {
 
 /** Create the row of a resource that has failed on a node or is banned from it. */
 const createRestriction = ({ id, note, allowed, selection }) => makeSelectable(
-  createBox(`hs-restriction ${allowed ? "allowed" : ""}`, createText("", allowed ? id : `⊘ ${id}`), createText("hs-note", note)),
+  createBox(`hasim-restriction ${allowed ? "allowed" : ""}`, createText("", allowed ? id : `⊘ ${id}`), createText("hasim-resource-note", note)),
   selection, `${id}: ${note}`);
 
 const createFact = ({ icon, tone, text, countdown }) =>
-  createBox(`hs-fact ${icon} ${tone}`, createIcon(icon), createBox("", createText("hs-fact-text", `${text} `), createCountdown(countdown)));
+  createBox(`hasim-fact ${icon} ${tone}`, createIcon(icon), createBox("", createText("hasim-fact-text", `${text} `), createCountdown(countdown)));
 
 function createScore({ total, negative, chosen, terms }, scene) {
-  const rows = terms.map(([value, text]) => createBox("hs-term", createElement("b", "", value), createText("", text)));
-  const heading = createBox("hs-total", createText("", scene.scores.title), createElement("b", "", chosen ? `✓ ${total}` : total));
+  const rows = terms.map(([value, text]) => createBox("hasim-score-term", createElement("b", "", value), createText("", text)));
+  const heading = createBox("hasim-score-total", createText("", scene.scores.title), createElement("b", "", chosen ? `✓ ${total}` : total));
   // Outdated scores keep their space, so that the cards do not change during an animation.
-  return createBox(`hs-score ${negative ? "negative" : ""} ${chosen ? "chosen" : ""} ${scene.hasScores ? "" : "outdated"}`, heading, ...rows);
+  return createBox(`hasim-score ${negative ? "negative" : ""} ${chosen ? "chosen" : ""} ${scene.hasScores ? "" : "outdated"}`, heading, ...rows);
 }
 
 function createVotes(votes) {
   if (!votes) return null;
   const kinds = votes.own + votes.device + votes.missing > MAX_VOTE_MARKS ? [] : ["own", "device", "missing"];
   const marks = kinds.flatMap((kind) => Array.from({ length: votes[kind] }, () => createElement("i", kind)));
-  return createBox(`hs-votes ${votes.quorate ? "quorate" : "inquorate"}`, marks.length && createBox("hs-marks", ...marks),
-    createElement("b", "", votes.verdict), createText("", votes.text), votes.note && addTooltip(createText("hs-votes-note", votes.note), votes.help));
+  return createBox(`hasim-votes ${votes.quorate ? "quorate" : "inquorate"}`, marks.length && createBox("hasim-vote-marks", ...marks),
+    createElement("b", "", votes.verdict), createText("", votes.text), votes.note && addTooltip(createText("hasim-votes-note", votes.note), votes.help));
 }
 
 const listTopLevelNodes = (frame) => frame.nodes.filter((node) => !node.host);
@@ -133,18 +133,18 @@ const findPartition = (frame, name) => frame.partitions?.findIndex(({ nodes }) =
 
 function createPartitionLabel(frame, index) {
   if (index < 0 || frame.partitions.length < 2) return null;
-  return createElement("b", `hs-partition-label s${index % 4}`, String.fromCharCode(65 + index));
+  return createElement("b", `hasim-partition-label s${index % 4}`, String.fromCharCode(65 + index));
 }
 
 function createNode(node, scene) {
   const { frame } = scene, isGrid = hasManyNodes(frame), index = findPartition(frame, node.name);
   const partition = !isGrid && frame.partitions?.[index], score = scene.scores.nodes?.[node.name];
   const state = isGrid && ["online", "fencing"].includes(node.state) ? node.short_label : node.label;
-  const header = createBox("hs-node-header", (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
-    createElement("b", "hs-name", node.name), node.dc && addTooltip(createElement("abbr", "hs-dc", "DC"), scene.labels.dc), createText("hs-state", state));
-  const footer = createBox("hs-footer", ...(frame.facts[node.name] || []).map(createFact), createCountdown(partition?.countdown),
+  const header = createBox("hasim-node-header", (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
+    createElement("b", "hasim-node-name", node.name), node.dc && addTooltip(createElement("abbr", "hasim-dc", "DC"), scene.labels.dc), createText("hasim-node-state", state));
+  const footer = createBox("hasim-node-footer", ...(frame.facts[node.name] || []).map(createFact), createCountdown(partition?.countdown),
     createVotes(partition?.votes), score && createScore(score, scene));
-  const card = createBox(`hs-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
+  const card = createBox(`hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`), createResources(node.resources, scene),
     ...node.restrictions.map(createRestriction),
     ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, scene)), footer);
@@ -160,36 +160,36 @@ function createPairLinks({ frame, labels }, a, b) {
   const states = frame.links.map((cuts) => isCut(cuts, a, b)), isSevered = states.every(Boolean);
   const names = states.map((cut, number) => [states.length > 1 && labels.link.replace("#", number),
     cut ? labels.cut : states.includes(true) && labels.up].filter(Boolean).join(": "));
-  const lines = states.map((cut, number) => createBox(`hs-line ${cut ? "cut" : states.includes(true) ? "spare" : ""}`,
-    createBox("hs-cable", cut && createIcon("cut")), createText("hs-line-name", names[number])));
-  const box = createBox(`hs-link ${isSevered ? "cut" : ""} ${states.length > 1 ? "redundant" : ""}`, ...lines);
+  const lines = states.map((cut, number) => createBox(`hasim-link-line ${cut ? "cut" : states.includes(true) ? "spare" : ""}`,
+    createBox("hasim-cable", cut && createIcon("cut")), createText("hasim-link-name", names[number])));
+  const box = createBox(`hasim-link ${isSevered ? "cut" : ""} ${states.length > 1 ? "redundant" : ""}`, ...lines);
   return makeSelectable(box, `link:${a}|${b}`, `${a} – ${b}`, ...names);
 }
 
 function createShortLink({ frame, labels }, a, b) {
   const cut = frame.links.every((cuts) => isCut(cuts, a, b));
-  const box = createBox(`hs-link ${cut ? "cut" : ""}`, createBox(`hs-line ${cut ? "cut" : ""}`, createBox("hs-cable", cut && createIcon("cut"))));
+  const box = createBox(`hasim-link ${cut ? "cut" : ""}`, createBox(`hasim-link-line ${cut ? "cut" : ""}`, createBox("hasim-cable", cut && createIcon("cut"))));
   return makeSelectable(box, `link:${a}|${b}`, `${a} – ${b}`, cut && labels.cut);
 }
 
 /** Create the connectivity overview: one box per partition with its votes, and the cut links in between. */
 function createNetwork(scene) {
-  const { frame, labels } = scene, network = createBox("hs-network");
+  const { frame, labels } = scene, network = createBox("hasim-network");
   network.setAttribute("role", "group");
   network.setAttribute("aria-label", labels.network);
   frame.partitions.forEach(({ nodes, votes, countdown }, index) => {
     if (index) network.append(createShortLink(scene, frame.partitions[index - 1].nodes.at(-1), nodes[0]));
     const members = nodes.flatMap((name, position) => [position && createShortLink(scene, nodes[position - 1], name), createText("", name)]);
-    network.append(createBox(`hs-partition ${frame.partitions.length > 1 ? `s${index % 4}` : ""}`,
-      createBox("hs-members", createPartitionLabel(frame, index), ...members), createVotes(votes), createCountdown(countdown)));
+    network.append(createBox(`hasim-partition ${frame.partitions.length > 1 ? `s${index % 4}` : ""}`,
+      createBox("hasim-partition-members", createPartitionLabel(frame, index), ...members), createVotes(votes), createCountdown(countdown)));
   });
-  for (const { text, selection } of frame.broken_links) network.append(makeSelectable(createText("hs-broken-link", text), selection, text));
+  for (const { text, selection } of frame.broken_links) network.append(makeSelectable(createText("hasim-broken-link", text), selection, text));
   return network;
 }
 
 function createNodes(scene) {
   const { frame } = scene, isGrid = hasManyNodes(frame), nodes = listTopLevelNodes(frame);
-  const container = createBox(`hs-nodes ${isGrid ? "many" : ""} ${nodes.length > 5 ? "crowded" : ""}`);
+  const container = createBox(`hasim-nodes ${isGrid ? "many" : ""} ${nodes.length > 5 ? "crowded" : ""}`);
   nodes.forEach((node, index) => {
     if (index && !isGrid) container.append(createPairLinks(scene, nodes[index - 1].name, node.name));
     container.append(createNode(node, scene));
@@ -198,8 +198,8 @@ function createNodes(scene) {
 }
 
 function createDevice({ name, icon, title, note, tone, selection }) {
-  const text = createBox("", createBox("", createText("hs-host-title", `${title} `), name), createText("hs-host-note", note));
-  const element = createBox(`hs-host ${icon} ${tone}`, createIcon(icon), text);
+  const text = createBox("", createBox("", createText("hasim-device-title", `${title} `), name), createText("hasim-device-note", note));
+  const element = createBox(`hasim-device ${icon} ${tone}`, createIcon(icon), text);
   element.dataset.host = name;
   return selection ? makeSelectable(element, selection, `${title} ${name}`, note) : element;
 }
@@ -207,40 +207,40 @@ function createDevice({ name, icon, title, note, tone, selection }) {
 function createInactive({ frame, labels, scores }) {
   const drawnIds = new Set(frame.nodes.flatMap((node) => node.resources.map(({ id }) => id)));
   const items = frame.inactive.filter(({ id }) => !drawnIds.has(id)).map(({ id, selection }) => {
-    const element = createText(`hs-inactive-resource ${scores.members?.includes(id) ? "selected" : ""}`, id);
+    const element = createText(`hasim-inactive-resource ${scores.members?.includes(id) ? "selected" : ""}`, id);
     element.title = id;
     return makeSelectable(element, selection, id);
   });
-  return items.length && createBox("hs-inactive", createText("", labels.inactive), ...items);
+  return items.length && createBox("hasim-inactive", createText("", labels.inactive), ...items);
 }
 
 /** Create the legend of the scores, which lists the constraints of their resource. */
 function createLegend({ scores, labels, hideScores }) {
   if (!scores.title) return null;
-  const close = Object.assign(createElement("button", "hs-close", "×"), { type: "button", title: labels.hide_scores, onclick: hideScores });
+  const close = Object.assign(createElement("button", "hasim-legend-close", "×"), { type: "button", title: labels.hide_scores, onclick: hideScores });
   close.setAttribute("aria-label", labels.hide_scores);
-  return createBox("hs-legend", createBox("", createElement("b", "", `${scores.title}: `), labels.score_rule),
-    ...scores.constraints.map(({ icon, text }) => createBox("hs-constraint", createIcon(icon), text)),
+  return createBox("hasim-legend", createBox("", createElement("b", "", `${scores.title}: `), labels.score_rule),
+    ...scores.constraints.map(({ icon, text }) => createBox("hasim-constraint", createIcon(icon), text)),
     createText("", scores.omitted && `+${scores.omitted}`), close);
 }
 
 function createDiagram(scene) {
   const { frame, labels } = scene;
-  const client = frame.client && createBox(`hs-client ${frame.client.served ? "served" : "refused"}`,
+  const client = frame.client && createBox(`hasim-client ${frame.client.served ? "served" : "refused"}`,
     createIcon("client"), createElement("b", "", labels.client), createText("", frame.client.label));
-  const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hs-host missing", createIcon("fence"), frame.warning)].filter(Boolean);
+  const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hasim-device missing", createIcon("fence"), frame.warning)].filter(Boolean);
   const hasArc = frame.fencing.some(({ via }) => !via || hasManyNodes(frame));
-  const hosts = devices.length && createBox(`hs-hosts ${devices.length > 4 ? "crowded" : ""}`, ...devices);
-  const below = hasManyNodes(frame) && frame.partitions ? createBox("hs-below", createNetwork(scene), hosts) : hosts;
-  return createBox(`hs-diagram ${hasArc ? "with-arc" : ""}`, client, createNodes(scene), below, createInactive(scene), createLegend(scene));
+  const hosts = devices.length && createBox(`hasim-devices ${devices.length > 4 ? "crowded" : ""}`, ...devices);
+  const below = hasManyNodes(frame) && frame.partitions ? createBox("hasim-diagram-footer", createNetwork(scene), hosts) : hosts;
+  return createBox(`hasim-diagram ${hasArc ? "with-arc" : ""}`, client, createNodes(scene), below, createInactive(scene), createLegend(scene));
 }
 
 /** Connect the client, the nodes and the devices. The diagram must already be laid out. */
 function drawWires(diagram, frame) {
-  for (const layer of diagram.querySelectorAll(".hs-wires")) layer.remove();
+  for (const layer of diagram.querySelectorAll(".hasim-wires")) layer.remove();
   const bounds = diagram.getBoundingClientRect(), em = parseFloat(getComputedStyle(diagram).fontSize);
   if (!bounds.width) return;
-  const layer = createSvgElement("svg", { class: "hs-wires", "aria-hidden": "true" });
+  const layer = createSvgElement("svg", { class: "hasim-wires", "aria-hidden": "true" });
   const locate = (selector) => {
     const box = diagram.querySelector(selector)?.getBoundingClientRect();
     if (!box) return null;
@@ -248,14 +248,14 @@ function drawWires(diagram, frame) {
     return { left, top, right: left + box.width, bottom: top + box.height, x: left + box.width / 2, width: box.width };
   };
   const cards = new Map(frame.nodes.map(({ name }) => [name, locate(`[data-node="${CSS.escape(name)}"]`)]));
-  const addPath = (d, className) => createSvgElement("path", { d, class: `hs-wire ${className}` }, layer);
+  const addPath = (d, className) => createSvgElement("path", { d, class: `hasim-wire ${className}` }, layer);
   const addCurve = (from, to, className) => {
     const middle = (from[1] + to[1]) / 2;
     addPath(`M${from}C${from[0]} ${middle} ${to[0]} ${middle} ${to}`, className);
   };
   const addArrowhead = ([x, y], direction) => addPath(`M${x} ${y}l${-0.45 * em} ${-0.7 * em * direction}h${0.9 * em}z`, "arrowhead");
-  const client = locate(".hs-client"), grid = locate(".hs-nodes"), isGrid = hasManyNodes(frame);
-  const gap = parseFloat(getComputedStyle(diagram.querySelector(".hs-nodes")).columnGap) / 2;
+  const client = locate(".hasim-client"), grid = locate(".hasim-nodes"), isGrid = hasManyNodes(frame);
+  const gap = parseFloat(getComputedStyle(diagram.querySelector(".hasim-nodes")).columnGap) / 2;
   const nodes = listTopLevelNodes(frame), isOneRow = nodes.every(({ name }) => cards.get(name).top < grid.top + 1);
 
   for (const name of frame.client?.servers || []) {
@@ -300,7 +300,7 @@ function drawWires(diagram, frame) {
 
 /** Apply a density and a font size, and return whether the diagram then fits into the view. */
 function applyScale(view, diagram, { density, size }) {
-  const count = diagram.querySelectorAll(".many > .hs-node").length, width = view.clientWidth;
+  const count = diagram.querySelectorAll(".many > .hasim-node").length, width = view.clientWidth;
   const rows = count <= 5 && width >= count * MIN_CARD_WIDTH ? 1 : Math.round(Math.sqrt(count * CARD_ASPECT * view.clientHeight / width)) || 1;
   const style = { "font-size": `${size}px`, "--columns": `${Math.ceil(count / rows) || 1}`, "--height": `${view.clientHeight}px`, transform: "" };
   // Setting a value restyles the whole diagram, even if it is the same.
@@ -370,7 +370,7 @@ function connectDiagram(view) {
   function show(scene, previousBoxes) {
     const { time, clock, text, duration, events, ...picture } = scene.frame;
     const key = JSON.stringify([picture, scene.moved, scene.scores, scene.hasScores]);
-    const previous = view.querySelector(".hs-diagram");
+    const previous = view.querySelector(".hasim-diagram");
     if (key !== shown || !previous) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => view.querySelector(selector)?.dataset.hasimSelection);
       const find = (selection) => selection && view.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);

@@ -20,7 +20,7 @@ def panels(lab_page: Any) -> None:
     lab_page.open_tab("events")
     lab_page.shows(".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang])
     lab_page.open_tab("inputs")
-    page.focus(".hasim-moment .noUi-handle")
+    page.focus(".hasim-history-slider .noUi-handle")
     page.keyboard.press("Home")
     lab_page.runs("httpd", "node1")
     lab_page.shows(".hasim-inputs [aria-current]", "0.")
@@ -28,7 +28,7 @@ def panels(lab_page: Any) -> None:
 
 def places(lab_page: Any) -> list[Any]:
     """Return the bounding boxes of the buttons that are clicked repeatedly."""
-    return [lab_page.page.locator(f".hasim-act-{name}").bounding_box() for name in ("undo", "kill", "more")]
+    return [lab_page.page.locator(f".hasim-action-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -40,29 +40,29 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     lab_page.runs("httpd", "node1")
     before = places(lab_page)
     for _ in range(3):
-        assert lab_page.click(".hasim-act-kill")["blank"] == 0
+        assert lab_page.click(".hasim-action-kill")["blank"] == 0
         assert places(lab_page) == before
     lab_page.runs("httpd", "node2")
     lab_page.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
     lab_page.shows(".hasim-log", "kill -9")
     for _ in range(3):
-        lab_page.click(".hasim-act-undo")
+        lab_page.click(".hasim-action-undo")
     lab_page.runs("httpd", "node1")
     panels(lab_page)
 
 
 LINES = """() => {
-  const lines = [...document.querySelectorAll('.hs-playback li button')];
+  const lines = [...document.querySelectorAll('.hasim-event-list li button')];
   const seen = lines.filter((each) => !each.closest('.upcoming'));
   const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
   return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
 }"""
 """JavaScript that returns the playback state, the current frame index, and the number of visible events."""
 PLAYING = f"""() =>
-  document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
-  && document.querySelector('.hs-playback li:nth-child(3)')
-  && [({LINES})(), document.querySelector('.hs-view').getBoundingClientRect().top
-    - document.querySelector('.hs-caption').getBoundingClientRect().top]"""
+  document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hasim-resource.dead[data-key=httpd]')
+  && document.querySelector('.hasim-event-list li:nth-child(3)')
+  && [({LINES})(), document.querySelector('.hasim-viewport').getBoundingClientRect().top
+    - document.querySelector('.hasim-caption').getBoundingClientRect().top]"""
 """JavaScript that also returns the caption height, while the animation shows the failed resource."""
 
 
@@ -71,28 +71,28 @@ def test_animation_can_be_skipped_and_replayed(lab_page: Any) -> None:
     page.emulate_media(reduced_motion="no-preference")
     lab_page.lab()
     lab_page.board()
-    (_, at, told), high = lab_page.click_and_observe(".hasim-act-kill", PLAYING)
+    (_, at, told), high = lab_page.click_and_observe(".hasim-action-kill", PLAYING)
     assert told == at + 1  # Future events are not listed yet.
     page.keyboard.press("Escape")
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
     assert told == at + 1 >= 3
     lab_page.runs("httpd", "node1", "1/3")
-    assert not page.locator(".hs-playback").is_visible()
-    page.focus(".hs-events summary")
+    assert not page.locator(".hasim-event-list").is_visible()
+    page.focus(".hasim-caption-events summary")
     page.keyboard.press("Enter")
-    page.wait_for_selector(".hs-playback li time")
-    caption, view = (page.locator(selector).bounding_box() for selector in (".hs-caption", ".hs-view"))
+    page.wait_for_selector(".hasim-event-list li time")
+    caption, view = (page.locator(selector).bounding_box() for selector in (".hasim-caption", ".hasim-viewport"))
     assert view["y"] - caption["y"] == pytest.approx(high, abs=1)  # The events overlay the diagram.
     page.keyboard.press("Tab")
     page.keyboard.press("Escape")
-    page.wait_for_selector(".hs-events:not([open]) summary:focus")
+    page.wait_for_selector(".hasim-caption-events:not([open]) summary:focus")
     page.keyboard.press("Space")
-    lab_page.click_and_observe(".hs-replay", PLAYING)
+    lab_page.click_and_observe(".hasim-replay", PLAYING)
     lab_page.runs("httpd", "node1", "1/3")  # Wait for the animation to finish.
-    page.click(".hs-events summary")
-    page.click(".hs-playback [data-frame='0']")
-    page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-resource.dead[data-key=httpd]")
+    page.click(".hasim-caption-events summary")
+    page.click(".hasim-event-list [data-frame='0']")
+    page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hasim-resource.dead[data-key=httpd]")
 
 
 @pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
@@ -100,7 +100,7 @@ def test_board_works_in_notebook_7_and_voila(where: str, lang: str, lab_page: An
     getattr(lab_page, where)(lang=lang)
     lab_page.board()
     for _ in range(3):
-        assert lab_page.click(".hasim-act-kill")["blank"] == 0
+        assert lab_page.click(".hasim-action-kill")["blank"] == 0
     lab_page.runs("httpd", "node2")
     lab_page.photograph(where)
     lab_page.open_tab("terminal")
@@ -114,14 +114,14 @@ def test_explanation_shows_source_and_applies_remedy(lab_page: Any) -> None:
     lab_page.lab(lang="ja")
     lab_page.board()
     for _ in range(3):
-        lab_page.click(".hasim-act-kill")
+        lab_page.click(".hasim-action-kill")
     page = lab_page.page
     lab_page.open_tab("why")
     lab_page.shows(".hasim-why", "migration-threshold=3")
-    page.click(".hasim-origin summary >> nth=0")
-    page.wait_for_selector(".hasim-origin[open] mark")
+    page.click(".hasim-config-source summary >> nth=0")
+    page.wait_for_selector(".hasim-config-source[open] mark")
     page.select_option(".hasim-remedies-node select", label="node1")
     lab_page.shows(".hasim-remedies", "crm resource cleanup")
     lab_page.photograph("ways")
-    page.click(".hasim-remedies-do")
+    page.click(".hasim-remedies-apply")
     lab_page.runs("httpd", "node1")

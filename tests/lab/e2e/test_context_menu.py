@@ -17,13 +17,13 @@ def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, l
     lab_page.choose("node:node1", "standby")
     lab_page.runs("httpd", "node2")
     lab_page.choose("host:192.168.0.1", "unreachable:node2")
-    lab_page.page.wait_for_selector(".hs-wire.lost")
+    lab_page.page.wait_for_selector(".hasim-wire.lost")
     lab_page.choose("host:192.168.0.1", "reachable:node2")
     lab_page.runs("httpd", "node2")
     lab_page.choose("link:node1|node2", "cut")
-    lab_page.page.wait_for_selector(".hs-link.cut")
+    lab_page.page.wait_for_selector(".hasim-link.cut")
     lab_page.choose("link:node1|node2", "heal")
-    lab_page.page.wait_for_selector(".hs-link:not(.cut)")
+    lab_page.page.wait_for_selector(".hasim-link:not(.cut)")
     lab_page.choose("node:node1", "online")
     lab_page.choose("resource:vip@node2", "why")
     lab_page.page.wait_for_selector(".hasim-why .hasim-cause")
@@ -60,13 +60,13 @@ def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
 def test_click_selects_innermost_node_or_resource(lab_page: Any) -> None:
     lab_page.lab()
     lab_page.board()
-    node = lab_page.page.locator(".hs-node[data-node=node2]")
+    node = lab_page.page.locator(".hasim-node[data-node=node2]")
     size = node.bounding_box()
     node.click(position={"x": size["width"] / 2, "y": size["height"] - 12})
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item=power-off]")
     lab_page.page.keyboard.press("Escape")
     assert lab_page.focused() == "node:node2"
-    lab_page.page.click(".hs-node[data-node=node1] [data-key=httpd] .hs-icon")
+    lab_page.page.click(".hasim-node[data-node=node1] [data-key=httpd] .hasim-icon")
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item='kill:httpd']")
 
 
@@ -80,21 +80,23 @@ CUT = """\
 for one in names[:2]:
     for other in names[2:]:
         board.fault("cut", between=[one, other])"""
-PLACES = "() => [...document.querySelectorAll('.hs-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
+PLACES = (
+    "() => [...document.querySelectorAll('.hasim-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
+)
 
 
 @pytest.mark.exhaustive
 def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     lab_page.lab(ROOMS)
     lab_page.board()
-    lab_page.shows(".hs-network", "node1")
-    assert lab_page.page.locator(".hs-partition").count() == 1
+    lab_page.shows(".hasim-network", "node1")
+    assert lab_page.page.locator(".hasim-partition").count() == 1
     before = lab_page.page.evaluate(PLACES)
     lab_page.add_cell(CUT)
-    lab_page.page.wait_for_function("() => document.querySelectorAll('.hs-partition').length === 2")
-    said = [each.split() for each in lab_page.page.locator(".hs-members").all_inner_texts()]
+    lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 2")
+    said = [each.split() for each in lab_page.page.locator(".hasim-partition-members").all_inner_texts()]
     assert said == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
-    assert lab_page.page.locator(".hs-node .hs-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
-    assert lab_page.page.locator(".hs-network > .hs-link.cut").count() == 1
+    assert lab_page.page.locator(".hasim-node .hasim-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
+    assert lab_page.page.locator(".hasim-network > .hasim-link.cut").count() == 1
     assert lab_page.page.evaluate(PLACES) == before
     lab_page.photograph("rooms")

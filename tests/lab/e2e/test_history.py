@@ -14,7 +14,7 @@ def test_history_can_be_played_forked_and_compared(lab_page: Any) -> None:
     lab_page.lab(lang="en")
     lab_page.board()
     for _ in range(3):
-        lab_page.click(".hasim-act-kill")
+        lab_page.click(".hasim-action-kill")
     lab_page.open_tab("inputs")
     browser.evaluate_in_kernel(page, "setattr(board.controller.player, 'interval', 0.2)")
     page.click(".hasim-unfold")
@@ -26,11 +26,11 @@ def test_history_can_be_played_forked_and_compared(lab_page: Any) -> None:
     page.click(".hasim-delete")
     page.wait_for_selector(".hasim-delete[disabled]")
     for _ in range(3):
-        lab_page.click(".hasim-act-undo")
+        lab_page.click(".hasim-action-undo")
     page.click(".hasim-play")
     lab_page.runs("httpd", "node2")
     page.wait_for_selector(".hasim-play[disabled]")
-    page.select_option(".hasim-interest select", index=2)
+    page.select_option(".hasim-history-filter select", index=2)
     lab_page.click(".hasim-earlier")
     lab_page.shows(".hasim-log", "fail count change")
     lab_page.photograph("travel-jump")

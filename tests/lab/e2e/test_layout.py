@@ -41,7 +41,7 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
     lab_page.lab(lang=lang)
     lab_page.board()
     with lab_page.use_theme(theme):
-        lab_page.click(".hasim-act-kill")
+        lab_page.click(".hasim-action-kill")
         for panel in PANELS:
             lab_page.open_tab(panel)
             for size in sizes if lang == "ja" else reversed(sizes):
@@ -52,7 +52,7 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
             violations[panel] = find_violations(page)
             if panel in DIALOGS:
                 page.click(".hasim-dialog-close")
-        for name, opener in {"overflow": ".hasim-act-more", "node": "[data-hasim-selection='node:node1']"}.items():
+        for name, opener in {"overflow": ".hasim-action-more", "node": "[data-hasim-selection='node:node1']"}.items():
             page.click(opener)
             page.wait_for_selector(".hasim-menu")
             lab_page.photograph(f"layout-menu-{name}")
@@ -80,7 +80,7 @@ def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPag
     page.wait_for_function(FOCUS_IN_TERMINAL)
     keys.type("crm node standby node1\n")
     PaneDriver(page).wait_for_text("crm node standby node1")
-    page.wait_for_selector(".hasim-act-undo:enabled:visible")
+    page.wait_for_selector(".hasim-action-undo:enabled:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
     lab_page.photograph("layout-exercise")
     keys.press("Shift+Enter")
@@ -94,7 +94,7 @@ def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPag
     for key in ("Tab", "ArrowRight", "Enter"):
         keys.press(key)
     page.wait_for_selector(".hasim-why:visible")
-    page.focus(".hasim-act-more:visible")
+    page.focus(".hasim-action-more:visible")
     keys.press("Enter")
     page.wait_for_selector(".hasim-menu [aria-disabled]:focus")
     for key in ("End", "Enter"):
@@ -102,7 +102,7 @@ def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPag
     page.wait_for_selector(".hasim-dialog-close:focus")
     keys.press("Escape")
     page.wait_for_selector(".hasim-why:visible")
-    page.wait_for_selector(".hasim-act-more:focus")
+    page.wait_for_selector(".hasim-action-more:focus")
     page.set_viewport_size({"width": 900, "height": 900})
     page.wait_for_selector(".hasim-dock-top")
     page.wait_for_function(DIAGRAM_IN_VIEW)

@@ -33,20 +33,20 @@ def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     page = lab_page.page
     lab_page.lab(CELL, lang="ja")
     lab_page.board()
-    page.click(".hasim-script-next")
+    page.click(".hasim-lecture-next")
     lab_page.shows(".hasim-note", "マシンが 2 台")
     lab_page.choose("overflow", "large")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
     lab_page.photograph("teach-large")
-    page.click(".hasim-script-next")
-    page.wait_for_selector(".hs-question")
+    page.click(".hasim-lecture-next")
+    page.wait_for_selector(".hasim-question")
     lab_page.photograph("teach-hidden")
     lab_page.runs("httpd", "node1")  # The previous state is still shown.
-    assert page.query_selector(".hs-playback li") is None
-    page.click(".hasim-script-reveal")
+    assert page.query_selector(".hasim-event-list li") is None
+    page.click(".hasim-lecture-reveal")
     lab_page.runs("httpd", "node2")
     lab_page.photograph("teach-revealed")
-    page.click(".hasim-script-back")
+    page.click(".hasim-lecture-back")
     lab_page.runs("httpd", "node1")
 
 
@@ -66,11 +66,11 @@ def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     keys.press("Enter")
     lab_page.runs("httpd", "node1", "1/3")
     keys.press("u")
-    lab_page.lacks(".hs-diagram", "1/3")
+    lab_page.lacks(".hasim-diagram", "1/3")
     keys.press("PageDown")
     lab_page.shows(".hasim-note", "One web server")
     keys.press("PageDown")
-    page.wait_for_selector(".hs-question")
+    page.wait_for_selector(".hasim-question")
     keys.press("h")
     lab_page.runs("httpd", "node2")
     keys.press("w")

@@ -34,5 +34,5 @@ def test_outage_is_found_and_replayed_by_keyboard(lab_page: LabPage) -> None:
     lab_page.photograph("weakness-played")
     page.focus(".hasim-outages-back")
     page.keyboard.press("Enter")
-    page.locator(".hs-node[data-node='node2'] .hs-resource[data-key='httpd']").wait_for(state="detached")
+    page.locator(".hasim-node[data-node='node2'] .hasim-resource[data-key='httpd']").wait_for(state="detached")
     lab_page.shows(".hasim-outages-finding", happens)

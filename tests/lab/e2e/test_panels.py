@@ -20,18 +20,18 @@ def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     written = page.input_value(text)
     page.fill(text, written + "foo bar\n")
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-trial", "Unknown command near <foo>")
+    lab_page.shows(".hasim-dry-run", "Unknown command near <foo>")
     lab_page.photograph("configure-refused")
     page.fill(text, written.replace("group web vip httpd", "group web vip httpd meta target-role=Stopped"))
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-trial", "Stop")
-    lab_page.shows(".hasim-trial", "stopped")
+    lab_page.shows(".hasim-dry-run", "Stop")
+    lab_page.shows(".hasim-dry-run", "stopped")
     page.locator(".hasim-configure-preview").scroll_into_view_if_needed()
     lab_page.photograph("configure")
     page.click(".hasim-configure-apply")
     lab_page.shows(".hasim-log", "crm configure load update /root/cluster.crm")
     page.wait_for_function("s => document.querySelector(s)?.value.includes('target-role=Stopped')", arg=text)
-    lab_page.click(".hasim-act-undo")
+    lab_page.click(".hasim-action-undo")
     lab_page.runs("httpd", "node1")
 
 
@@ -41,7 +41,7 @@ def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> N
     lab_page.board()
     page = lab_page.page
     for _ in range(3):
-        lab_page.click(".hasim-act-kill")
+        lab_page.click(".hasim-action-kill")
     lab_page.open_tab("events")
     page.select_option(".hasim-events-kind select", label="フェイルカウント")
     lab_page.shows(".hasim-events", "件中 3 件")
@@ -52,8 +52,8 @@ def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> N
     lab_page.shows(".hasim-events", "（取り消し済み）")
     lab_page.open_tab("logs")
     page.select_option(".hasim-logs-file select", label="/var/log/pacemaker/pacemaker.log")
-    lab_page.click(".hasim-act-kill")
-    page.wait_for_selector(".hasim-new")
+    lab_page.click(".hasim-action-kill")
+    page.wait_for_selector(".hasim-logs-new")
     below = (
         "(e => e.scrollTop + e.clientHeight >= e.scrollHeight - 2)(document.querySelector('.hasim-logs [role=log]'))"
     )
@@ -83,4 +83,4 @@ def test_panels_work_in_voila(lab_page: Any) -> None:
     lab_page.photograph("voila-events")
     lab_page.open_tab("configuration")
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-trial", "The configuration would not change.")
+    lab_page.shows(".hasim-dry-run", "The configuration would not change.")

@@ -24,11 +24,12 @@ CUT_OFF = """async (smallest) => {
     return a.top >= b.top - 1 && a.left >= b.left - 1 && a.bottom <= b.bottom + 1 && a.right <= b.right + 1;
   };
   const look = () => {
-    const picture = all(".hs-node, .hs-resource, .hs-client, .hs-host, .hs-restriction, "
-      + ".hs-inactive-resource, .hs-state, .hs-note");
-    cut.push(...picture.filter((each) => !within(each, board.querySelector(".hs-view"))));
-    cut.push(...all(".hasim-note, .hs-caption, .hs-view, .hasim-script button").filter((each) => !within(each, board)));
-    cut.push(...all(".hs-resource").filter(
+    const picture = all(".hasim-node, .hasim-resource, .hasim-client, .hasim-device, .hasim-restriction, "
+      + ".hasim-inactive-resource, .hasim-node-state, .hasim-resource-note");
+    cut.push(...picture.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
+    cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
+      .filter((each) => !within(each, board)));
+    cut.push(...all(".hasim-resource").filter(
       (each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
   };
   look();
@@ -42,7 +43,7 @@ def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> Non
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.lab("1 + 1", "2 + 2")
     lab_page.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
-    page.wait_for_selector(".hasim-fullscreen .hs-diagram")
+    page.wait_for_selector(".hasim-fullscreen .hasim-diagram")
     for key in "dd":
         keys.press(key)
     keys.press("w")
@@ -70,7 +71,7 @@ def test_every_scene_fits_in_viewport(lang: str, lab_page: Any) -> None:
     found = {}
     for name in list_demos():
         lab_page.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
-        page.wait_for_selector(".hasim-fullscreen .hs-diagram:visible")
+        page.wait_for_selector(".hasim-fullscreen .hasim-diagram:visible")
         if lang == "ja":
             page.keyboard.press("b")  # Show notes in both languages, which needs more space.
         last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.controller.lecture.scenes), 0, False)")

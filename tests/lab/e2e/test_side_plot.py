@@ -35,7 +35,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
         ("cleanup", "node1 → stopped → node1", "0 → 1 → 0"),
         ("move", "node1 → stopped → node1 → stopped → node2", "0 → 1 → 0"),
     ):
-        lab_page.click(f".hasim-act-{action}")
+        lab_page.click(f".hasim-action-{action}")
         alt = read_plot(lab_page)
         lab_page.photograph(f"plot-{action}")
         assert f"httpd: {placement};" in alt
@@ -55,7 +55,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     page.wait_for_function(
         "([plot, old]) => (document.querySelector(plot)?.src ?? old) !== old", arg=[browser.PLOT, light]
     )
-    lab_page.click(".hasim-act-undo")
+    lab_page.click(".hasim-action-undo")
     assert "httpd: node1 → stopped → node1;" in read_plot(lab_page)
     page.select_option(".hasim-plot-kind select", label="Scores")
     page.wait_for_selector(f"{browser.PLOT}[width]")
@@ -72,7 +72,7 @@ def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     lab_page.page.locator(".hasim-predict-choice").first.click()
     lab_page.page.wait_for_selector(".hasim-predict [role=status]")
     assert "node2" in lab_page.page.locator("figure.hasim-result img:visible").get_attribute("alt")
-    lab_page.shows(".hs-headline", "moved to node2")
+    lab_page.shows(".hasim-headline", "moved to node2")
     # The caption is not shown twice.
     lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")
     assert "httpd: node1 → stopped → node2;" in read_plot(lab_page)

@@ -19,7 +19,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
     page = lab_page.page
     lab_page.lab(CELL, lang="en")
     lab_page.board()
-    page.wait_for_selector("button.hasim-act-undo:disabled:visible")
+    page.wait_for_selector("button.hasim-action-undo:disabled:visible")
     solution = [dict(entry) for entry in cases()["incidents/network-is-fine"].right]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
     page.click(".hasim-exercise-check")  # This also activates the exercise's cell.
@@ -32,7 +32,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
     page.click(".hasim-exercise-again")
     lab_page.lacks(".hasim-exercise", translate("exercise.done", "en"))
     page.locator(".hasim-cluster-view", has_text="httpd").wait_for()
-    page.wait_for_selector("button.hasim-act-undo:disabled:visible")
+    page.wait_for_selector("button.hasim-action-undo:disabled:visible")
 
 
 @pytest.mark.browser

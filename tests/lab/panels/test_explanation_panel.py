@@ -134,7 +134,7 @@ def test_source_statement_is_highlighted_in_context(failed_over: Session, lang: 
 
 
 def test_assigned_node_is_listed_first(failed_over: Session) -> None:
-    heads = re.findall(r'hasim-bill"[^>]*><b>(.*?)</b>', render_answer(failed_over, "vip", "en"))
+    heads = re.findall(r'hasim-score-breakdown"[^>]*><b>(.*?)</b>', render_answer(failed_over, "vip", "en"))
     assert [head.split(":")[0] for head in heads] == ["vip on node2", "vip on node1"]
 
 
@@ -218,7 +218,7 @@ def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> No
     board.standby("node1")
     board.why("node1")
     assert "standby" in plain(panel._answer.value)
-    assert "hasim-bill" not in panel._answer.value
+    assert "hasim-score-breakdown" not in panel._answer.value
     board.controller.selected = "web"
     assert "vip on node2" in plain(panel._answer.value)  # The scores of the group's first member.
     with pytest.raises(ValueError, match="wbe"):

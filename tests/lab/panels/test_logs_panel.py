@@ -35,9 +35,9 @@ def test_lines_from_last_step_are_highlighted(board: Board, panel: LogsPanel) ->
     board.kill("httpd", "node1")
     added = str(board.session.world.machines["node1"].journal).removeprefix(before).splitlines()
     assert len(added) > 0
-    assert panel._shown.html.count('class="hasim-new"') == len(added)
+    assert panel._shown.html.count('class="hasim-logs-new"') == len(added)
     board.undo()
-    assert 'class="hasim-new"' not in panel._shown.html
+    assert 'class="hasim-logs-new"' not in panel._shown.html
 
 
 def test_text_filter_is_case_insensitive(panel: LogsPanel, board: Board) -> None:

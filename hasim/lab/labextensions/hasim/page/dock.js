@@ -1,7 +1,7 @@
 // Docks the Boards of a notebook's kernel beside its text. `hasim.lab.dock` sends the list of Boards over a comm, to which
 // the page reconnects after a reload. A Board is an ordinary widget, which the notebook's own renderer shows.
 
-const COMM_TARGET = "hasim.stage";
+const COMM_TARGET = "hasim.dock";
 const PLACEHOLDER_MIME = "application/vnd.hasim.placeholder+json";
 const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
