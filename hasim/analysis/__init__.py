@@ -1,6 +1,6 @@
 """Simulate faults to find those that cause an outage.
 
-`OutageSearch` is the engine of ``hasim check``. The subpackage `config_diff` compares two configurations.
+`OutageSearch` is the engine of ``hasim check``.
 """
 
 from hasim.analysis.failover_table import FailoverRow

@@ -1,4 +1,4 @@
-"""``hasim check``: search one configuration for outages, or compare two configurations."""
+"""``hasim check``: search a configuration for outages."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import os
 from argparse import Namespace
 
 from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckOptions, run_check
-from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.formatters.outages_json_junit import parse_baseline
 from hasim.analysis.verdict import Verdict
 from hasim.cli import console
@@ -25,7 +24,6 @@ EXAMPLES = (
     "hasim check cib.xml --format json > accepted.json",
     "hasim check cib.xml --baseline accepted.json",
     "hasim check cib.xml --seconds 600 --dask-scheduler tcp://scheduler:8786",
-    "hasim check old.xml new.xml",
 )
 EXIT_STATUSES = {
     Verdict.PASS: console.ExitStatus.OK,
@@ -36,15 +34,14 @@ EXIT_STATUSES = {
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.usage = "%(prog)s FILE [options]\n       %(prog)s OLD NEW [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
-    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with the first file")
     parser.add_argument(
         "--corosync-conf", metavar="FILE", default="", help="the cluster's corosync.conf (timeouts, links, and quorum)"
     )
     parser.add_argument(
         "--seconds",
         type=make_number_type(float, allow_zero=True),
+        default=DEFAULT_SEARCH_SECONDS,
         help=f"time limit for event sequences; single faults are always tested (default: {DEFAULT_SEARCH_SECONDS})",
     )
     parser.add_argument("--format", choices=FORMATS, default="text", help="output format (default: %(default)s)")
@@ -66,32 +63,18 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> console.ExitStatus:
     """Print the report and return the exit status of its verdict."""
-    if args.new and (args.seconds is not None or args.baseline or args.workers or args.dask_scheduler):
-        raise console.CommandError(
-            "--seconds, --baseline, --workers, and --dask-scheduler do not apply to hasim check OLD NEW",
-            console.ExitStatus.USAGE,
-        )
-    seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds
-    options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save, args.verbose)
+    options = CheckOptions(args.seconds, args.lang, args.format, args.baseline, args.save, args.verbose)
     with console.report_read_errors(args.baseline, ValueError):
         accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
     with console.report_read_errors(args.corosync_conf, ValueError):
         corosync_conf = read_text(args.corosync_conf) if args.corosync_conf else None
-    configs = []
-    for path in [args.file] if args.new is None else [args.file, args.new]:
-        with console.report_read_errors(path, ConfigImportError, ValueError):
-            configs.append(load_config(path, args.lang, runs=False, corosync_conf=corosync_conf))
-    executors = open_executor(1 if args.new else args.workers, args.dask_scheduler)
-    with console.report_read_errors(path, ConfigImportError, ValueError), executors as executor:
-        if args.new:
-            with console.show_progress("Comparing") as progress:
-                output = run_comparison(configs[0], configs[1], options, progress)
-        else:
-            with console.show_status() as status:
-                output = run_check(configs[0], options, accepted, console.Deadline, status, executor)
+    with console.report_read_errors(args.file, ConfigImportError, ValueError):
+        config = load_config(args.file, args.lang, runs=False, corosync_conf=corosync_conf)
+        with open_executor(args.workers, args.dask_scheduler) as executor, console.show_status() as status:
+            output = run_check(config, options, accepted, console.Deadline, status, executor)
     for name, text in output.files.items():
         with console.report_write_errors(name):
             os.makedirs(args.save, exist_ok=True)
-            write_text(name, text, sources=[args.file, path, args.baseline, args.corosync_conf])
+            write_text(name, text, sources=[args.file, args.baseline, args.corosync_conf])
     print(console.escape_control_characters(output.text), end="")
     return EXIT_STATUSES[output.result.verdict]

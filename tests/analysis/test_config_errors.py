@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.analysis import Disturbance, OutageSearch, Verdict
+from hasim.analysis import Disturbance, OutageSearch
 from hasim.analysis.check_command import CheckOptions, run_check
-from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.config_errors import find_config_errors
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.importers import parse_config
@@ -30,9 +29,8 @@ MOUNT = "primitive fs Filesystem params directory=/srv {}\nclone mounts fs"
 @pytest.fixture(autouse=True)
 def only_power_losses(monkeypatch: pytest.MonkeyPatch) -> None:
     faults = [Disturbance("power-off", "a"), Disturbance("broken", "b"), Disturbance("fails", "b", "app")]
-    for module in ("outage_search", "config_diff.evaluators"):
-        monkeypatch.setattr(f"hasim.analysis.{module}.iter_major_faults", lambda world: faults)
-        monkeypatch.setattr(f"hasim.analysis.{module}.iter_minor_faults", lambda world: [])
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_major_faults", lambda world: faults)
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [])
 
 
 @pytest.mark.parametrize(
@@ -49,14 +47,6 @@ def test_unusable_idle_node_fails_check(text: str, failures: tuple[str, ...]) ->
     search = OutageSearch(parse_config(text).create_session())
     list(search.run(lambda: False, max_depth=1))
     assert search.assess().failures == failures
-
-
-def test_comparison_fails_for_new_error_only() -> None:
-    good, bad = parse_config(BASE), parse_config(BASE.replace("a:i-1", "aa:i-1"))
-    output = run_comparison(good, bad, CheckOptions(), lambda done, total: None)
-    assert "node:a unfenced" in output.result.failures
-    assert "does not fence a after" in output.text
-    assert run_comparison(bad, bad, CheckOptions(), lambda done, total: None).result.verdict is Verdict.PASS
 
 
 @pytest.mark.parametrize(
@@ -167,13 +157,6 @@ def test_invalid_watchdog_timeout_is_diagnosed(setting: str, expected: str) -> N
     )
     output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     assert expected in " ".join(output.text.split())
-
-
-def test_disabling_service_fails_comparison() -> None:
-    old, new = (parse_config(f"{BASE}primitive db Dummy meta target-role={role}") for role in ("Started", "Stopped"))
-    output = run_comparison(old, new, CheckOptions(), lambda done, total: None)
-    assert output.result.verdict is Verdict.FAIL
-    assert "Only in the old" not in output.text
 
 
 def test_duplicate_address_is_an_error() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from functools import cache
 
-from hasim.analysis.config_diff.compare import ServiceRelocation
 from hasim.analysis.diagnosis import diagnose_trace
 from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, find_sites, iter_major_faults
@@ -71,10 +70,3 @@ def test_losing_half_the_votes_suggests_quorum_device() -> None:
         reason = diagnose_trace(state_space, (FaultTrace((event,), result.outages, (result.inputs,)), "en"))
         assert "2 of 4 votes" in reason.cause
         assert "quorum device" in reason.prevention
-
-
-def test_relocation_maps_site_faults() -> None:
-    tokyo = Disturbance("site-off", other="site=tokyo", site_nodes=("t1", "t2"))
-    osaka = Disturbance("site-off", other="site=osaka", site_nodes=("o1", "o2"))
-    assert ServiceRelocation("vip", "t1", "o1").map_event(osaka, [tokyo, osaka]) == tokyo
-    assert ServiceRelocation("vip", "t1", "t2").map_event(osaka, [tokyo, osaka]) == osaka
