@@ -26,7 +26,6 @@ COMMANDS = {
     "lab": ("lab", "Open a lesson, or your own configuration, in JupyterLab."),
     "why": ("why", "Explain the state of a resource or node in a CIB file."),
     "check": ("check", "Find the faults that cause an outage."),
-    "incident": ("incident", "Write an HTML page that replays a real cluster's transitions."),
     "play": ("play", "Replay a saved session and print its output."),
     "report": ("report", "Write an HTML report of a saved session."),
     "film": ("film", "Write a saved session as an animated SVG image."),

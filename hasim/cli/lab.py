@@ -19,7 +19,6 @@ from hasim.course.notebooks import detect_system_language, get_learner_folder
 from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
-from hasim.linux.shell.quoting import quote_command
 from hasim.tools.equivalents.verbs import CRM, PCS
 
 SETTINGS = Path(__file__).with_name("settings")
@@ -59,8 +58,6 @@ def run(args: Namespace) -> ExitStatus:
             notebook = create_import_notebook(folder, Path(source), lang)
         except OSError as error:
             reason = error.strerror or str(error)
-            if Path(source).is_dir():
-                reason = translate("incident.folder", lang, folder=quote_command(source))
             message = translate("launch.no_file", lang, file=source, reason=reason)
             raise CommandError(message, ExitStatus.NO_INPUT) from error
         except ConfigImportError as error:

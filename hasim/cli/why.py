@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from argparse import Namespace
 
 from hasim.cli.arguments import CommandParser
@@ -15,9 +14,7 @@ from hasim.cli.console import (
 from hasim.cli.input_files import (
     load_config,
 )
-from hasim.i18n import translate
 from hasim.importers import ConfigImportError
-from hasim.linux.shell.quoting import quote_command
 
 EXAMPLES = (
     "hasim why cib.xml",
@@ -38,9 +35,6 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> ExitStatus:
     """Print the explanation, or one line per problem if no name is given."""
-    if os.path.isdir(args.file):
-        advice = translate("incident.folder", args.lang, folder=quote_command(args.file))
-        raise CommandError(f"{args.file}: {advice}", ExitStatus.USAGE)
     with report_read_errors(args.file, ConfigImportError):
         explainer = load_config(args.file, args.lang, runs=False).create_explainer(args.lang, get_local_timezone())
     try:

@@ -43,8 +43,6 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     [
         ("film s.jsonl -o", "s.jsonl"),
         ("report s.jsonl -o", "s.jsonl"),
-        ("incident cib.xml -o", "cib.xml"),
-        ("incident pengine -o", "pengine/pe-input-1"),
         ("crm_mon -1 --output-to", "cib.xml"),
         ("crm_simulate -x pengine/pe-input-1 -G", "pengine/pe-input-1"),
         ("crm configure save", "cib.xml"),
@@ -185,7 +183,7 @@ def test_other_encodings_are_not_mistaken_for_cp932(data: bytes) -> None:
         decode_bytes(data)
 
 
-@pytest.mark.parametrize("command", ["why", "check", "play", "report", "film", "incident", "crm_simulate -x"])
+@pytest.mark.parametrize("command", ["why", "check", "play", "report", "film", "crm_simulate -x"])
 @pytest.mark.parametrize("name", ["/dev/zero", "bomb.bz2", "bomb.gz", "pipe"])
 def test_endless_input_is_rejected(command: str, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(host_files, "MAX_BYTES", 2**16)

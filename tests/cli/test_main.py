@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import bz2
 import json
 import shlex
 import sys
@@ -248,20 +247,10 @@ def test_play_escapes_terminal_control_sequences(tmp_path: Path, capsys: pytest.
     assert "\x1b" not in done.out + done.err
 
 
-def test_incident_writes_html_page(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    folder, target = tmp_path / "pengine", tmp_path / "incident.html"
-    folder.mkdir()
-    assert 66 == main(["incident", str(folder)])
-    assert "pe-input" in only_line(capsys)
-    (folder / "pe-input-3.bz2").write_bytes(bz2.compress(Cib.empty().text().encode()))
-    assert 0 == main(["incident", str(folder), "-o", str(target), "--lang", "ja"])
-    assert "クラスタの判断の記録" in target.read_text(encoding="utf-8")
-
-
 @pytest.mark.parametrize("command", [["why"], ["lab", "--cib"]])
-def test_directory_argument_suggests_incident_command(
+def test_folder_is_rejected_as_input(
     command: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "home"))
-    assert main([*command, str(tmp_path)]) in (64, 66)
-    assert f"hasim incident {tmp_path}" in capsys.readouterr().err
+    assert main([*command, str(tmp_path)]) == 66
+    assert str(tmp_path) in capsys.readouterr().err

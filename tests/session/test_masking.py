@@ -110,13 +110,9 @@ def test_exports_contain_no_cib_secrets(tmp_path: Path, capsys: pytest.CaptureFi
     session.standby("n1")
     assert ["n2"] == session.running()["db"]
     texts = export(session, tmp_path) | {"file": session.dumps(), "direct": Session("own", cib=text).dumps()}
-    changed = text.replace('name="login" value="CANARY"', 'name="login" value="CANARY2"')
-    for number, content in enumerate((text, changed)):
-        (tmp_path / f"pe-input-{number}.bz2").write_bytes(bz2.compress(content.encode()))
-    assert 0 == main(["incident", str(tmp_path), "-o", str(tmp_path / "i.html")])
+    (tmp_path / "pe-input-1.bz2").write_bytes(bz2.compress(text.encode()))
     assert 0 == main(["why", str(tmp_path / "pe-input-1.bz2"), "db"])
-    texts |= {"incident": (tmp_path / "i.html").read_text(encoding="utf-8"), "why": "".join(capsys.readouterr())}
-    assert "login" in texts["incident"]
+    texts["why"] = "".join(capsys.readouterr())
     assert [] == list_leaks(texts)
 
 
