@@ -37,7 +37,7 @@ class _CommandLoop:
     shell: CrmShell
     terminal: Tty
     settings: list[Reply] = field(default_factory=list)
-    """Lines that changed the state of the ``cibstatus`` or ``history`` level, as typed at the top level."""
+    """Lines that changed the state of the ``cibstatus`` level, as typed at the top level."""
     staged: list[Reply] = field(default_factory=list)
     """Lines that made the uncommitted changes, as typed at the ``configure`` level."""
 
@@ -81,8 +81,8 @@ class _CommandLoop:
         elif not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
             terminal.notices += [*terminal.screen, f"hasim: discarded an uncommitted change: {line}\n"]
 
-    def _copy_settings(self) -> list[dict[str, object]]:
-        return [dict(getattr(state, "__dict__", {})) for state in (self.shell.scratch_status, self.shell.report)]
+    def _copy_settings(self) -> dict[str, object]:
+        return dict(vars(self.shell.scratch_status))
 
     def _make_checkpoint(self) -> ReplCheckpoint:
         shell, path, defaults = self.shell, self.path, Preferences()

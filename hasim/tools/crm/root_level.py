@@ -7,8 +7,6 @@ from collections.abc import Iterator
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure import assist, cib_commands, edit_commands, editor
 from hasim.tools.crm.configure import level as configure
-from hasim.tools.crm.history import level as history
-from hasim.tools.crm.history import transitions as history_transitions
 from hasim.tools.crm.levels import (
     cib,
     cibstatus,
@@ -71,9 +69,11 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
     return code == 0 and not error
 
 
-@ROOT.command("report", "[args ...]", modelled=False)
-def create_report(shell: CrmShell, arguments: list[str]) -> None:
-    """collect logs and settings from all nodes"""
+@ROOT.command("report", "[args ...]", help="collect logs and settings from all nodes", modelled=False)
+@ROOT.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
+@configure.LEVEL.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
+def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
+    """Serve as a placeholder for unsupported commands; never called."""
 
 
 _BELOW_ROOT = (
@@ -82,7 +82,6 @@ _BELOW_ROOT = (
     cluster.LEVEL,
     configure.LEVEL,
     corosync.LEVEL,
-    history.LEVEL,
     maintenance.LEVEL,
     node.LEVEL,
     options.LEVEL,
@@ -91,7 +90,7 @@ _BELOW_ROOT = (
     unsupported.SCRIPT,
     site.LEVEL,
 )
-_BELOW_CONFIGURE = (assist.LEVEL, cib.LEVEL, cibstatus.LEVEL, history.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
+_BELOW_CONFIGURE = (assist.LEVEL, cib.LEVEL, cibstatus.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
 ROOT.levels = {sublevel.name: sublevel for sublevel in _BELOW_ROOT}
 configure.LEVEL.levels = {sublevel.name: sublevel for sublevel in _BELOW_CONFIGURE}
 cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
@@ -117,7 +116,6 @@ __all__ = [
     "cib_commands",
     "edit_commands",
     "editor",
-    "history_transitions",
     "list_levels",
     "trace",
 ]

@@ -53,8 +53,6 @@ class CrmShell:
         """The name of the active shadow CIB, or an empty string."""
         self.shadow_is_temporary = False
         self.scratch_status = EditableCibStatus()
-        self.report: object = None
-        """The `HistoryState`, or None before the ``history`` level is used."""
         self.console = CrmMessageWriter(context)
         self.preferences = Preferences()
         self.is_interactive = False

@@ -203,14 +203,6 @@ def test_empty_shadow_matches_dialect(dialect):
         assert shadow.root.get(name) == live.root.get(name)
 
 
-def test_transition_is_saved_in_shadow_directory(legacy_session):
-    legacy_session.run("node1", "export CIB_shadow_dir=/root")
-    legacy_session.run("node1", "killall -9 httpd")
-    legacy_session.settle()
-    assert crm(legacy_session, "history transition save 0 kept")[0] == 0
-    assert legacy_session.run("node1", "crm cib list").stdout.split() == ["kept"]
-
-
 def test_cibstatus_does_not_change_cluster(session):
     id_ = session.run("node1", "crm_node -l").stdout.split()[0]
     result = session.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
