@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.configure import assist, cib_commands, edit_commands, editor
+from hasim.tools.crm.configure import cib_commands, edit_commands, editor
 from hasim.tools.crm.configure import level as configure
 from hasim.tools.crm.levels import (
     cib,
@@ -17,7 +17,6 @@ from hasim.tools.crm.levels import (
     options,
     ra,
     resource,
-    site,
     trace,
     unsupported,
 )
@@ -72,6 +71,9 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 @ROOT.command("report", "[args ...]", help="collect logs and settings from all nodes", modelled=False)
 @ROOT.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
 @configure.LEVEL.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
+@ROOT.command("site", "[args ...]", help="manage the tickets of a multi-site cluster", modelled=False)
+@configure.LEVEL.command("assist", "[args ...]", help="make several related changes at once", modelled=False)
+@configure.LEVEL.command("graph", "[args ...]", help="export the configuration as a graph", modelled=False)
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Serve as a placeholder for unsupported commands; never called."""
 
@@ -88,9 +90,8 @@ _BELOW_ROOT = (
     ra.LEVEL,
     resource.LEVEL,
     unsupported.SCRIPT,
-    site.LEVEL,
 )
-_BELOW_CONFIGURE = (assist.LEVEL, cib.LEVEL, cibstatus.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
+_BELOW_CONFIGURE = (cib.LEVEL, cibstatus.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
 ROOT.levels = {sublevel.name: sublevel for sublevel in _BELOW_ROOT}
 configure.LEVEL.levels = {sublevel.name: sublevel for sublevel in _BELOW_CONFIGURE}
 cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}

@@ -15,7 +15,6 @@ EXCLUDED_CASES = {
     "configure load of letters outside of ASCII": "stores their numbers as text",
     "configure group of a clone": "the clone stands in the document twice while it is checked",
     "configure show of a bundle for podman or rkt": "ends with a fault of its own (KeyError)",
-    "configure assist template of different agents": "ends with a fault of its own (TypeError)",
     "configure primitive ... op monitor interval": "ends with a fault of its own (TypeError)",
     "cibstatus save": "ends with a fault of its own (TypeError)",
     "cibstatus op monitor": "looks for recorded operations where there are none",
@@ -96,11 +95,6 @@ configure location l1 e 100: node1
 configure location l2 f rule #uname eq node2
 configure location l3 f rule pingd lt 2
 configure location l4 f rule #uname eq node2 and pingd gt 3
-configure graph
-configure graph dot x.dot
-configure graph foo
-configure graph dot x.png png
-configure load update x.dot
 options show wait
 options show nosuch
 <options|set core.wait foo|set foo.bar x|set core.xx 1|set core 1|wait foo|wait yes|show core.wait|check-mode foo|check_mode relaxed|output foo|output plain|skill-level foo|user bob|colorscheme a|manage-children x|sort-elements no|sort_elements yes|check-frequency foo|reset|up|ls
@@ -122,20 +116,11 @@ cibstatus ls
 options ls
 ra ls
 maintenance ls
-site ls
 script ls
 help nosuch
 resource help nosuch
 help nosuch start
 assist
-configure assist template
-configure assist template nosuch
-configure assist template e f
-configure assist template e
-configure assist template g
-configure assist weak-bond a
-configure assist weak_bond st nosuch
-configure assist weak-bond st tt
 configure show type:colocation type:rsc_template
 maintenance on
 maintenance off
@@ -144,10 +129,6 @@ maintenance off e
 maintenance on nosuch
 maintenance action nosuch start
 maintenance action cc start
-site ticket foo T1
-site ticket "it's" x
-site ticket show "it's"
-site ticket
 corosync show
 corosync get totem.token
 corosync set totem.token 1

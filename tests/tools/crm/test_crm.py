@@ -220,12 +220,14 @@ def test_corosync_settings_are_read_and_written(session):
     assert "\tnode {\n" in session.run("node1", "cat /etc/corosync/corosync.conf").stdout
 
 
-def test_the_configuration_is_drawn_as_text(session):
-    assert crm(session, "configure graph dot /tmp/g.dot")[0] == 0
-    lines = session.run("node1", "cat /tmp/g.dot").stdout.splitlines()
-    assert lines[0] == "digraph G {"
-    assert lines[-1] == "}"
-    assert any(line.strip().startswith("node1 -> ") for line in lines)
+@pytest.mark.parametrize(
+    "line",
+    ["history info", "configure history", "site ticket show T", "configure assist template vip", "configure graph dot"],
+)
+def test_unsupported_level_is_reported(cluster, line):
+    result = cluster.run("node1", f"crm {line}")
+    assert result.exit_code == 3
+    assert "not simulated" in result.stderr
 
 
 def test_member_meta_attribute_overrides_group_unless_forced(session):

@@ -1,4 +1,4 @@
-"""``crm configure`` commands for the whole CIB: schema, upgrade, graph and simulation."""
+"""``crm configure`` commands for the whole CIB: schema, upgrade, and simulation."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from hasim.cib import Unsupported
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.level import LEVEL
-from hasim.tools.crm.language.formatter.dot_graph import MissingTemplateError, render_dot
 from hasim.tools.crm.language.schema import SCHEMAS, CibSchema
 from hasim.tools.crm.language.validation import expand_template
 from hasim.tools.crm.shell import CrmShell
@@ -64,31 +63,6 @@ def simulate(shell: CrmShell, arguments: list[str]) -> bool:
         shell.console.warning(f"Simulation was unsuccessful (RC={status}).")
     if text or error:
         shell.console.out((error + text).strip())
-    return True
-
-
-@LEVEL.command("graph", "[args ...]")
-def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
-    """export the configuration as a Graphviz graph: graph dot FILE"""
-    kind, *file = arguments or ["dot"]
-    if kind == "exportsettings":
-        raise Unsupported("crm configure graph exportsettings")
-    if kind != "dot":
-        shell.console.error(f"graph type {kind} is not supported")
-        raise CommandError("Failed to create graph")
-    if not file:  # The real crm would show the graph in a window.
-        shell.console.error("dotty not found")
-        return False
-    if len(file) > 1 and file[1] != "dot":
-        shell.console.error("dot not found")
-        return False
-    draft = shell.require_draft()
-    if draft.inventory.items:
-        try:
-            text = render_dot(draft.inventory)
-        except MissingTemplateError:
-            raise CommandError("Referenced template not found") from None
-        shell.context.files.write(shell.context.resolve_path(file[0]), text)
     return True
 
 
