@@ -28,15 +28,7 @@ OPTION_SETS = (
     *("-1 -n --node={node}", "-1 --output-as=xml --node={node}", "-1 --resource={resource}"),
     *("-1 -r --resource={resource}", "-1 -rn --resource={resource}", "--output-as=xml --resource={resource}"),
     *("-1 -Rr --resource={resource}", "-1 -b --node={node}", "-1 -rf --node=nosuch", "-1 -r --resource=nosuch"),
-    *(
-        "-X --resource=nosuch --node=nosuch",
-        "--output-as=html",
-        "-1 --output-as=html -rAf",
-        "-1 -rnot --output-as=html",
-    ),
-    *("--output-as=html -brc -L --html-title=x", "--output-as=html --include=all,options -rR --html-cgi"),
-    *("--output-as=html -rnR --html-stylesheet=/a.css", "--output-as=html -Q -bn --node={node} --html-title="),
-    *("--output-as=html -r --resource={resource}", "-w", "--output-as=html --version"),
+    "-X --resource=nosuch --node=nosuch",
 )
 """The option sets to compare. `{node}` and `{resource}` are replaced with names from the CIB."""
 
@@ -56,10 +48,6 @@ DIFFERENCES: dict[str, Callable[[str, str], bool]] = {
     "states-of-later-releases": lambda text, line: (
         re.search('in_ccm="[0-9]{6}|<node_state id="[^"]*" in_ccm', text) is not None
     ),
-    # The HTML output of 2.1.5 omits text that contains an ampersand.
-    "ampersands-on-pages": lambda text, line: "html" in line and "&amp; " in text,
-    # The HTML output of 2.1.5 does not close an options list that comes first.
-    "options-alone-on-pages": lambda text, line: "html" in line and "-D" in line and "options" in line,
 }
 """Known differences for a CIB, or for a CIB with certain options."""
 

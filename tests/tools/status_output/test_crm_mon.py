@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from hasim import Session
 from hasim.cib import Dialect, Unsupported
 from hasim.tools.common.cib_file import CibFile
 from tests.support import RECORDINGS, list_recordings
@@ -82,22 +83,11 @@ def test_only_live_cluster_shows_pacemakerd_status() -> None:
     assert run_tool("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
 
 
-def test_html_begins_with_pacemakerd_status() -> None:
-    """On a live cluster; the pages of other generations are not known."""
-    page = run_tool("crm_mon --output-as=html --html-title=Mine", FakeLiveCluster(tutorial_cib())).out
-    first = "<li>Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)</li>"
-    assert f"<body>\n{first}\n<h2>Cluster Summary</h2>\n<ul>\n" in page
-    assert "<title>Mine</title>" in page
-    with pytest.raises(Unsupported):
-        run_tool("crm_mon --output-as=html", tutorial_cib(), Dialect.V3_0)
-
-
-def test_html_file_has_refresh_header() -> None:
-    ran = run_tool("crm_mon -h page.html -i 1min", tutorial_cib())
-    assert (ran.out, ran.status) == ("", 0)
-    assert run_tool("crm_mon -w", FakeLiveCluster(tutorial_cib())).out.startswith(
-        "Content-Type: text/html\n\n<!DOCTYPE html>\n"
-    )
+@pytest.mark.parametrize("option", ["--output-as=html", "-h page.html", "--as-html=page.html", "-w", "--html-title=x"])
+def test_html_output_is_not_simulated(option: str) -> None:
+    result = Session("tutorial").run("node1", f"crm_mon {option}")
+    assert result.exit_code == 3
+    assert "not simulated" in result.stderr
 
 
 def test_unknown_option_is_usage_error() -> None:

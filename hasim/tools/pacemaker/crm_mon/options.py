@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
-from hasim.cib import Dialect
+from hasim.cib import Dialect, Unsupported
 from hasim.tools.common.options import Option, OptionArity, ParsedArgs, UsageError, make_unsupported_options, parse_args
 from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
 
@@ -66,7 +66,14 @@ _OPTIONS = (
     ),
     Option("tickets", "c", "tickets", help="show tickets"),
     Option("no-curses", "N", "disable-ncurses", help="use plain text (always the case in hasim)", idle=True),
-    Option("interval", "i", "interval", OptionArity.VALUE, help="refresh interval of the HTML output"),
+    Option(
+        "interval",
+        "i",
+        "interval",
+        OptionArity.VALUE,
+        help="refresh interval (hasim refreshes on every change)",
+        idle=True,
+    ),
     Option(
         "fence-history",
         "m",
@@ -79,15 +86,9 @@ _OPTIONS = (
     Option("exclude", "U", "exclude", OptionArity.VALUE, help="sections to hide"),
     Option("node", "", "node", OptionArity.VALUE, help="show only this node, or nodes with this tag"),
     Option("resource", "", "resource", OptionArity.VALUE, help="show only this resource, or resources with this tag"),
-    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: console, text, html, or xml"),
+    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: console, text, or xml"),
     Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
-    Option("as-html", "h", "as-html", OptionArity.VALUE, help="same as --output-as=html --output-to=FILE"),
-    Option("web-cgi", "w", "web-cgi", help="same as --output-as=html --html-cgi"),
-    Option("html-cgi", "", "html-cgi", help="add CGI headers to the HTML output"),
-    Option(
-        "html-stylesheet", "", "html-stylesheet", OptionArity.VALUE, help="link the HTML output to this style sheet"
-    ),
-    Option("html-title", "", "html-title", OptionArity.VALUE, help="title of the HTML output"),
+    *make_unsupported_options("h=", "as-html=", "w", "web-cgi", "html-cgi", "html-stylesheet=", "html-title="),
     Option("xml", "X", "as-xml", help="same as --output-as=xml"),
     Option("pending", "j", "pending", help="show pending operations (the default, except in dialect 1.1)", idle=True),
     *(replace(QUIET, short="Q"), VERBOSE, VERSION, HELP, PLAIN_FORMAT[-1]),
@@ -129,12 +130,7 @@ class MonitorOptions:
     @property
     def target(self) -> str:
         """The file for the output, or - for standard output."""
-        return self.parsed.get("as-html") or self.parsed.get("output-to", "-")
-
-    @property
-    def cgi(self) -> bool:
-        """Whether a web page begins with the header of a CGI program."""
-        return "html-cgi" in self.parsed or "web-cgi" in self.parsed
+        return self.parsed.get("output-to", "-")
 
     def has_section(self, section: Section) -> bool:
         """Return whether a section is selected."""
@@ -145,8 +141,8 @@ def parse_arguments(arguments: list[str], dialect: Dialect) -> MonitorOptions:
     """Parse the command line. Raises UsageError if it is invalid."""
     parsed = parse_args(TOOL.options, arguments, abbreviate=dialect.accepts_legacy_options)
     form = "xml" if "xml" in parsed else parsed.get("output-as", "text")
-    if "as-html" in parsed or "web-cgi" in parsed:
-        form = "html"
+    if form == "html":
+        raise Unsupported("crm_mon --output-as=html")
     default = set(SECTIONS) if form == "xml" else set(_DEFAULT)
     sections = set(default)
     prefix = ""

@@ -17,8 +17,6 @@ from hasim.tools.common.tool_spec import report_usage_error
 from hasim.tools.common.version import build_version_element, format_version, get_pacemaker_version
 from hasim.tools.common.working_set import add_constraints, unpack_working_set
 from hasim.tools.common.xml_output import render_xml_result
-from hasim.tools.html_tree import make_element
-from hasim.tools.pacemaker.crm_mon.html_output import render_html, wrap_page
 from hasim.tools.pacemaker.crm_mon.legacy_text_output import render_legacy_text
 from hasim.tools.pacemaker.crm_mon.options import TOOL, MonitorOptions, SectionError, parse_arguments
 from hasim.tools.pacemaker.crm_mon.status_report import StatusReport, format_pacemakerd_status, make_display_options
@@ -27,7 +25,6 @@ from hasim.tools.pacemaker.crm_mon.xml_output import build_sections
 from hasim.tools.pacemaker.fencing_history import get_fencing_history
 from hasim.tools.pacemaker.status_format.counts import count_resources
 
-_EXIT_USAGE = 64
 _EXIT_NOT_CONNECTED = 102
 
 
@@ -60,9 +57,6 @@ def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
 
 def _show_version(screen: MonitorOptions, dialect: Dialect, arguments: list[str]) -> str:
     element = build_version_element(dialect)
-    if screen.form == "html":
-        facts = [make_element("div", f"{name.capitalize()}: {value}") for name, value in element.attributes.items()]
-        return wrap_page(screen, [make_element("h2", "Version Information"), *facts], dialect)
     return _render_xml(screen, [element], dialect, arguments) if screen.form == "xml" else format_version(dialect)
 
 
@@ -85,10 +79,6 @@ def _show_live(context: ProgramContext, screen: MonitorOptions, arguments: list[
 
 
 def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str], *, is_live: bool = False) -> int:
-    if "web-cgi" in screen.parsed and not context.cluster.live:
-        text = "crm_mon: CGI mode used with CIB file"
-        context.out(wrap_page(screen, [make_element("ul", make_element("li", text))], context.dialect))
-        return _EXIT_USAGE
     try:
         launcher = context.cluster.launcher() if context.cluster.live else None
     except NotConnectedError as error:
@@ -98,7 +88,7 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str],
         if launcher is not None and context.dialect.shows_pacemakerd_status
         else ""
     )
-    if launcher is not None and checked and not is_live and screen.form not in ("html", "xml"):
+    if launcher is not None and checked and not is_live and screen.form != "xml":
         context.out(format_pacemakerd_status(launcher.state, checked) + "\n")
     try:
         cib = context.cluster.query()
@@ -137,8 +127,6 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str],
 
 
 def _render(report: StatusReport, arguments: list[str]) -> str:
-    if report.screen.form == "html":
-        return render_html(report)
     if report.screen.form != "xml":
         return render_legacy_text(report) if report.style.dialect.uses_legacy_status_format else render_text(report)
     head = []

@@ -14,7 +14,6 @@ from hasim.tools.pacemaker.status_format.primitive import (
     build_primitive_entry,
     find_failed_probe,
     format_primitive,
-    get_css_class,
     is_disabled,
 )
 
@@ -86,7 +85,7 @@ def _build_replica_entry(replica: Replica, style: DisplayOptions) -> ListEntry:
     if replica.address:
         name += f" ({replica.address})"
     text = format_primitive(shown, style, name, replica.container.current_node, full=False)
-    return ListEntry(text, css=get_css_class(shown))
+    return ListEntry(text)
 
 
 def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:

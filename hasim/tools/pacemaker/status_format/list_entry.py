@@ -19,8 +19,6 @@ class ListEntry:
     text: str
     below: tuple[ListEntry, ...] = ()
     heading: bool = False
-    css: str = ""
-    """The CSS class of the line in HTML output."""
 
 
 def render_entries(entries: Iterable[ListEntry], dialect: Dialect, depth: int = 0) -> list[str]:

@@ -23,18 +23,7 @@ PENDING_STATES = {
 
 def build_primitive_entry(resource: Primitive, style: DisplayOptions) -> ListEntry:
     """Return the entry of a primitive that is not a replica's part."""
-    return ListEntry(format_primitive(resource, style), css=get_css_class(resource))
-
-
-def get_css_class(resource: Primitive) -> str:
-    """Return the CSS class of a primitive's line in HTML output."""
-    if not resource.managed:
-        return "rsc-managed"
-    if resource.failed or not resource.active_on:
-        return "rsc-failed"
-    if len(resource.active_on) > 1:
-        return "rsc-multiple"
-    return "rsc-failure-ignored" if resource.failure_ignored else "rsc-ok"
+    return ListEntry(format_primitive(resource, style))
 
 
 def format_primitive(

@@ -8,7 +8,7 @@ from hasim.core.scheduler.model import Node, Primitive, Resource, WorkingSet
 from hasim.tools.pacemaker.status_format.collectives import build_resource_entry, is_selected, list_active_nodes
 from hasim.tools.pacemaker.status_format.display_options import DisplayOptions
 from hasim.tools.pacemaker.status_format.list_entry import ListEntry
-from hasim.tools.pacemaker.status_format.primitive import build_brief_entries, format_primitive, get_css_class
+from hasim.tools.pacemaker.status_format.primitive import build_brief_entries, format_primitive
 
 
 def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
@@ -51,8 +51,4 @@ def build_node_resource_entries(node: Node, style: DisplayOptions) -> list[ListE
     shown = [leaf for leaf in running if is_selected(leaf.bundle or leaf.top, style)]
     if style.brief and not style.dialect.uses_legacy_status_format:
         return build_brief_entries(shown, bare)
-    return [
-        ListEntry(format_primitive(leaf, bare), css=get_css_class(leaf))
-        for leaf in shown
-        if style.detail or not leaf.implied
-    ]
+    return [ListEntry(format_primitive(leaf, bare)) for leaf in shown if style.detail or not leaf.implied]
