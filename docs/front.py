@@ -1,7 +1,6 @@
 """The generated parts of the front pages: the launch button, the lesson list, an example finding and the accuracy.
 
 A comment such as `<!-- course -->` in `index.md` or `index-ja.md` marks where the site build inserts each part.
-Run `python docs/front.py` to regenerate the animations that these pages and the README show.
 """
 
 from __future__ import annotations
@@ -13,13 +12,10 @@ from pathlib import Path
 
 from hasim import Session
 from hasim.course.lessons import LESSONS
-from hasim.export.animated_svg import render_animated_svg
 from hasim.i18n import translate
-from hasim.views.animation import build_animations
 
 HERE = Path(__file__).resolve().parent
 FRONT = {"en": "index.md", "ja": "index-ja.md"}
-FILMS = {"en": "failover.svg", "ja": "failover-ja.svg"}
 FIRST = "01-failover"
 PLAY = {"en": "Start the lesson", "ja": "レッスンを始める"}
 HINT = {
@@ -40,17 +36,6 @@ def button(lang: str, lesson: str, root: str) -> str:
     """Return a button that opens a lesson in JupyterLite. `root` is the relative URL of the site's root."""
     address = f"{root}live/lab/index.html?path={lang}/{lesson}.ipynb"
     return f'<p class="hasim-play"><a href="{address}">{PLAY[lang]}</a> <span>{HINT[lang]}</span></p>'
-
-
-def film(lang: str) -> str:
-    """Return an animated SVG image of the failover in lesson 1."""
-    session = Session("tutorial", lang=lang)
-    for _ in range(3):
-        session.run("node1", "pkill -9 httpd")
-        session.settle()
-    found = build_animations(session.initial_world, session.history, lang)
-    frames = [frame for each in found for frame in each.frames]
-    return render_animated_svg(frames, lang, " ".join(each.summary for each in found))
 
 
 def course(lang: str, live: bool) -> str:
@@ -98,8 +83,3 @@ def fill(text: str, lang: str, live: bool) -> str:
             text = text.replace(f"<!-- {name} -->", f"```{{raw}} html\n{part}\n```" if part else "")
     head = f'---\nmyst:\n  html_meta:\n    "description lang={lang}": "{DESCRIPTION[lang]}"\n---\n\n'
     return head + text.replace("<!-- right -->", ACCURACY[lang].format(right=right, cases=cases))
-
-
-if __name__ == "__main__":
-    for lang, name in FILMS.items():
-        (HERE / "images" / name).write_text(film(lang), encoding="utf-8")

@@ -52,8 +52,6 @@ PRELOADED = ["hasim", "micropip", "piplite", "ipykernel", "comm", "pyodide-kerne
 """Packages that the kernel must not fetch, because ``start.mjs`` has loaded or replaced them."""
 PREFETCHED_SUFFIXES = (".packed", ".zip", ".whl", ".asm.mjs")
 """The suffixes of the large files that the loading screen prefetches."""
-ANIMATIONS = {"en": "failover.svg", "ja": "failover-ja.svg"}
-"""The animation on the loading screen."""
 PRINT_VERSIONS = "from jupyterlite_pyodide_kernel.constants import *; print(PYODIDE_VERSION, PYODIDE_CDN_URL)"
 
 Packages = dict[str, dict[str, Any]]
@@ -104,8 +102,8 @@ def patch_site(out: Path) -> None:
     files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(large_files)]
     shutil.copy(HERE / "loading_screen.js", out)
     patch_file(out / "loading_screen.js", "FILES = []", f"FILES = {json.dumps(files)}")
-    for lang, name in ANIMATIONS.items():
-        shutil.copy(ROOT / "docs" / "images" / name, out / f"failover-{lang}.svg")
+    for animation in (ROOT / "docs" / "images").glob("failover-*.webp"):
+        shutil.copy(animation, out)
     head = '<title>hasim</title>\n    <script src="../loading_screen.js"></script>'
     patch_file(out / "lab" / "index.html", "<title>JupyterLite</title>", head)
 

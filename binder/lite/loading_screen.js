@@ -17,7 +17,7 @@
       justify-content: center; gap: 14px; padding: 16px; box-sizing: border-box; background: #f4f7f6; color: #1d2529;
       font: 16px/1.5 system-ui, sans-serif; text-align: center; }
     #hasim-loading h1 { font-size: 24px; margin: 0; }
-    #hasim-loading svg { width: min(800px, 94vw); height: auto; max-height: 60vh; background: #fff; border-radius: 8px; }
+    #hasim-loading img { max-width: min(800px, 94vw); max-height: 60vh; background: #fff; border-radius: 8px; }
     #hasim-loading progress { width: min(420px, 80vw); height: 12px; accent-color: #b3261e; }
     #hasim-loading p { margin: 0; font-variant-numeric: tabular-nums; }
     #hasim-loading button { font: inherit; color: #1d5c8f; background: none; border: 0; text-decoration: underline;
@@ -39,27 +39,17 @@
 
   const showLoadingScreen = () => {
     const overlay = createElement("div", { id: "hasim-loading", lang }), step = createElement("p"), bar = createElement("progress", { max: 100, value: 0 });
-    const figure = createElement("div");
+    const figure = createElement("img", { src: new URL(`failover-${lang}.webp`, scriptUrl), alt: "" });
     const skip = createElement("button", { type: "button", textContent: messages.skip });
     step.setAttribute("role", "status");
     overlay.append(createElement("style", { textContent: STYLE }), createElement("h1", { textContent: messages.title }), figure, bar, step, skip);
     document.body.append(overlay);
-
-    // The timer below steps the animation. At full frame rate, it would slow down the start.
-    let animations = [];
-    const showAnimation = (text) => {
-      figure.innerHTML = text;
-      animations = figure.firstElementChild.getAnimations({ subtree: true });
-      for (const animation of animations) animation.pause();
-    };
-    void fetch(new URL(`failover-${lang}.svg`, scriptUrl)).then((response) => response.text()).then(showAnimation).catch(() => {});
 
     const startedAt = performance.now(), totalBytes = FILES.reduce((sum, [, size]) => sum + size, 0);
     let loadedBytes = 0, fetchedAt = 0, busyAt = 0; // a byte count and two timestamps
     void fetchAll((size) => { loadedBytes += size; }).catch(() => {}).finally(() => { fetchedAt = performance.now(); });
     const getKernelStatus = () => window.jupyterapp?.shell?.currentWidget?.sessionContext?.session?.kernel?.status;
     const timer = setInterval(() => {
-      for (const animation of animations) animation.currentTime = performance.now() - startedAt;
       if (getKernelStatus() !== "idle") busyAt = performance.now();
       const isReady = ["idle", "busy"].includes(getKernelStatus()), secondsSinceFetch = fetchedAt ? (performance.now() - fetchedAt) / 1000 : 0;
       const phase = isReady ? 2 : fetchedAt ? 1 : 0;

@@ -1,4 +1,4 @@
-"""Take the screenshots of docs/how-to/use-the-board.md by running the lessons up to their key moments.
+"""Record the cluster diagram for the documentation by running the lessons up to their key moments.
 
 python -m docs.generators.diagrams docs/images [en|ja]
 """
@@ -8,13 +8,17 @@ import json
 import os
 import sys
 import tempfile
+import time
 from collections.abc import Callable, Iterator
 from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any, NamedTuple
 from unittest.mock import patch
 
+from PIL import Image
+
 from hasim import Session
+from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
 from hasim.lab.magics import shell
 from hasim.lab.notebook import CELL
@@ -24,6 +28,18 @@ from scripts import ROOT, browser
 
 SIZE = 640, 420
 """The size of the cluster view in pixels, about that of the side panel in a 1440 x 900 window."""
+
+FRAME_INTERVAL_MS = 80
+PAUSE_MS = 2000
+ADVANCE_ANIMATIONS = """(elapsed) => {
+  for (const animation of document.getAnimations()) {
+    const time = animation.playState === "paused" ? animation.currentTime + elapsed : 0;
+    animation.pause();
+    if (time < animation.effect.getComputedTiming().endTime) animation.currentTime = time;
+    else animation.finish();
+  }
+}"""
+"""Steps the CSS and script animations, which Playwright's clock does not control."""
 
 Traits = dict[str, Any]
 
@@ -52,6 +68,7 @@ MOMENTS = {
     "watchdog": Moment("17-watchdog", "unplug", has_watchdog_countdown),
     "links": Moment("18-links", "first"),
 }
+FAILOVER_CELLS = ("kill-1", "kill-2", "kill-3")
 
 
 def run_cell(source: str, namespace: dict[str, Any]) -> None:
@@ -121,24 +138,57 @@ def show_scene(page: Any, traits: Traits, size: tuple[int, int] = SIZE) -> None:
     script = CLUSTER_VIEW_SCRIPT.replace("export default { render };", "")
     page.set_viewport_size({"width": size[0], "height": size[1]})
     page.set_content(f'<style>{PALETTE_CSS}{CLUSTER_VIEW_CSS}</style><body style="margin: 0; height: 100vh"></body>')
-    model = "{ get: (name) => traits[name], on() {}, off() {} }"
-    page.evaluate(f"(traits) => {{ {script}; render({{ model: {model}, el: document.body }}); }}", traits)
+    model = "{ get: (name) => window.traits[name], on(event, call) { window.listeners[event] = call; }, off() {} }"
+    setup = "window.traits = traits; window.listeners = {}"
+    page.evaluate(f"(traits) => {{ {setup}; {script}; render({{ model: {model}, el: document.body }}); }}", traits)
+
+
+def take_screenshot(page: Any) -> Image.Image:
+    """Return an image of the page."""
+    return Image.open(io.BytesIO(page.screenshot())).convert("RGB")
+
+
+def record_animation(page: Any, scenes: list[Traits], path: Path) -> None:
+    """Play the scenes in a page with a paused clock, and save them as an animated image."""
+    show_scene(page, scenes[0])
+    frames, durations = [], []
+    for number, traits in enumerate(scenes, 1):
+        page.evaluate(
+            "(data) => { traits.view_data = data; listeners['change:view_data'](); }",
+            traits["view_data"] | {"number": -number},  # A new number starts a new animation.
+        )
+        while page.locator("[data-hasim-playing=true]").count():
+            page.evaluate(ADVANCE_ANIMATIONS, FRAME_INTERVAL_MS)
+            frames.append(take_screenshot(page))
+            durations.append(FRAME_INTERVAL_MS)
+            page.clock.run_for(FRAME_INTERVAL_MS)
+        for elapsed in (0, PAUSE_MS):
+            page.evaluate(ADVANCE_ANIMATIONS, elapsed)
+        frames.append(take_screenshot(page))
+        durations.append(PAUSE_MS)
+    durations[-1] *= 3
+    frames[0].save(path, save_all=True, append_images=frames[1:], duration=durations, lossless=True, minimize_size=True)
 
 
 def main() -> None:
-    """Write one PNG file per scene."""
-    from PIL import Image
-
+    """Write one PNG file per scene, and the failover of lesson 1 as a WebP animation in each language."""
     folder, lang = Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else "en"
     with tempfile.TemporaryDirectory() as name:
         os.chdir(name)  # Boards save their sessions in the working directory.
         scenes = dict(collect_scenes(lang))
+        failovers = {
+            code: [run_lesson(Moment("01-failover", cell), code) for cell in FAILOVER_CELLS] for code in LANGUAGES
+        }
         with browser.open_page(Path(name)) as page:
             page.emulate_media(reduced_motion="reduce")
             for scene, traits in scenes.items():
                 show_scene(page, traits)
-                image = Image.open(io.BytesIO(page.screenshot())).convert("RGB")
-                image.quantize(256, Image.Quantize.FASTOCTREE).save(folder / f"diagram-{scene}.png", optimize=True)
+                image = take_screenshot(page).quantize(256, Image.Quantize.FASTOCTREE)
+                image.save(folder / f"diagram-{scene}.png", optimize=True)
+            for code, steps in failovers.items():
+                with page.context.new_page() as recording:
+                    recording.clock.pause_at(time.time() + 60)
+                    record_animation(recording, steps, folder / f"failover-{code}.webp")
 
 
 if __name__ == "__main__":

@@ -28,7 +28,6 @@ COMMANDS = {
     "check": ("check", "Find the faults that cause an outage."),
     "play": ("play", "Replay a saved session and print its output."),
     "report": ("report", "Write an HTML report of a saved session."),
-    "film": ("film", "Write a saved session as an animated SVG image."),
     "grade": ("grade", "Grade the saved sessions of a class and write a CSV gradebook."),
     "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
     "link": ("link", "Print links that open a lesson without installing hasim."),

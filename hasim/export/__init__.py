@@ -1,1 +1,1 @@
-"""Self-contained files generated from a session: HTML reports and animated SVG images."""
+"""Self-contained HTML reports of a session."""

@@ -62,15 +62,13 @@ _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
 
-def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tuple[str, ...]]:
+def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     """Mask all secrets, descriptions, and values of parameters and settings that the simulation does not read.
 
     Parameters
     ----------
     cib : Cib
         A configuration, with or without a status.
-    numbers : dict, optional
-        Pass the same dictionary for a series of CIBs to number the masks, so that changes remain visible.
 
     Returns
     -------
@@ -82,7 +80,8 @@ def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tup
     masked, secret_ids = mask_cib(cib)
     referenced = list_rule_attributes(cib)
     nodes = {node.get("uname") for node in cib.nodes.children}
-    varying, assigned = _list_varying_parameters(masked), {} if numbers is None else numbers
+    varying = _list_varying_parameters(masked)
+    assigned: dict[str, int] = {}
 
     def strip(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
         value, name = element.attributes[attribute], element.get("name") or ""
@@ -105,7 +104,7 @@ def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tup
             return _keep_first_word(value)
         if value in nodes or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
             return value
-        if numbers is None and name not in varying:
+        if name not in varying:
             return MASK
         return f"{MASK}{assigned.setdefault(value, len(assigned) + 1)}"
 

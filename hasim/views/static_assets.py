@@ -19,7 +19,7 @@ CLUSTER_VIEW_CSS: Final = _concatenate("cluster_view.css", "caption.css", "diagr
 def get_labels(lang: str) -> dict[str, str]:
     """Return the static labels of the cluster view."""
     keys = {name: name for name in ("region", "network", "hint", "events")}
-    keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again", "download": "keep"}
+    keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again"}
     labels = {name: translate(f"live.{key}", lang) for name, key in keys.items()}
     labels |= {name: translate(f"diagram.{name}", lang) for name in ("group", "clone", "cut", "up", "dc")}
     return labels | {

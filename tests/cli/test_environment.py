@@ -31,7 +31,7 @@ LINES = [
             "why 無い.xml",
             "class class",
             "link",
-            "film s.jsonl -o 図.svg",
+            "report s.jsonl -o 図.html",
         )
         for lang in ("en", "ja")
     ),

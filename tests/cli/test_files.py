@@ -41,7 +41,6 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("command", "source"),
     [
-        ("film s.jsonl -o", "s.jsonl"),
         ("report s.jsonl -o", "s.jsonl"),
         ("crm_mon -1 --output-to", "cib.xml"),
         ("crm_simulate -x pengine/pe-input-1 -G", "pengine/pe-input-1"),
@@ -60,7 +59,7 @@ def test_input_is_never_overwritten(
 
 
 WRITERS: dict[str, Callable[[str], object]] = {
-    "film": lambda path: main(["film", "s.jsonl", "-o", path]),
+    "report": lambda path: main(["report", "s.jsonl", "-o", path]),
     "tool": lambda path: main(["crm_mon", "-1", "--output-to", path]),
     "save": lambda path: Session("bare").save(path),
 }
@@ -94,8 +93,8 @@ def test_output_can_be_written_to_fifo(writer: str) -> None:
 
 
 def test_output_to_dev_stdout_has_no_extra_text(capfd: pytest.CaptureFixture[str]) -> None:
-    assert 0 == main(["film", "s.jsonl", "-o", "/dev/stdout"])
-    assert capfd.readouterr().out.rstrip().endswith("</svg>")
+    assert 0 == main(["report", "s.jsonl", "-o", "/dev/stdout"])
+    assert capfd.readouterr().out.rstrip().endswith("</html>")
 
 
 def test_failed_write_leaves_file_unchanged(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -183,7 +182,7 @@ def test_other_encodings_are_not_mistaken_for_cp932(data: bytes) -> None:
         decode_bytes(data)
 
 
-@pytest.mark.parametrize("command", ["why", "check", "play", "report", "film", "crm_simulate -x"])
+@pytest.mark.parametrize("command", ["why", "check", "play", "report", "crm_simulate -x"])
 @pytest.mark.parametrize("name", ["/dev/zero", "bomb.bz2", "bomb.gz", "pipe"])
 def test_endless_input_is_rejected(command: str, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(host_files, "MAX_BYTES", 2**16)

@@ -165,7 +165,7 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
         )
     page.click(".hasim-play a")
     page.wait_for_selector("#hasim-loading progress")
-    page.wait_for_selector("#hasim-loading svg")
+    page.wait_for_function("document.querySelector('#hasim-loading img').naturalWidth > 0")
     page.wait_for_selector("#hasim-loading", state="detached", timeout=4 * MINUTES)
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")

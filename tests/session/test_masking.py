@@ -94,9 +94,8 @@ def build_cib() -> str:
 
 def export(session: Session, folder: Path) -> dict[str, str]:
     session.save(folder / "s.jsonl")
-    assert 0 == main(["report", str(folder / "s.jsonl")]) == main(["film", str(folder / "s.jsonl")])
-    files = {name: (folder / name).read_text(encoding="utf-8") for name in ("s.html", "s.svg")}
-    return {"link": decode_link(session.to_link()), **files}
+    assert 0 == main(["report", str(folder / "s.jsonl")])
+    return {"link": decode_link(session.to_link()), "report": (folder / "s.html").read_text(encoding="utf-8")}
 
 
 def list_leaks(texts: dict[str, str]) -> list[tuple[str, str]]:

@@ -43,15 +43,6 @@ class ClusterWidget(anywidget.AnyWidget):
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
-        self.animation = ClusterAnimation(())
-        """The current animation, kept for export."""
-        self.on_msg(lambda *_: self._send_animation())
-
-    def _send_animation(self) -> None:
-        """Send the animation to the page as an SVG file to download."""
-        from hasim.export.animated_svg import render_animated_svg
-
-        self.send({"svg": render_animated_svg(self.animation.frames, self.view_data["lang"], self.animation.summary)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,7 +206,6 @@ class ClusterAnimator:
         if self._widget is None:
             return
         outage_hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
-        self._widget.animation = animation
         self._widget.view_data = {
             "number": self._number,
             "animation_id": self._key,

@@ -9,7 +9,6 @@ from hasim.views.animation.frames import (
     AnimationFrame,
     ClusterAnimation,
     build_animation,
-    build_animations,
     build_still,
 )
 from hasim.views.animation.headline import build_headline
@@ -19,7 +18,6 @@ __all__ = [
     "AnimationFrame",
     "ClusterAnimation",
     "build_animation",
-    "build_animations",
     "build_headline",
     "build_still",
 ]

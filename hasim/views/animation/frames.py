@@ -481,34 +481,3 @@ def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[A
     scale = min(1, MAX_ANIMATION_MS / sum(durations))
     for frame, duration in zip(frames, durations, strict=True):
         yield replace(frame, duration=int(duration * scale))
-
-
-def build_animations(before: World, steps: Sequence[Step], lang: str) -> list[ClusterAnimation]:
-    """Build one animation for each undo group, such as the steps of one Board action.
-
-    Parameters
-    ----------
-    before : World
-        The state before the first step.
-    steps : sequence of Step
-        A slice of ``Session.history``.
-    lang : str
-        The language of the captions.
-
-    Returns
-    -------
-    list of ClusterAnimation
-        Groups in which nothing notable happened are omitted.
-    """
-    groups: list[list[Step]] = []
-    for step in steps:
-        if step.input.is_joined and groups:
-            groups[-1].append(step)
-        else:
-            groups.append([step])
-    animations = []
-    for group in groups:
-        animation = build_animation(before, group, lang)
-        animations += [animation] if animation.summary else []
-        before = group[-1].world
-    return animations

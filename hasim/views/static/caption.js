@@ -5,13 +5,12 @@ const createButton = (className, text, onclick) => Object.assign(createElement("
 
 /** Create the caption. `onSelect` receives the index of the frame whose events were clicked. */
 // biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
-function createCaption({ onSelect, onReplay, onDownload }) {
+function createCaption({ onSelect, onReplay }) {
   const element = createElement("div", "hasim-caption"), headline = createElement("div", "hasim-headline");
   const clock = createElement("time", "hasim-clock"), disclosure = createElement("details", "hasim-caption-events");
   const toggle = createElement("summary", ""), overlay = createElement("div", "hasim-event-list"), list = createElement("ol", "");
   const replay = createButton("hasim-replay", "", () => { close(); onReplay(); });
-  const download = createButton("hasim-download", "", onDownload);
-  overlay.append(list, replay, download);
+  overlay.append(list, replay);
   disclosure.append(toggle, overlay);
   element.append(headline, clock, disclosure);
   let animationId = "", isOnScreen = false, current = 0, played = 0;
@@ -72,7 +71,7 @@ function createCaption({ onSelect, onReplay, onDownload }) {
       list.replaceChildren(...(hasEvents ? frames.map(createItem) : []));
       markItems();
       replay.hidden = frames.length < 2;
-      [toggle.textContent, replay.textContent, download.textContent] = [labels.events, labels.replay, labels.download];
+      [toggle.textContent, replay.textContent] = [labels.events, labels.replay];
       animationId = isFromCell ? id : ""; // changing a style sheet is slow
       hideDuplicate();
     },

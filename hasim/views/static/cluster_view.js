@@ -11,7 +11,6 @@ function render({ model, el }) {
   const narration = createCaption({
     onSelect: (index) => { stop(); drawFrame(index, measureStart(), index === data.frames.length - 1); },
     onReplay: () => play(),
-    onDownload: () => model.send({ download: true }),
   });
   announcement.setAttribute("role", "status");
   root.append(narration.element, view, announcement);
@@ -148,15 +147,6 @@ function render({ model, el }) {
     else play(previousBoxes);
   }
 
-  function downloadSvg({ svg }) {
-    if (!svg) return;
-    const link = createElement("a", "");
-    link.href = URL.createObjectURL(new Blob([svg], { type: "image/svg+xml" }));
-    link.download = `${data.session}.svg`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 10000);
-  }
-
   function skip(event) {
     if (!isPlaying() || (event.type === "keydown" && event.key !== "Escape")) return;
     if (event.type === "keydown") event.stopImmediatePropagation(); // this Escape must not close anything else
@@ -187,7 +177,6 @@ function render({ model, el }) {
   model.on("change:view_data", onChange);
   model.on("change:present", showPresent);
   model.on("change:scores", redraw);
-  model.on("msg:custom", downloadSvg);
   update(true);
   showPresent();
   return () => {
@@ -200,7 +189,6 @@ function render({ model, el }) {
     model.off("change:view_data", onChange);
     model.off("change:present", showPresent);
     model.off("change:scores", redraw);
-    model.off("msg:custom", downloadSvg);
   };
 }
 

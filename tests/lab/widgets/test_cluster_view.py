@@ -80,7 +80,7 @@ def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    said = describe_outage(board.view.cluster_widget.animation.frames[-1].view, lang)
+    said = describe_outage(board.view.animator.animation.frames[-1].view, lang)
     board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
     shown = board.view.cluster_widget.view_data
     assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", said)

@@ -46,7 +46,6 @@ KINDS = (
 BY_TAG = {kind.tag: kind for kind in KINDS}
 BY_KEYWORD = {kind.keyword: kind for kind in KINDS}
 
-CLONE_TAGS = ("clone", "master")
 CONTAINER_TAGS = ("group", "clone", "master", "bundle")
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "template", "bundle")
 CHILD_TAGS = ("group", "primitive")

@@ -71,7 +71,7 @@ _OPTIONS = (
         "i",
         "interval",
         OptionArity.VALUE,
-        help="refresh interval (hasim refreshes on every change)",
+        help="refresh interval (has no effect)",
         idle=True,
     ),
     Option(
