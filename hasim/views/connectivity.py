@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from itertools import combinations
 
-from hasim.views.cluster import ClusterView
-
 
 def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
     """Return the connected components, given the `cut` pairs. Adjacent names are directly linked where possible."""
@@ -32,17 +30,3 @@ def _order_by_links(partition: list[str], cut: Collection[frozenset[str]]) -> li
 def find_broken_links(partitions: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
     """Return the cut pairs whose nodes are in the same partition."""
     return [sorted(pair) for partition in partitions for pair in combinations(partition, 2) if frozenset(pair) in cut]
-
-
-def group_connected_nodes(view: ClusterView) -> list[list[str]]:
-    """Group the running machines, other than guests, by network connectivity."""
-    return find_partitions(
-        [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")], view.cut
-    )
-
-
-def format_connectivity(view: ClusterView) -> str:
-    """Format the connectivity as one line, such as "[node1 – node2] ✂ [node3]"."""
-    groups = group_connected_nodes(view)
-    text = " ✂ ".join(f"[{' – '.join(group)}]" for group in groups)
-    return ", ".join((text, *(f"{a} ✂ {b}" for a, b in find_broken_links(groups, view.cut))))

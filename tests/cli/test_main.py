@@ -103,6 +103,19 @@ def test_unknown_program_is_reported(capsys: pytest.CaptureFixture[str]) -> None
     assert "crm_nonsense" in only_line(capsys)
 
 
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("check old.xml new.xml", "unrecognized arguments: new.xml"),
+        ("incident pengine", "no such command or program: incident"),
+        ("film session.jsonl", "no such command or program: film"),
+    ],
+)
+def test_unsupported_usage_is_reported(line: str, message: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(line.split()) == 64
+    assert message in capsys.readouterr().err
+
+
 def test_misspelled_command_gets_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["chek"])
     assert "did you mean check?" in only_line(capsys)

@@ -100,9 +100,7 @@ def test_unknown_keys_languages_and_missing_fields_raise() -> None:
 def test_count_selects_the_plural_form() -> None:
     assert "(open a session with 1 step)" == translate("keep.opened", "en", count=1)
     assert "(open a session with 0 steps)" == translate("keep.opened", "en", count=0)
-    assert ["1 regression", "1.5 regressions"] == [
-        translate("change.regressions", "en", count=count) for count in ("1", "1.5")
-    ]
+    assert ["1 node", "1.5 nodes"] == [translate("own.count.nodes", "en", count=count) for count in ("1", "1.5")]
 
 
 def test_count_before_a_plural_noun_has_plural_forms() -> None:

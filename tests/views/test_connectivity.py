@@ -7,9 +7,7 @@ from itertools import combinations, pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.session import Session
-from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.connectivity import find_broken_links, find_partitions, format_connectivity
+from hasim.views.connectivity import find_broken_links, find_partitions
 
 NAMES = [f"node{number}" for number in range(1, 8)]
 PAIRS = [frozenset(pair) for pair in combinations(NAMES, 2)]
@@ -28,34 +26,19 @@ def test_cut_links_are_between_partitions_or_broken(
         assert (pair in cut) is (not together or pair in broken)
 
 
-def format_three_nodes(*cuts: tuple[str, str]) -> str:
-    """Format the connectivity of three nodes after cutting some links."""
-    session = Session("two-servers", nodes=NAMES[:3])
-    for pair in cuts:
-        session.fault("cut", between=list(pair))
-    return format_connectivity(build_cluster_view(session.world))
-
-
-def test_three_node_partitions_are_formatted() -> None:
-    assert format_three_nodes() == "[node1 – node2 – node3]"
-    assert format_three_nodes(("node1", "node3"), ("node2", "node3")) == "[node1 – node2] ✂ [node3]"
-    assert format_three_nodes(("node1", "node2"), ("node2", "node3")) == "[node1 – node3] ✂ [node2]"
-    assert (
-        format_three_nodes(("node1", "node2"), ("node1", "node3"), ("node2", "node3")) == "[node1] ✂ [node2] ✂ [node3]"
-    )
+def test_isolated_node_forms_partition() -> None:
+    cut = {frozenset(("node1", "node2")), frozenset(("node2", "node3"))}
+    assert find_partitions(NAMES[:3], cut) == [["node1", "node3"], ["node2"]]
 
 
 def test_single_cut_link_does_not_split() -> None:
-    assert format_three_nodes(("node1", "node2")) == "[node1 – node3 – node2], node1 ✂ node2"
+    cut = {frozenset(("node1", "node2"))}
+    partitions = find_partitions(NAMES[:3], cut)
+    assert partitions == [["node1", "node3", "node2"]]
+    assert find_broken_links(partitions, cut) == [["node1", "node2"]]
 
 
 def test_adjacent_nodes_in_partition_are_linked() -> None:
     cut = {frozenset(("node3", "node4"))}
     (partition,) = find_partitions(NAMES, cut)
     assert not [pair for pair in pairwise(partition) if frozenset(pair) in cut]
-
-
-def test_powered_off_node_is_omitted() -> None:
-    session = Session("two-servers", nodes=NAMES[:3])
-    session.fault("power-off", node="node2")
-    assert format_connectivity(build_cluster_view(session.world)) == "[node1 – node3]"
