@@ -167,6 +167,7 @@ def record_animation(page: Any, scenes: list[Traits], path: Path) -> None:
         frames.append(take_screenshot(page))
         durations.append(PAUSE_MS)
     durations[-1] *= 3
+    frames = [frame.point(lambda level: round(level / 17) * 17) for frame in frames]  # 16 levels halve the file size.
     frames[0].save(path, save_all=True, append_images=frames[1:], duration=durations, lossless=True, minimize_size=True)
 
 

@@ -226,7 +226,7 @@ def test_corosync_settings_are_read_and_written(session):
 )
 def test_unsupported_level_is_reported(cluster, line):
     result = cluster.run("node1", f"crm {line}")
-    assert result.exit_code == 3
+    assert result.exit == 3
     assert "not simulated" in result.stderr
 
 

@@ -86,7 +86,7 @@ def test_only_live_cluster_shows_pacemakerd_status() -> None:
 @pytest.mark.parametrize("option", ["--output-as=html", "-h page.html", "--as-html=page.html", "-w", "--html-title=x"])
 def test_html_output_is_not_simulated(option: str) -> None:
     result = Session("tutorial").run("node1", f"crm_mon {option}")
-    assert result.exit_code == 3
+    assert result.exit == 3
     assert "not simulated" in result.stderr
 
 
