@@ -224,8 +224,8 @@ def test_corosync_settings_are_read_and_written(session):
     "line",
     ["history info", "configure history", "site ticket show T", "configure assist template vip", "configure graph dot"],
 )
-def test_unsupported_level_is_reported(cluster, line):
-    result = cluster.run("node1", f"crm {line}")
+def test_unsupported_level_is_reported(session, line):
+    result = session.run("node1", f"crm {line}")
     assert result.exit == 3
     assert "not simulated" in result.stderr
 
