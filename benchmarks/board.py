@@ -29,22 +29,22 @@ from hasim.lab.magics.cell_output import render_overview
 from hasim.plotting.rendering import render_plot
 
 CLICKS = 20
-WARM_UP = 4
+WARM_UP_CLICKS = 4
 RUNS = 5
 """The number of new processes over which the median startup cost is taken."""
-FRESH = """\
+STARTUP_SCRIPT = """\
 import re, sys, time
 import ipykernel.kernelapp, ipywidgets
 
-def look():
+def sample():
     pss = re.search(r'^Pss: *([0-9]+)', open('/proc/self/smaps_rollup').read(), re.M)
     return int(pss[1]) / 1024, time.process_time()
 
-before = look()
+before = sample()
 from hasim import Session
 from hasim.lab import Board
 Board(Session('tutorial'), autosave=False)
-after = look()
+after = sample()
 print(before[0], after[0], 1000 * (after[1] - before[1]), sum(name.startswith('hasim') for name in sys.modules))
 """
 
@@ -53,24 +53,26 @@ def main() -> None:
     """Run all measurements and print the results."""
     clicks = int(sys.argv[1]) if len(sys.argv) > 1 else CLICKS
     sent: list[int] = []
-    made: Any = widget.Widget
-    made._send = lambda self, content, buffers=None: sent.append(len(json.dumps(content, default=str)))
+    widget_class: Any = widget.Widget
+    widget_class._send = lambda self, content, buffers=None: sent.append(len(json.dumps(content, default=str)))
     with tempfile.TemporaryDirectory() as folder:
         board = Board(Session("tutorial"), autosave=folder)
-        peer = middle(lambda: peers(board.session), clicks)
-        print(f"peer, two figures by matplotlib: {peer:.1f} ms")
-        for name, act in acts(board).items():
-            taken, back = timed(board, act, clicks)
+        baseline = time_median(lambda: render_baseline(board.session), clicks)
+        print(f"baseline (two matplotlib figures): {baseline:.1f} ms")
+        for name, action in list_actions(board).items():
+            elapsed, undo_elapsed = time_action_and_undo(board, action, clicks)
             sent.clear()
-            act()
-            told = f"{len(sent)} messages of {sum(sent) / 1024:.1f} KiB"
+            action()
+            traffic = f"{len(sent)} messages, {sum(sent) / 1024:.1f} KiB"
             board.undo()
-            print(f"{name}: {taken:.1f} ms ({taken / peer:.2f} of the peer), undo {back:.1f} ms; {told}")
+            print(
+                f"{name}: {elapsed:.1f} ms ({elapsed / baseline:.2f} x baseline), undo {undo_elapsed:.1f} ms; {traffic}"
+            )
         measure_cell_figure(board, clicks)
-    fresh()
+    measure_startup()
 
 
-def acts(board: Board) -> dict[str, Callable[[], Any]]:
+def list_actions(board: Board) -> dict[str, Callable[[], Any]]:
     """Return the actions to measure, by name."""
     return {
         "kill": lambda: board.kill("httpd", "node1"),
@@ -80,29 +82,29 @@ def acts(board: Board) -> dict[str, Callable[[], Any]]:
     }
 
 
-def timed(board: Board, act: Callable[[], Any], clicks: int) -> tuple[float, float]:
+def time_action_and_undo(board: Board, action: Callable[[], Any], clicks: int) -> tuple[float, float]:
     """Return the median CPU times of an action and of its undo, in milliseconds."""
-    taken: list[float] = []
-    back: list[float] = []
-    for _ in range(WARM_UP + clicks):
-        taken.append(once(act))
-        back.append(once(board.undo))
-    return statistics.median(taken[WARM_UP:]), statistics.median(back[WARM_UP:])
+    elapsed: list[float] = []
+    undo_elapsed: list[float] = []
+    for _ in range(WARM_UP_CLICKS + clicks):
+        elapsed.append(time_call(action))
+        undo_elapsed.append(time_call(board.undo))
+    return statistics.median(elapsed[WARM_UP_CLICKS:]), statistics.median(undo_elapsed[WARM_UP_CLICKS:])
 
 
-def middle(act: Callable[[], Any], times: int) -> float:
+def time_median(action: Callable[[], Any], times: int) -> float:
     """Return the median CPU time of several calls, in milliseconds."""
-    return statistics.median([once(act) for _ in range(times)])
+    return statistics.median([time_call(action) for _ in range(times)])
 
 
-def once(act: Callable[[], Any]) -> float:
+def time_call(action: Callable[[], Any]) -> float:
     """Return the CPU time of one call, in milliseconds."""
-    begin = time.process_time()
-    act()
-    return (time.process_time() - begin) * 1000
+    start = time.process_time()
+    action()
+    return (time.process_time() - start) * 1000
 
 
-def peers(session: Session) -> None:
+def render_baseline(session: Session) -> None:
     """Render the two matplotlib figures that serve as the baseline."""
     for kind in ("placement", "failcounts"):
         render_plot(kind, session, lang="en", file_format="svg")
@@ -111,19 +113,19 @@ def peers(session: Session) -> None:
 def measure_cell_figure(board: Board, times: int) -> None:
     """Measure the figure that is shown below a cell that kills the web server."""
     board.kill("httpd", "node1")
-    taken = middle(lambda: render_overview(board.session, "en"), times)
-    print(f"cell figure: {taken:.1f} ms, {len(render_overview(board.session, 'en').data) / 1024:.1f} KiB")
+    elapsed = time_median(lambda: render_overview(board.session, "en"), times)
+    print(f"cell figure: {elapsed:.1f} ms, {len(render_overview(board.session, 'en').data) / 1024:.1f} KiB")
 
 
-def fresh() -> None:
+def measure_startup() -> None:
     """Measure the cost of the first Board in a new process that has already imported the kernel's modules."""
-    found = []
+    samples = []
     for _ in range(RUNS):
-        done = subprocess.run([sys.executable, "-c", FRESH], capture_output=True, text=True, check=True)
-        found.append([float(each) for each in re.findall(r"[\d.]+", done.stdout)])
-    before, after, taken, modules = (statistics.median(each) for each in zip(*found, strict=True))
-    print(f"fresh lesson: {after:.0f} MiB, {after - before:.0f} of them hasim's with its libraries")
-    print(f"first import to first picture: {taken:.0f} ms of processor time, {modules:.0f} modules of hasim")
+        result = subprocess.run([sys.executable, "-c", STARTUP_SCRIPT], capture_output=True, text=True, check=True)
+        samples.append([float(each) for each in re.findall(r"[\d.]+", result.stdout)])
+    before, after, elapsed, modules = (statistics.median(each) for each in zip(*samples, strict=True))
+    print(f"new kernel: {after:.0f} MiB, including {after - before:.0f} MiB for hasim and its dependencies")
+    print(f"first import to first frame: {elapsed:.0f} ms of CPU time, {modules:.0f} hasim modules")
 
 
 if __name__ == "__main__":

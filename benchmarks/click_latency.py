@@ -23,10 +23,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from scripts import browser
 
-WARM_UP = 1
+WARM_UP_CLICKS = 1
 ACTIONS = ("kill", "power-off", "standby")
-UNDO = ".hasim-action-undo"
-LARGE = """\
+UNDO_BUTTON = ".hasim-action-undo"
+LARGE_CLUSTER_CELL = """\
 from hasim import Session
 from hasim.lab import Board
 
@@ -36,9 +36,9 @@ session = Session.from_config("\\n".join(lines), nodes=[f"node{index}" for index
 board = Board(session)
 board
 """
-CLUSTERS = {"tutorial": (browser.BOARD, 50), "16 nodes, 100 resources": (LARGE, 250)}
+CLUSTERS = {"tutorial": (browser.BOARD, 50), "16 nodes, 100 resources": (LARGE_CLUSTER_CELL, 250)}
 """The cell that creates each cluster, and the target for its median in milliseconds."""
-TRACE = """\
+TRACE_CELL = """\
 import gc, re, time
 from ipywidgets.widgets import widget
 
@@ -74,44 +74,44 @@ WATCH_ECHO = """(screen) => {
   kernel.anyMessage.connect((_, { direction }) => { if (direction === 'send') echo.messages++; });
 }"""
 """JavaScript that records the delay from each key press to the next render, and counts messages to the kernel."""
-PEER = """\
+BASELINE_CELL = """\
 import ipywidgets
 
-peer = ipywidgets.Button(description="0").add_class("peer")
-peer.on_click(lambda _: setattr(peer, "description", str(int(peer.description) + 1)))
-peer
+baseline = ipywidgets.Button(description="0").add_class("baseline")
+baseline.on_click(lambda _: setattr(baseline, "description", str(int(baseline.description) + 1)))
+baseline
 """
-CLICK_PEER = """(button) => new Promise((resolve) => {
+CLICK_BASELINE = """(button) => new Promise((resolve) => {
   const before = button.textContent, start = performance.now();
-  const look = () => button.textContent === before ? requestAnimationFrame(look) : resolve(performance.now() - start);
+  const poll = () => button.textContent === before ? requestAnimationFrame(poll) : resolve(performance.now() - start);
   button.click();
-  requestAnimationFrame(look);
+  requestAnimationFrame(poll);
 })"""
-REACTION_TIME = 250
+REACTION_TIME_MS = 250
 """The pause before each click, which mimics a user. The page may still be painting the previous change."""
-CYCLES = """async ([buttons, times]) => {
-  const film = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
-  const until = (made) => new Promise((resolve) => {
-    const look = () => { const found = made(); if (found) resolve(found); else setTimeout(look, 4); };
-    look();
+CLICK_REPEATEDLY = """async ([buttons, times]) => {
+  const animation = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
+  const until = (predicate) => new Promise((resolve) => {
+    const poll = () => { const found = predicate(); if (found) resolve(found); else setTimeout(poll, 4); };
+    poll();
   });
   for (let index = 0; index < times * buttons.length; index++) {
     const name = buttons[index % buttons.length];
     const button = await until(() => document.querySelector(name + ':not([disabled])'));
-    const before = film();
+    const before = animation();
     button.click();
-    await until(() => film() !== before);
+    await until(() => animation() !== before);
   }
 }"""
 """JavaScript that clicks the buttons in turn, each as soon as the result of the previous click is shown."""
-CHUNK = 50
+BATCH_SIZE = 50
 
 
 def main() -> None:
     """Start JupyterLab and a browser, and measure each cluster in a separate notebook."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--clicks", type=int, default=12, help="clicks per action; a third as many on 16 nodes")
-    parser.add_argument("--memory", type=int, default=0, help="further clicks, to measure the growth of memory")
+    parser.add_argument("--clicks", type=int, default=12, help="clicks per action (a third as many on 16 nodes)")
+    parser.add_argument("--memory", type=int, default=0, help="additional clicks for measuring memory growth")
     args = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -121,30 +121,30 @@ def main() -> None:
             browser.open_page(folder / "chromium", 1440, 900) as page,
         ):
             for index, (title, (cell, target)) in enumerate(CLUSTERS.items()):
-                browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE, PEER)
+                browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE_CELL, BASELINE_CELL)
                 browser.open_notebook(page, server, f"en/{index}.ipynb")
                 browser.run_all(page)
                 page.wait_for_selector(browser.PLOT)
                 print(f"{title} (target: a median of at most {target} ms)")
-                peer = time_peer(page, args.clicks)
-                clicks = max(1, args.clicks // 3) if cell is LARGE else args.clicks
-                times = [ms for action in ACTIONS for ms in time_action(page, action, clicks, peer)]
+                baseline = time_baseline(page, args.clicks)
+                clicks = max(1, args.clicks // 3) if cell is LARGE_CLUSTER_CELL else args.clicks
+                times = [ms for action in ACTIONS for ms in time_action(page, action, clicks, baseline)]
                 print(f"  {'all clicks':10} median {statistics.median(times):4.0f} ms")
-                if args.memory and cell is not LARGE:
+                if args.memory and cell is not LARGE_CLUSTER_CELL:
                     measure_growth(page, args.memory)
                 time_echo(page)
                 page.goto("about:blank")
                 browser.shut_down_kernels(server)
 
 
-def time_peer(page: Any, clicks: int) -> float:
+def time_baseline(page: Any, clicks: int) -> float:
     """Print and return the median time of a click on the plain button."""
     timings = []
     for _ in range(clicks):
-        page.wait_for_timeout(REACTION_TIME)
-        timings.append(page.locator(".peer").evaluate(CLICK_PEER))
+        page.wait_for_timeout(REACTION_TIME_MS)
+        timings.append(page.locator(".baseline").evaluate(CLICK_BASELINE))
     median: float = statistics.median(timings)
-    print(f"  {'peer':10} median {median:4.0f} ms, maximum {max(timings):4.0f} ms of {clicks}")
+    print(f"  {'baseline':10} median {median:4.0f} ms, maximum {max(timings):4.0f} ms of {clicks}")
     return median
 
 
@@ -155,25 +155,25 @@ def click_action(page: Any, action: str) -> dict[str, float]:
         page.click("[data-hasim-selection='node:node1']")
         button = f"[data-hasim-menu-item='{action}']"
     page.wait_for_selector(button)
-    page.wait_for_timeout(REACTION_TIME)
+    page.wait_for_timeout(REACTION_TIME_MS)
     return browser.click(page, button, skip=True)
 
 
-def time_action(page: Any, action: str, clicks: int, peer: float) -> list[float]:
+def time_action(page: Any, action: str, clicks: int, baseline: float) -> list[float]:
     """Time an action and its undo, each from an idle kernel and page. Print a summary and return all times."""
     timings = []
-    for index in range(2 * (WARM_UP + clicks)):
+    for index in range(2 * (WARM_UP_CLICKS + clicks)):
         timings.append(click_action(page, "undo" if index % 2 else action))
         page.wait_for_function(browser.READY)
         page.wait_for_selector(browser.PLOT)
     steps = browser.evaluate_in_kernel(page, f"[step[:2] for step in steps[-{2 * clicks}:]]")
-    timings = timings[2 * WARM_UP :]
-    report(action, timings[::2], steps[::2], peer)
-    report("  undo", timings[1::2], steps[1::2], peer)
+    timings = timings[2 * WARM_UP_CLICKS :]
+    report(action, timings[::2], steps[::2], baseline)
+    report("  undo", timings[1::2], steps[1::2], baseline)
     return [timing["ms"] for timing in timings]
 
 
-def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]], peer: float) -> None:
+def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]], baseline: float) -> None:
     """Print the median, the maximum, the ratio to the baseline, and the medians of the three phases."""
     rows = [
         (click["ms"], start - click["at"], sent - start, click["at"] + click["ms"] - sent)
@@ -182,8 +182,8 @@ def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]],
     total, before, within, after = map(statistics.median, zip(*rows, strict=True))
     print(
         f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)}, "
-        f"{total / peer:.1f} times the peer "
-        f"(to the kernel {before:.0f}, in it {within:.0f}, to the page {after:.0f}), "
+        f"{total / baseline:.1f} times the baseline "
+        f"(request {before:.0f}, kernel {within:.0f}, render {after:.0f}), "
         f"blank frames {sum(click['blank'] for click in clicks):.0f}",
         flush=True,
     )
@@ -207,12 +207,12 @@ def time_echo(page: Any) -> None:
 def measure_growth(page: Any, clicks: int) -> None:
     """Click repeatedly, and print the growth in memory, widgets, and DOM elements."""
     before = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
-    for _ in range(clicks // (2 * CHUNK)):
-        page.evaluate(CYCLES, [[".hasim-action-kill", UNDO], CHUNK])
+    for _ in range(clicks // (2 * BATCH_SIZE)):
+        page.evaluate(CLICK_REPEATEDLY, [[".hasim-action-kill", UNDO_BUTTON], BATCH_SIZE])
     after = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
     names = ("kernel MiB", "widgets", "page heap MiB", "page elements")
-    grown = ", ".join(f"{name} {a:.0f} -> {b:.0f}" for name, a, b in zip(names, before, after, strict=True))
-    print(f"  after {clicks} more clicks: {grown}")
+    growth = ", ".join(f"{name} {a:.0f} -> {b:.0f}" for name, a, b in zip(names, before, after, strict=True))
+    print(f"  after {clicks} more clicks: {growth}")
 
 
 def measure_heap(page: Any) -> tuple[float, float]:

@@ -15,7 +15,7 @@ from benchmarks import hub_resource_usage
 from benchmarks.hub_learner import LearnerError, SimulatedLearner
 from benchmarks.hub_resource_usage import HubUsage, ProcessUsage
 
-WRONG = (LearnerError, httpx.HTTPError, OSError, TimeoutError, WebSocketError, LookupError, ValueError)
+LEARNER_ERRORS = (LearnerError, httpx.HTTPError, OSError, TimeoutError, WebSocketError, LookupError, ValueError)
 """Exceptions that count as a failure of one learner; the other learners continue."""
 
 
@@ -26,7 +26,7 @@ class LoadOptions:
     learners: int = 20
     clicks: int = 10
     pace: float = 5.0
-    whole: bool = True
+    full_lesson: bool = True
     proxy: str = "configurable-http-proxy"
     keep: str = ""
 
@@ -37,8 +37,8 @@ class LoadMeasurements:
 
     learners: list[SimulatedLearner]
     hub: int
-    waits: dict[str, list[float]] = field(default_factory=dict)
-    after: dict[str, HubUsage] = field(default_factory=dict)
+    latencies: dict[str, list[float]] = field(default_factory=dict)
+    usage_after: dict[str, HubUsage] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
 
     @property
@@ -46,42 +46,42 @@ class LoadMeasurements:
         """The names of the learners who have had no errors."""
         return [learner.name for learner in self.learners]
 
-    async def together(self, part: str, do: Callable[[SimulatedLearner], Awaitable[None]]) -> None:
+    async def run_concurrently(self, phase: str, action: Callable[[SimulatedLearner], Awaitable[None]]) -> None:
         """Run an action for all learners concurrently, and wait for all of them to finish."""
-        self.waits.setdefault(part, [])
-        await asyncio.gather(*(self._one(part, learner, do) for learner in list(self.learners)))
-        self.after[part] = hub_resource_usage.costs(self.hub)
+        self.latencies.setdefault(phase, [])
+        await asyncio.gather(*(self._run_one(phase, learner, action) for learner in list(self.learners)))
+        self.usage_after[phase] = hub_resource_usage.get_hub_usage(self.hub)
 
-    async def _one(
-        self, part: str, learner: SimulatedLearner, do: Callable[[SimulatedLearner], Awaitable[None]]
+    async def _run_one(
+        self, phase: str, learner: SimulatedLearner, action: Callable[[SimulatedLearner], Awaitable[None]]
     ) -> None:
-        began = time.perf_counter()
+        start = time.perf_counter()
         try:
-            await do(learner)
-            self.waits[part].append(time.perf_counter() - began)
-        except WRONG as error:
-            self.failures.append(f"{learner.name}: {part}: {type(error).__name__}: {error}")
+            await action(learner)
+            self.latencies[phase].append(time.perf_counter() - start)
+        except LEARNER_ERRORS as error:
+            self.failures.append(f"{learner.name}: {phase}: {type(error).__name__}: {error}")
             self.learners.remove(learner)
 
-    async def click(self, learner: SimulatedLearner, way: str, mark: str) -> None:
+    async def click(self, learner: SimulatedLearner, metric: str, css_class: str) -> None:
         """Click a button and record the latency under the name `metric`."""
-        self.waits.setdefault(way, []).append(await learner.kernel.click(mark))
+        self.latencies.setdefault(metric, []).append(await learner.kernel.click(css_class))
 
-    def seconds(self, part: str, since: str = "") -> float:
+    def mean_cpu_seconds(self, phase: str, since: str = "") -> float:
         """Return the mean CPU time per learner up to the end of a phase, in seconds.
 
         If `since` is given, count only the time after the end of that phase.
         """
-        found = [self.after[part].learner(name).seconds for name in self.names]
-        before = [self.after[since].learner(name).seconds for name in self.names] if since else [0.0]
-        return statistics.fmean(found) - statistics.fmean(before) if found else 0.0
+        after = [self.usage_after[phase].learner(name).seconds for name in self.names]
+        before = [self.usage_after[since].learner(name).seconds for name in self.names] if since else [0.0]
+        return statistics.fmean(after) - statistics.fmean(before) if after else 0.0
 
-    def cost(self, part: str, of: Callable[[HubUsage, str], ProcessUsage]) -> ProcessUsage:
+    def mean_usage(self, phase: str, select: Callable[[HubUsage, str], ProcessUsage]) -> ProcessUsage:
         """Return the mean usage per learner after a phase, except for `peak`, which is the maximum."""
-        found = [of(self.after[part], name) for name in self.names]
-        total = sum(found, ProcessUsage())
-        number = max(len(found), 1)
-        peak = max((each.peak for each in found), default=0.0)
+        usages = [select(self.usage_after[phase], name) for name in self.names]
+        total = sum(usages, ProcessUsage())
+        number = max(len(usages), 1)
+        peak = max((each.peak for each in usages), default=0.0)
         return ProcessUsage(total.pss / number, total.private / number, peak, total.seconds / number)
 
 
@@ -89,18 +89,18 @@ class LoadMeasurements:
 class LoadReport:
     """The measurements for a single learner and for the class, and the number of CPUs used by other programs."""
 
-    alone: LoadMeasurements
-    together: LoadMeasurements
-    others: float
-    processors: int
+    single: LoadMeasurements
+    whole_class: LoadMeasurements
+    other_cpus: float
+    cpu_count: int
 
     @property
     def failures(self) -> list[str]:
         """The failures of all learners."""
-        return self.alone.failures + self.together.failures
+        return self.single.failures + self.whole_class.failures
 
 
-def middle(learner: SimulatedLearner) -> int:
+def find_first_part_end(learner: SimulatedLearner) -> int:
     """Return the index of the first cell after the Board is shown, when the cluster is still healthy."""
     boards = [number for number, (_, source) in enumerate(learner.cells) if "start_lesson(" in source]
     return boards[0] + 1

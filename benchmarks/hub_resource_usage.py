@@ -47,55 +47,55 @@ class HubUsage:
         return self.servers.get(name, ProcessUsage()) + self.kernels.get(name, ProcessUsage())
 
 
-def costs(hub: int) -> HubUsage:
+def get_hub_usage(hub: int) -> HubUsage:
     """Return the current usage of the hub with the given process ID and of its descendants."""
     servers: dict[str, ProcessUsage] = {}
     kernels: dict[str, ProcessUsage] = {}
-    own = cost(psutil.Process(hub))
+    hub_usage = get_process_usage(psutil.Process(hub))
     for process in psutil.Process(hub).children(recursive=True):
         try:
             name = process.environ().get("JUPYTERHUB_USER", "")
-            kernel = any("ipykernel" in word for word in process.cmdline())
-            found = cost(process)
+            is_kernel = any("ipykernel" in word for word in process.cmdline())
+            usage = get_process_usage(process)
         except psutil.NoSuchProcess:
             continue
         if not name:
-            own += found
+            hub_usage += usage
         else:
-            place = kernels if kernel else servers
-            place[name] = place.get(name, ProcessUsage()) + found
-    return HubUsage(servers, kernels, own)
+            usages = kernels if is_kernel else servers
+            usages[name] = usages.get(name, ProcessUsage()) + usage
+    return HubUsage(servers, kernels, hub_usage)
 
 
-def cost(process: psutil.Process) -> ProcessUsage:
+def get_process_usage(process: psutil.Process) -> ProcessUsage:
     """Return the current usage of one process. Raise psutil.NoSuchProcess if it has exited."""
     memory, times = process.memory_full_info(), process.cpu_times()
-    return ProcessUsage(memory.pss / MIB, memory.uss / MIB, _peak(process.pid), times.user + times.system)
+    return ProcessUsage(memory.pss / MIB, memory.uss / MIB, _read_peak_mib(process.pid), times.user + times.system)
 
 
-def _peak(pid: int) -> float:
+def _read_peak_mib(pid: int) -> float:
     try:
         status = Path(f"/proc/{pid}/status").read_text()
-    except FileNotFoundError as gone:
-        raise psutil.NoSuchProcess(pid) from gone
-    found = re.search(r"^VmHWM:\s+(\d+) kB", status, re.MULTILINE)
-    return int(found[1]) / 1024 if found else 0.0
+    except FileNotFoundError as error:
+        raise psutil.NoSuchProcess(pid) from error
+    match = re.search(r"^VmHWM:\s+(\d+) kB", status, re.MULTILINE)
+    return int(match[1]) / 1024 if match else 0.0
 
 
-def busy() -> float:
+def get_system_cpu_seconds() -> float:
     """Return the CPU time used by all processes since boot, in seconds."""
     times = psutil.cpu_times()
     return sum(times) - times.idle - getattr(times, "iowait", 0.0) - times.guest - times.guest_nice
 
 
-def end(processes: Iterable[psutil.Process]) -> None:
+def terminate(processes: Iterable[psutil.Process]) -> None:
     """Terminate the processes, and kill those that are still running after a timeout."""
-    left = list(processes)
-    for process in left:
+    remaining = list(processes)
+    for process in remaining:
         try:
             process.terminate()
         except psutil.NoSuchProcess:
             continue
-    _, alive = psutil.wait_procs(left, timeout=10)
+    _, alive = psutil.wait_procs(remaining, timeout=10)
     for process in alive:
         process.kill()

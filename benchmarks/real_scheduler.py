@@ -7,10 +7,10 @@ import shutil
 import subprocess
 from pathlib import Path
 
-_LINE = re.compile(r"Testing (\S+) \.\.\. (\d+\.\d+) secs")
+_TIMING_LINE = re.compile(r"Testing (\S+) \.\.\. (\d+\.\d+) secs")
 
 
-def real_milliseconds(folder: Path, repeats: int) -> dict[str, float]:
+def time_real_scheduler(folder: Path, repeats: int) -> dict[str, float]:
     """Return the CPU time of one scheduler run for each XML file in a folder, in milliseconds.
 
     The result is empty if crm_simulate is not installed.
@@ -19,5 +19,5 @@ def real_milliseconds(folder: Path, repeats: int) -> dict[str, float]:
     if program is None:
         return {}
     command = [program, "-P", str(folder), "-N", str(repeats)]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    return {Path(name).stem: 1000 * float(seconds) / repeats for name, seconds in _LINE.findall(done.stdout)}
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    return {Path(name).stem: 1000 * float(seconds) / repeats for name, seconds in _TIMING_LINE.findall(result.stdout)}

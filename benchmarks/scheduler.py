@@ -14,52 +14,52 @@ import tempfile
 import time
 from pathlib import Path
 
-from generated_clusters import cluster
-from real_scheduler import real_milliseconds
+from generated_clusters import generate_cluster
+from real_scheduler import time_real_scheduler
 
 from hasim.cib import Cib, Unsupported
 from hasim.core.scheduler import schedule
 from hasim.session import Session
 
 
-def hasim_milliseconds(cib: Cib, now: int, runs: int) -> float:
+def time_hasim_scheduler(cib: Cib, now: int, runs: int) -> float:
     """Return the median CPU time of `runs` scheduler runs after a warm-up run, in milliseconds."""
     schedule(cib, now)
     times = []
     for _ in range(runs):
-        begin = time.process_time()
+        start = time.process_time()
         schedule(cib, now)
-        times.append(1000 * (time.process_time() - begin))
+        times.append(1000 * (time.process_time() - start))
     return statistics.median(times)
 
 
-def show(name: str, ours: float, real: float | None) -> None:
+def print_row(name: str, hasim_ms: float, real: float | None) -> None:
     """Print a row with both times and their ratio."""
-    peer = f"{real:10.2f} ms   {ours / real:6.1f} x" if real else "   (no crm_simulate here)"
-    print(f"{name:<34} {ours:10.2f} ms {peer}")
+    comparison = f"{real:10.2f} ms   {hasim_ms / real:6.1f} x" if real else "   (crm_simulate is not installed)"
+    print(f"{name:<34} {hasim_ms:10.2f} ms {comparison}")
 
 
-def one(name: str, cib: Cib, now: int, runs: int, repeats: int) -> None:
+def measure_cib(name: str, cib: Cib, now: int, runs: int, repeats: int) -> None:
     """Measure one CIB with hasim and with the real scheduler."""
     with tempfile.TemporaryDirectory() as folder:
         (Path(folder) / "one.xml").write_text(cib.text(), encoding="utf-8")
-        show(name, hasim_milliseconds(cib, now, runs), real_milliseconds(Path(folder), repeats).get("one"))
+        print_row(name, time_hasim_scheduler(cib, now, runs), time_real_scheduler(Path(folder), repeats).get("one"))
 
 
-def whole_folder(folder: Path) -> None:
+def measure_folder(folder: Path) -> None:
     """Measure all supported CIBs in a folder."""
-    real = real_milliseconds(folder, 3)
-    ours = theirs = 0.0
+    real = time_real_scheduler(folder, 3)
+    hasim_ms = real_ms = 0.0
     count = 0
     for file in sorted(folder.glob("*.xml")):
         cib = Cib.parse(file.read_bytes())
         try:
-            ours += hasim_milliseconds(cib, int(time.time()), 3)
+            hasim_ms += time_hasim_scheduler(cib, int(time.time()), 3)
         except Unsupported:
             continue
-        theirs += real.get(file.stem, 0.0)
+        real_ms += real.get(file.stem, 0.0)
         count += 1
-    show(f"{count} files of {folder.name}/", ours, theirs or None)
+    print_row(f"{count} files in {folder.name}/", hasim_ms, real_ms or None)
 
 
 def main() -> None:
@@ -68,13 +68,13 @@ def main() -> None:
     session = Session("tutorial")
     session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     session.settle()
-    found = session.cib("node1")
-    assert found is not None
-    one("tutorial after a kill", found, int(session.timestamp()), 200, 200)
+    cib = session.cib("node1")
+    assert cib is not None
+    measure_cib("tutorial after a kill", cib, int(session.timestamp()), 200, 200)
     for resources in (250, 500, 1000, 2000):
-        one(f"32 nodes, {resources} resources", cluster(32, resources), int(time.time()), 1, 1)
+        measure_cib(f"32 nodes, {resources} resources", generate_cluster(32, resources), int(time.time()), 1, 1)
     for name in sys.argv[1:]:
-        whole_folder(Path(name))
+        measure_folder(Path(name))
 
 
 if __name__ == "__main__":

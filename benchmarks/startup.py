@@ -23,14 +23,14 @@ import venv
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-PICTURE = """\
+FIRST_FRAME_SCRIPT = """\
 import time
-begun = time.perf_counter()
+start = time.perf_counter()
 from hasim import Session
 from hasim.lab import Board
 board = Board(Session("bare"), autosave=False)
 assert board.view.cluster_widget.view_data["frames"]
-print(time.perf_counter() - begun)
+print(time.perf_counter() - start)
 """
 
 
@@ -38,14 +38,14 @@ def main() -> None:
     """Run all measurements and print one line for each."""
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(temporary)
-        began = time.perf_counter()
+        start = time.perf_counter()
         python = install(folder / "environment")
-        print(f"installing from the pins: {time.perf_counter() - began:.0f} s")
+        print(f"installation: {time.perf_counter() - start:.0f} s")
         files = [path for path in (folder / "environment").rglob("*") if path.is_file() and not path.is_symlink()]
-        print(f"a fresh environment: {sum(path.stat().st_size for path in files) / 1e6:.0f} MB, {len(files)} files")
-        for when in ("the first time", "again"):
-            print(f"JupyterLab answers, {when}: {until_lab_answers(python, folder):.1f} s")
-            print(f"the first picture in a new process, {when}: {until_picture(python):.1f} s")
+        print(f"environment size: {sum(path.stat().st_size for path in files) / 1e6:.0f} MB, {len(files)} files")
+        for when in ("cold", "warm"):
+            print(f"JupyterLab startup ({when}): {time_lab_startup(python, folder):.1f} s")
+            print(f"first frame in a new process ({when}): {time_first_frame(python):.1f} s")
 
 
 def install(environment: Path) -> str:
@@ -58,14 +58,14 @@ def install(environment: Path) -> str:
     return python
 
 
-def until_picture(python: str) -> float:
+def time_first_frame(python: str) -> float:
     """Return the number of seconds from the start of a Python process to the Board's first frame."""
-    began = time.perf_counter()
-    subprocess.run([python, "-c", PICTURE], check=True, stdout=subprocess.DEVNULL, cwd=ROOT.anchor)
-    return time.perf_counter() - began
+    start = time.perf_counter()
+    subprocess.run([python, "-c", FIRST_FRAME_SCRIPT], check=True, stdout=subprocess.DEVNULL, cwd=ROOT.anchor)
+    return time.perf_counter() - start
 
 
-def until_lab_answers(python: str, folder: Path) -> float:
+def time_lab_startup(python: str, folder: Path) -> float:
     """Return the number of seconds from the start of JupyterLab to its first response."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
@@ -75,13 +75,13 @@ def until_lab_answers(python: str, folder: Path) -> float:
     options += ["--no-browser", "--ip=127.0.0.1", f"--ServerApp.root_dir={folder}"]
     environment = os.environ | {"JUPYTER_RUNTIME_DIR": str(folder / "run"), "JUPYTER_CONFIG_DIR": str(folder / "none")}
     quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
-    began = time.perf_counter()
+    start = time.perf_counter()
     with subprocess.Popen([python, "-m", "jupyterlab", *options], env=environment, **quiet) as server:  # type: ignore[call-overload]
         try:
             while server.poll() is None:
                 try:
                     urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token={token}", timeout=5).read()
-                    return time.perf_counter() - began
+                    return time.perf_counter() - start
                 except (urllib.error.URLError, OSError):
                     time.sleep(0.1)
         finally:

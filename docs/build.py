@@ -35,7 +35,7 @@ EXTERNAL_PAGES = {
 """Pages of the project outside docs/, and their names on the site."""
 
 
-def gather(source: Path, chosen: list[str], live: bool) -> None:
+def copy_sources(source: Path, chosen: list[str], live: bool) -> None:
     """Copy everything that Sphinx reads to `source`, with the links between pages changed to those of the site."""
     shutil.copytree(HERE / "static", source / "_static")
     shutil.copytree(HERE / "images", source / "images")
@@ -45,9 +45,9 @@ def gather(source: Path, chosen: list[str], live: bool) -> None:
     for path, name in pages.items():
         (source / name).parent.mkdir(exist_ok=True)
         (source / name).write_text(_add_figures(_rewrite_links(path, pages), source / name), encoding="utf-8")
-    for lang, name in front.FRONT.items():
+    for lang, name in front.FRONT_PAGES.items():
         page = source / name
-        page.write_text(front.fill(page.read_text(encoding="utf-8"), lang, live), encoding="utf-8")
+        page.write_text(front.fill_page(page.read_text(encoding="utf-8"), lang, live), encoding="utf-8")
     lessons.write(source / "lessons", chosen, live)
 
 
@@ -81,11 +81,11 @@ def build(target: Path, chosen: list[str], live: bool) -> int:
     with tempfile.TemporaryDirectory() as folder:
         source = Path(folder) / "source"
         source.mkdir()
-        gather(source, chosen, live)
+        copy_sources(source, chosen, live)
         failed = build_main(["-W", "--keep-going", "-q", "-E", "-d", f"{folder}/trees", str(source), str(target)])
-    if top := publisher.address():
+    if site_url := publisher.address():
         pages = sorted(path.relative_to(target).as_posix() for path in target.rglob("*.html"))
-        (target / "sitemap.txt").write_text("".join(f"{top}{page}\n" for page in pages if "live/" not in page))
+        (target / "sitemap.txt").write_text("".join(f"{site_url}{page}\n" for page in pages if "live/" not in page))
     return failed
 
 
@@ -104,7 +104,7 @@ def main(argv: list[str] | None = None) -> int:
     parser.add_argument("--work", type=Path, help="cache folder for the downloads of --live")
     options = parser.parse_args(argv)
     wanted = None if options.lessons is None else tuple(filter(None, options.lessons.split(",")))
-    chosen = [name for name in lessons.names() if wanted is None or name.startswith(wanted or ("none",))]
+    chosen = [name for name in lessons.list_names() if wanted is None or name.startswith(wanted or ("none",))]
     target = options.target.resolve()
     live = build_live(target / "live", options.work) if options.live else None
     failed = build(target, chosen, options.live)

@@ -21,7 +21,7 @@ from scripts import ROOT
 MARKER = re.compile(r"<!-- (exit|on|file|output|excerpt|figure|tested by|not run)(?:: (.+))? -->")
 SETUP = re.compile(r"<!-- setup\n(.*)-->", re.DOTALL)
 QUOTED = ("output", "excerpt")
-TIMEOUT = 600
+BLOCK_TIMEOUT_SECONDS = 600
 """The time limit of one block, in seconds."""
 
 BASH_CELL = """\
@@ -131,7 +131,9 @@ def _execute(cells: list[Any]) -> None:
         Path(folder, "cib.xml").write_text(cib, encoding="utf-8")
         notebook = nbformat.v4.new_notebook()
         notebook.cells = cells
-        client = NotebookClient(notebook, timeout=TIMEOUT, kernel_name="python3", extra_arguments=["--log-level=ERROR"])
+        client = NotebookClient(
+            notebook, timeout=BLOCK_TIMEOUT_SECONDS, kernel_name="python3", extra_arguments=["--log-level=ERROR"]
+        )
         client.execute(cwd=folder, env=environment)
 
 

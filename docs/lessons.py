@@ -23,9 +23,9 @@ from docs import front
 
 NOTEBOOKS = Path(__file__).resolve().parent.parent / "notebooks"
 LANGUAGES = {"en": "Lessons", "ja": "レッスン"}
-PROCESSES = 2
+MAX_KERNELS = 2
 """The number of kernels that run at the same time."""
-TIMEOUT = 300
+CELL_TIMEOUT_SECONDS = 300
 """The time limit of one cell, in seconds."""
 LIVE = {
     "en": "This is a read-only copy of the lesson. To use the Board, make predictions, and solve the exercises, "
@@ -36,7 +36,7 @@ LIVE = {
 PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
 
 
-def names(lang: str = "en") -> list[str]:
+def list_names(lang: str = "en") -> list[str]:
     """Return the names of the lessons in order."""
     return sorted(path.stem for path in (NOTEBOOKS / lang).glob("*.ipynb"))
 
@@ -48,12 +48,12 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
     """
     chosen = list(lessons)
     for lang, title in LANGUAGES.items():
-        place = folder / lang
-        place.mkdir(parents=True)
+        directory = folder / lang
+        directory.mkdir(parents=True)
         listed = "\n".join(["```{toctree}", ":maxdepth: 1", "", *chosen, "```"])
-        (place / "index.md").write_text(f"# {title}\n\n{listed}\n", encoding="utf-8")
+        (directory / "index.md").write_text(f"# {title}\n\n{listed}\n", encoding="utf-8")
     jobs = [(folder / lang, lang, name, chosen, live) for name in chosen for lang in LANGUAGES]
-    with ThreadPoolExecutor(PROCESSES) as pool:
+    with ThreadPoolExecutor(MAX_KERNELS) as pool:
         for _ in pool.map(lambda job: Lesson(*job).write(), jobs):
             pass
 
@@ -72,7 +72,7 @@ class Lesson:
         """Run the lesson and write its page."""
         notebook = nbformat.read(NOTEBOOKS / self.lang / f"{self.name}.ipynb", as_version=4)
         self._run(notebook)
-        text = "\n\n".join(part for part in self._page(notebook) if part.strip())
+        text = "\n\n".join(part for part in self._render_cells(notebook) if part.strip())
         text = re.sub(r"\[([^\]]+)\]\(([\w-]+)\.ipynb\)", self._rewrite_link, text)
         (self.folder / f"{self.name}.md").write_text(text + "\n", encoding="utf-8")
 
@@ -82,68 +82,68 @@ class Lesson:
 
     def _run(self, notebook: Any) -> None:
         with tempfile.TemporaryDirectory() as folder:
-            place = Path(folder, self.lang)  # The folder name determines the lesson's language.
-            place.mkdir()
+            directory = Path(folder, self.lang)  # The folder name determines the lesson's language.
+            directory.mkdir()
             client = NotebookClient(
                 notebook,
-                timeout=TIMEOUT,
+                timeout=CELL_TIMEOUT_SECONDS,
                 kernel_name="python3",
-                resources={"metadata": {"path": str(place)}},
+                resources={"metadata": {"path": str(directory)}},
             )
             # Prediction questions cannot be answered in a batch run.
             client.execute(env=os.environ | {"HASIM_PREDICT": "off"})
 
-    def _page(self, notebook: Any) -> Iterator[str]:
+    def _render_cells(self, notebook: Any) -> Iterator[str]:
         live = f"```{{note}}\n{LIVE[self.lang].format(name=self.name)}\n```"
         if self.live:
-            live = _raw(front.button(self.lang, self.name, "../../"))
+            live = _format_raw_html(front.render_button(self.lang, self.name, "../../"))
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
                 head, line, rest = cell.source.partition("\n")
                 yield cell.source if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
-                yield _code(cell.source)
-                yield from self._outputs(cell.outputs, notebook.metadata.get("widgets", {}))
+                yield _format_code(cell.source)
+                yield from self._render_outputs(cell.outputs, notebook.metadata.get("widgets", {}))
 
-    def _outputs(self, outputs: Iterable[Any], widgets: Any) -> Iterator[str]:
+    def _render_outputs(self, outputs: Iterable[Any], widgets: Any) -> Iterator[str]:
         states = widgets.get("application/vnd.jupyter.widget-state+json", {}).get("state", {})
         for output in outputs:
             data = output.get("data", {})
             if output.output_type == "stream":
-                yield _fenced(output.text, "text")
+                yield _format_fenced(output.text, "text")
             elif view := data.get("application/vnd.jupyter.widget-view+json"):
-                yield _question(states, view["model_id"])
+                yield _format_question(states, view["model_id"])
             elif "text/markdown" in data:
                 yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
             elif "<table" in data.get("text/html", "") or "hasim-result" in data.get("text/html", ""):
-                yield _raw(data["text/html"])
+                yield _format_raw_html(data["text/html"])
             elif "image/png" in data:
                 source = f"data:image/png;base64,{data['image/png'].strip()}"
-                yield _raw(f'<p><img src="{source}" alt="{PLOT[self.lang]}"></p>')
+                yield _format_raw_html(f'<p><img src="{source}" alt="{PLOT[self.lang]}"></p>')
             elif "text/plain" in data:
-                yield _fenced(data["text/plain"], "text")
+                yield _format_fenced(data["text/plain"], "text")
 
 
-def _code(source: str) -> str:
+def _format_code(source: str) -> str:
     """Format a cell as a fenced block. Cell magics contain shell commands, so they are not highlighted."""
-    return _fenced(source, "text" if source.startswith("%%") else "python")
+    return _format_fenced(source, "text" if source.startswith("%%") else "python")
 
 
-def _fenced(text: str, language: str) -> str:
+def _format_fenced(text: str, language: str) -> str:
     fence = "`" * max(3, 1 + max((len(run) for run in re.findall("`+", text)), default=0))
     return f"{fence}{language}\n{text.rstrip()}\n{fence}"
 
 
-def _raw(text: str) -> str:
+def _format_raw_html(text: str) -> str:
     return f"```{{raw}} html\n{text}\n```"
 
 
-def _question(states: Any, model: str) -> str:
+def _format_question(states: Any, model: str) -> str:
     """Return the text and choices of a multiple-choice widget, or "" for any other widget."""
     children = states.get(model, {}).get("state", {}).get("children", ())
     inner = [states.get(child.removeprefix("IPY_MODEL_"), {}).get("state", {}) for child in children]
-    asked = next((str(each["value"]) for each in inner if str(each.get("value", "")).startswith("<b>")), "")
+    question = next((str(each["value"]) for each in inner if str(each.get("value", "")).startswith("<b>")), "")
     options = next((each["_options_labels"] for each in inner if each.get("_options_labels")), ())
-    if not asked:
+    if not question:
         return ""
-    return f"> **{html.unescape(re.sub('<[^>]+>', '', asked))}** {' / '.join(options)}"
+    return f"> **{html.unescape(re.sub('<[^>]+>', '', question))}** {' / '.join(options)}"

@@ -23,12 +23,12 @@ from typing import Any
 
 from hasim.cli import _nodelay, lab
 
-PATIENT = """{
+EXTEND_LOAD_TIMEOUT = """{
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   AbortSignal.timeout = (ms) => timeout(Math.max(ms, 60000));
 }"""
 """JavaScript that extends anywidget's two-second load timeout, which is too short on a busy machine."""
-FLAGS = [
+CHROMIUM_FLAGS = [
     "--disable-gpu",
     "--disable-quic",
     "--no-first-run",
@@ -60,7 +60,7 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
     if (skip && ms !== null && stage?.dataset.hasimPlaying === 'true') stage.querySelector('.hasim-viewport').click();
     if (ms !== null && stage?.dataset.hasimPlaying === 'false')
       return resolve({ms, blank, at: performance.timeOrigin + start});
-    if (passed > 60000) return reject(new Error('the picture did not change'));
+    if (passed > 60000) return reject(new Error('the diagram did not change'));
     requestAnimationFrame(tick);
   };
   requestAnimationFrame(tick);
@@ -107,11 +107,11 @@ class NotebookServer:
 def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     """Serve a folder with JupyterLab and Notebook 7 on loopback, with isolated settings."""
     port, token = find_free_port(), secrets.token_hex(16)
-    quiet = settings / "lab" / "@jupyterlab" / "apputils-extension"
-    quiet.mkdir(parents=True)
+    apputils = settings / "lab" / "@jupyterlab" / "apputils-extension"
+    apputils.mkdir(parents=True)
     news = {"fetchNews": "false", "checkForUpdates": False}
-    (quiet / "notification.jupyterlab-settings").write_text(json.dumps(news))
-    completer = quiet.with_name("completer-extension")
+    (apputils / "notification.jupyterlab-settings").write_text(json.dumps(news))
+    completer = apputils.with_name("completer-extension")
     completer.mkdir()
     # By default, JupyterLab discards completions that take more than a second.
     (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
@@ -120,7 +120,7 @@ def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     address = f"http://127.0.0.1:{port}"
-    with _serving(["jupyterlab", *options], settings, f"{address}/api/status?token={token}"):
+    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}"):
         yield NotebookServer(folder, address, token)
 
 
@@ -130,16 +130,16 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     port = find_free_port()
     options = ["--no-browser", "--Voila.ip=127.0.0.1", f"--port={port}", "--show_tracebacks=True", str(folder)]
     settings.mkdir(parents=True)
-    with _serving(["voila", *options], settings, f"http://127.0.0.1:{port}/voila/static/voila.js"):
+    with _run_server(["voila", *options], settings, f"http://127.0.0.1:{port}/voila/static/voila.js"):
         yield NotebookServer(folder, f"http://127.0.0.1:{port}")
 
 
 @contextmanager
-def _serving(command: list[str], settings: Path, probe: str) -> Iterator[None]:
+def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None]:
     """Run a server in a subprocess for the duration of the block, which starts once `probe` responds."""
-    places = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
-    places |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
-    environment = os.environ | {name: str(settings / part) for name, part in places.items()}
+    folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
+    folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
+    environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:
@@ -152,8 +152,8 @@ def _serving(command: list[str], settings: Path, probe: str) -> Iterator[None]:
 
 def wait_for_server(address: str, server: "subprocess.Popen[bytes]", log: Path) -> None:
     """Wait until the server responds, or raise RuntimeError with the end of its log."""
-    end = time.monotonic() + 90
-    while time.monotonic() < end:
+    deadline = time.monotonic() + 90
+    while time.monotonic() < deadline:
         try:
             urllib.request.urlopen(address, timeout=2).read()
             return
@@ -177,8 +177,8 @@ def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[
     fonts = profile / "share" / "fonts"
     fonts.mkdir(parents=True, exist_ok=True)
     package = find_spec("matplotlib_fontja")
-    for place in (package.submodule_search_locations or []) if package else []:
-        for font in Path(place).glob("fonts/*.ttf"):
+    for location in (package.submodule_search_locations or []) if package else []:
+        for font in Path(location).glob("fonts/*.ttf"):
             shutil.copy(font, fonts)
     environment = {**os.environ, "XDG_DATA_HOME": str(profile / "share")}
     with sync_playwright() as playwright:
@@ -186,12 +186,12 @@ def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[
             profile / "chromium",
             executable_path=find_chromium(),
             headless=True,
-            args=FLAGS,
+            args=CHROMIUM_FLAGS,
             env=environment,
             viewport={"width": width, "height": height},
         )
         context.set_default_timeout(60_000)
-        context.add_init_script(PATIENT)
+        context.add_init_script(EXTEND_LOAD_TIMEOUT)
         yield context.pages[0] if context.pages else context.new_page()
         context.close()
 
@@ -249,16 +249,16 @@ def run_lab_command(page: Any, name: str) -> None:
     page.evaluate("async (name) => { await window.jupyterapp.commands.execute(name) }", name)
 
 
-ASK = """async (expression) => {
+EVALUATE_EXPRESSION = """async (expression) => {
   const kernel = window.jupyterapp.shell.currentWidget.sessionContext.session.kernel;
-  const asked = { code: '', silent: true, store_history: false, user_expressions: { told: expression } };
-  return (await kernel.requestExecute(asked).done).content.user_expressions.told;
+  const request = { code: '', silent: true, store_history: false, user_expressions: { result: expression } };
+  return (await kernel.requestExecute(request).done).content.user_expressions.result;
 }"""
 
 
 def evaluate_in_kernel(page: Any, expression: str) -> Any:
     """Evaluate an expression in the open notebook's kernel; its value must be a Python literal."""
-    result = page.evaluate(ASK, expression)
+    result = page.evaluate(EVALUATE_EXPRESSION, expression)
     if result["status"] != "ok":
         raise RuntimeError(f"{result['ename']}: {result['evalue']}")
     return literal_eval(result["data"]["text/plain"])

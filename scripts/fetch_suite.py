@@ -20,7 +20,7 @@ from urllib.request import urlopen
 from scripts import RECORDINGS, ROOT
 
 COMMIT = "16e74fc4da93a08514e1ec320fa9530b6c3d9fd5"  # Pacemaker 3.0.1
-SOURCE = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
+ARCHIVE_URL = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
 NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
 """Cases that were added to Pacemaker after `COMMIT`."""
 KINDS = ("xml", "summary", "scores", "exp", "dot")
@@ -33,21 +33,21 @@ def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
     """Extract the wanted cases (or all) from a release archive into a folder, and return their number."""
     count, arguments = 0, {}
     folder.mkdir(parents=True, exist_ok=True)
-    with urlopen(address, timeout=120) as answer, tarfile.open(fileobj=io.BytesIO(answer.read())) as archive:
-        for path, text in _files(archive):
+    with urlopen(address, timeout=120) as response, tarfile.open(fileobj=io.BytesIO(response.read())) as archive:
+        for path, text in _iter_files(archive):
             if path.match("cts/cts-scheduler.in"):
                 matches = ARGUMENTS.findall(text.decode())
                 arguments = {name: json.loads(words) for name, words in matches if not wanted or name in wanted}
             elif path.match("cts/scheduler/*/*") and path.parent.name in KINDS and (not wanted or path.stem in wanted):
-                place = folder / path.parent.name / path.name
-                place.parent.mkdir(parents=True, exist_ok=True)
-                place.write_bytes(text)
+                target = folder / path.parent.name / path.name
+                target.parent.mkdir(parents=True, exist_ok=True)
+                target.write_bytes(text)
                 count += path.suffix == ".xml"
     (folder / "args.json").write_text(json.dumps(arguments, indent=1) + "\n")
     return count
 
 
-def _files(archive: tarfile.TarFile) -> Iterator[tuple[PurePosixPath, bytes]]:
+def _iter_files(archive: tarfile.TarFile) -> Iterator[tuple[PurePosixPath, bytes]]:
     for member in archive:
         content = archive.extractfile(member)
         if content is not None:
@@ -70,7 +70,7 @@ def main() -> None:
     """Download the suite unless it is already there, and fail if it is incomplete."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--all", action="store_true", help="include the cases that have not been verified")
-    parser.add_argument("--url", default=SOURCE.format(COMMIT), help="the source archive (default: %(default)s)")
+    parser.add_argument("--url", default=ARCHIVE_URL.format(COMMIT), help="the source archive (default: %(default)s)")
     options = parser.parse_args()
     folder = RECORDINGS / "pacemaker-cts"
     if not options.all and not find_missing_cases(folder):

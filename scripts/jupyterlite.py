@@ -19,9 +19,9 @@ from zipfile import ZipFile
 
 from scripts import ROOT
 
-REPORTS = "/what-was-asked-elsewhere"
-OWN = "'self' 'unsafe-inline' 'unsafe-eval' blob: data:"
-POLICY = f"default-src {OWN}; report-uri {REPORTS}"
+REPORT_PATH = "/csp-report"
+LOCAL_SOURCES = "'self' 'unsafe-inline' 'unsafe-eval' blob: data:"
+POLICY = f"default-src {LOCAL_SOURCES}; report-uri {REPORT_PATH}"
 """The content security policy that makes the page and its workers report external requests."""
 LOCK = "static/pyodide/pyodide-lock.json"
 STUBS = "stub-wheels"
@@ -71,8 +71,8 @@ def copy_with_stubs(folder: Path, target: Path) -> Path:
 def build(out: Path) -> Path:
     """Build the site without the static lessons, and return the folder of the live lessons."""
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(out), "--live", "--lessons", ""]
-    done = subprocess.run(command, capture_output=True, text=True)
-    assert 0 == done.returncode, done.stdout[-2000:] + done.stderr[-2000:]
+    result = subprocess.run(command, capture_output=True, text=True)
+    assert 0 == result.returncode, result.stdout[-2000:] + result.stderr[-2000:]
     return out / "live"
 
 
@@ -82,7 +82,7 @@ class ServedSite:
 
     address: str = ""
     sent: list[Path] = field(default_factory=list)
-    elsewhere: list[str] = field(default_factory=list)
+    external_requests: list[str] = field(default_factory=list)
     reported: threading.Semaphore = field(default_factory=lambda: threading.Semaphore(0))
     isolated: bool = True
     stub_requested: threading.Event = field(default_factory=threading.Event)
@@ -90,9 +90,9 @@ class ServedSite:
 
 
 class _Handler(SimpleHTTPRequestHandler):
-    def __init__(self, site: ServedSite, *given: Any, **more: Any) -> None:
+    def __init__(self, site: ServedSite, *args: Any, **kwargs: Any) -> None:
         self._site = site
-        super().__init__(*given, **more)
+        super().__init__(*args, **kwargs)
 
     def end_headers(self) -> None:
         if self._site.isolated:
@@ -112,7 +112,7 @@ class _Handler(SimpleHTTPRequestHandler):
 
     def do_POST(self) -> None:
         report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self._site.elsewhere.append(str(report.get("csp-report", {}).get("blocked-uri", report)))
+        self._site.external_requests.append(str(report.get("csp-report", {}).get("blocked-uri", report)))
         self._site.reported.release()
         self.send_response(204)
         self.end_headers()

@@ -15,18 +15,18 @@ from pathlib import Path
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
-place = Path(os.environ["HASIM_HUB_DIR"])
+folder = Path(os.environ["HASIM_HUB_DIR"])
 public, hub, proxy = os.environ["HASIM_HUB_PORTS"].split(",")
 seconds = float(os.environ.get("HASIM_HUB_SECONDS", "1800"))
 
 c.JupyterHub.bind_url = f"http://127.0.0.1:{public}"
 c.JupyterHub.hub_bind_url = f"http://127.0.0.1:{hub}"
-c.JupyterHub.db_url = f"sqlite:///{place / 'hub.sqlite'}"
-c.JupyterHub.cookie_secret_file = str(place / "cookie_secret")
+c.JupyterHub.db_url = f"sqlite:///{folder / 'hub.sqlite'}"
+c.JupyterHub.cookie_secret_file = str(folder / "cookie_secret")
 c.JupyterHub.cleanup_servers = True
 c.ConfigurableHTTPProxy.api_url = f"http://127.0.0.1:{proxy}"
 c.ConfigurableHTTPProxy.command = [os.environ.get("HASIM_HUB_PROXY", "configurable-http-proxy")]
-c.ConfigurableHTTPProxy.pid_file = str(place / "proxy.pid")
+c.ConfigurableHTTPProxy.pid_file = str(folder / "proxy.pid")
 
 c.JupyterHub.authenticator_class = "dummy"
 c.Authenticator.allow_all = True
@@ -39,7 +39,7 @@ c.Spawner.cmd = [sys.executable, "-m", "jupyterhub.singleuser"]
 c.Spawner.default_url = "/lab/tree/hasim-lessons/en/01-failover.ipynb"
 c.Spawner.environment = {"JUPYTER_CONFIG_PATH": str(Path(__file__).parent)}
 c.Spawner.env_keep = ["PATH", "PYTHONPATH", "LANG", "LC_ALL"]
-c.SimpleLocalProcessSpawner.home_dir_template = str(place / "home" / "{username}")
+c.SimpleLocalProcessSpawner.home_dir_template = str(folder / "home" / "{username}")
 
 # Shut down orphaned servers automatically.
 c.Spawner.args = ["--ServerApp.ip=127.0.0.1", f"--ServerApp.shutdown_no_activity_timeout={seconds:.0f}"]

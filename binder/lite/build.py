@@ -64,7 +64,7 @@ def main(argv: list[str] | None = None) -> int:
     parser.add_argument("--work", type=Path, help="a directory for cached downloads")
     options = parser.parse_args(argv)
     if shutil.which("npm") is None:
-        parser.error("npm is needed: it brings the Python interpreter for the browser")
+        parser.error("npm is required to download Pyodide")
     with tempfile.TemporaryDirectory() as temporary:
         work = (options.work or Path(temporary)).resolve()
         work.mkdir(parents=True, exist_ok=True)

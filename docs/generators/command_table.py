@@ -28,19 +28,19 @@ def render_tools() -> Iterator[str]:
     yield from ("| Tool | Purpose |", "|---|---|")
     yield from (f"| [`{spec.name}`](#{spec.name}) | {spec.summary} |" for spec in list_tools())
     for spec in list_tools():
-        yield from _tool(spec)
+        yield from _render_tool(spec)
 
 
-def _tool(spec: ToolSpec) -> Iterator[str]:
+def _render_tool(spec: ToolSpec) -> Iterator[str]:
     yield from ("", f"### {spec.name}", "", spec.summary, "", "| Option | Simulated | Description |", "|---|---|---|")
-    yield from (_row(option) for option in spec.options)
+    yield from (_format_option_row(option) for option in spec.options)
 
 
-def _row(option: Option) -> str:
+def _format_option_row(option: Option) -> str:
     value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
     short = [f"-{option.short}"] if option.short else []
     spellings = ", ".join(f"`{spelling}`" for spelling in (*short, *(f"--{long}{value}" for long in option.spellings)))
-    return f"| {spellings} | {_how(option)} | {_format_sentence(option.help) if option.modelled else ''} |"
+    return f"| {spellings} | {_format_support(option)} | {_format_sentence(option.help) if option.modelled else ''} |"
 
 
 def _format_sentence(text: str) -> str:
@@ -48,24 +48,24 @@ def _format_sentence(text: str) -> str:
     return f"{text[:1].upper()}{text[1:].removesuffix('.')}." if text else ""
 
 
-def _how(option: Option) -> str:
+def _format_support(option: Option) -> str:
     return "**no**" if not option.modelled else "no effect" if option.idle else "yes"
 
 
 def render_crm() -> Iterator[str]:
     """Yield the table of crm commands."""
     yield from ("| Command | Simulated | Description |", "|---|---|---|")
-    yield from _level(ROOT, "crm")
+    yield from _render_level(ROOT, "crm")
 
 
-def _level(level: CommandLevel, path: str) -> Iterator[str]:
+def _render_level(level: CommandLevel, path: str) -> Iterator[str]:
     for name, command in sorted(level.commands.items()):
-        yield _crm_row(command, f"{path} {name}")
-    for name, below in sorted(level.levels.items()):
-        yield from _level(below, f"{path} {name}")
+        yield _format_crm_row(command, f"{path} {name}")
+    for name, sublevel in sorted(level.levels.items()):
+        yield from _render_level(sublevel, f"{path} {name}")
 
 
-def _crm_row(command: CrmCommand, path: str) -> str:
+def _format_crm_row(command: CrmCommand, path: str) -> str:
     others = f" (also {', '.join(f'`{alias}`' for alias in command.aliases)})" if command.aliases else ""
     text = command.help.partition("\n")[0]
     summary, _, usage = text.partition(": ")

@@ -90,17 +90,17 @@ def render_tool_counts() -> Iterator[str]:
     """Yield the number of options or commands of each tool, and how many of them are not simulated."""
     yield from ("| Tool | Recognized | Not simulated |", "|---|---:|---:|")
     for spec in list_tools():
-        yield _counted(spec.name, [option.modelled for option in spec.options], "options")
-    yield _counted("crm", list(_modelled(CRM)), "commands")
+        yield _format_count_row(spec.name, [option.modelled for option in spec.options], "options")
+    yield _format_count_row("crm", list(_iter_support(CRM)), "commands")
     pcs = [command.modelled for noun in NOUNS for command in list_commands(noun)]
-    yield _counted("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
+    yield _format_count_row("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
 
 
-def _modelled(level: CommandLevel) -> Iterator[bool]:
+def _iter_support(level: CommandLevel) -> Iterator[bool]:
     yield from (command.modelled for command in level.commands.values())
-    for below in level.levels.values():
-        yield from _modelled(below)
+    for sublevel in level.levels.values():
+        yield from _iter_support(sublevel)
 
 
-def _counted(name: str, modelled: list[bool], description: str) -> str:
+def _format_count_row(name: str, modelled: list[bool], description: str) -> str:
     return f"| [`{name}`](commands.md#{name}) | {len(modelled)} {description} | {modelled.count(False)} |"

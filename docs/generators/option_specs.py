@@ -31,18 +31,18 @@ class OptionSummary:
 @cache
 def list_option_summaries() -> tuple[OptionSummary, ...]:
     """Return the summaries of all programs, by name."""
-    summaries = [*_tools(), _spec("crm", CRM_OPTIONS), *_base_system()]
+    summaries = [*_summarize_tools(), _summarize("crm", CRM_OPTIONS), *_summarize_base_system()]
     return tuple(sorted(summaries, key=lambda summary: summary.program))
 
 
-def _tools() -> Iterator[OptionSummary]:
+def _summarize_tools() -> Iterator[OptionSummary]:
     """Yield the summaries of the cluster tools."""
     for spec in list_tools():
-        yield _spec(spec.name, spec.options)
+        yield _summarize(spec.name, spec.options)
 
 
-def _spec(program: str, options: Iterable[Option]) -> OptionSummary:
-    typed = [(option, _typed(option)) for option in options]
+def _summarize(program: str, options: Iterable[Option]) -> OptionSummary:
+    typed = [(option, _format_option(option)) for option in options]
     return OptionSummary(
         program,
         tuple(text for option, text in typed if option.modelled and not option.idle),
@@ -51,18 +51,18 @@ def _spec(program: str, options: Iterable[Option]) -> OptionSummary:
     )
 
 
-def _typed(option: Option) -> str:
+def _format_option(option: Option) -> str:
     return (option.short or option.long) + ("=" if option.takes is OptionArity.VALUE else "")
 
 
-def _base_system() -> Iterator[OptionSummary]:
+def _summarize_base_system() -> Iterator[OptionSummary]:
     """Summarize the base system programs by reading their ``getopt`` calls."""
     folder = Path(hasim.linux.programs.__file__).parent
     for path in sorted(folder.rglob("*.py")):
-        yield from _in_module(ast.parse(path.read_text(encoding="utf-8")))
+        yield from _summarize_module(ast.parse(path.read_text(encoding="utf-8")))
 
 
-def _in_module(tree: ast.Module) -> Iterator[OptionSummary]:
+def _summarize_module(tree: ast.Module) -> Iterator[OptionSummary]:
     constants = {
         node.targets[0].id: node.value
         for node in tree.body
@@ -136,16 +136,16 @@ def render_ignored_options() -> Iterator[str]:
     """Yield the table of options that are accepted but have no effect."""
     yield from ("| Program | Options |", "|---|---|")
     yield from dict.fromkeys(
-        f"| `{summary.program}` | {', '.join(f'`{_dashed(name)}`' for name in summary.idle)} |"
-        for summary in _with_idle()
+        f"| `{summary.program}` | {', '.join(f'`{_add_dashes(name)}`' for name in summary.idle)} |"
+        for summary in _list_with_ignored_options()
     )
     yield f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(PCS_IDLE))} |"
 
 
-def _with_idle() -> list[OptionSummary]:
+def _list_with_ignored_options() -> list[OptionSummary]:
     return [summary for summary in list_option_summaries() if summary.idle]
 
 
-def _dashed(name: str) -> str:
+def _add_dashes(name: str) -> str:
     bare = name.rstrip("=?")
     return f"-{bare}" if len(bare) == 1 else f"--{bare}"

@@ -6,47 +6,47 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable, Iterable
 from typing import Any
 
-Ask = Callable[[str, str], str]
+CommandRunner = Callable[[str, str], str]
 """A function that runs a command on a node and returns its standard output."""
 VIP = "192.168.0.203"
 ROLES = ("Started", "Promoted", "Unpromoted")
-LIMIT = 1_000_000
-WEB = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
+INFINITY = 1_000_000
+CHECK_WEB_SERVER = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
 
 
-def read_cluster_state(ask: Ask, nodes: Iterable[str]) -> dict[str, Any]:
+def read_cluster_state(run_command: CommandRunner, nodes: Iterable[str]) -> dict[str, Any]:
     """Return the state seen by the first responding node, plus `running` and the `others` that disagree.
 
     The DC is omitted because its election is nondeterministic on real nodes.
     """
     state: dict[str, Any] = {}
-    truth: dict[str, list[str]] = {"vip": [], "httpd": []}
+    running: dict[str, list[str]] = {"vip": [], "httpd": []}
     for node in nodes:
-        if f" {VIP}/" in ask(node, "ip -o -4 addr show dev ens33"):
-            truth["vip"].append(node)
-        if "runs" in ask(node, WEB):
-            truth["httpd"].append(node)
-        seen = _view(ask(node, "crm_mon -r --output-as=xml"), ask(node, "cibadmin -Q -l"))
-        if not seen:
+        if f" {VIP}/" in run_command(node, "ip -o -4 addr show dev ens33"):
+            running["vip"].append(node)
+        if "runs" in run_command(node, CHECK_WEB_SERVER):
+            running["httpd"].append(node)
+        view = _parse_view(run_command(node, "crm_mon -r --output-as=xml"), run_command(node, "cibadmin -Q -l"))
+        if not view:
             continue
         if not state:
-            state = seen | {"failed": _failed(ask(node, "crm_mon -1rAf"))}
-        elif any(state[name] != value for name, value in seen.items()):
-            state.setdefault("others", {})[node] = seen
-    return state | {"running": truth}
+            state = view | {"failed": _parse_failed_actions(run_command(node, "crm_mon -1rAf"))}
+        elif any(state[name] != value for name, value in view.items()):
+            state.setdefault("others", {})[node] = view
+    return state | {"running": running}
 
 
-def _view(screen: str, copy: str) -> dict[str, Any]:
+def _parse_view(status_text: str, cib_text: str) -> dict[str, Any]:
     """Return the state that a node's tools report, which is empty if they fail."""
     try:
-        shown, cib = ET.fromstring(screen), ET.fromstring(copy)
+        status, cib = ET.fromstring(status_text), ET.fromstring(cib_text)
     except ET.ParseError:
         return {}
-    dc = shown.find("summary/current_dc")
+    dc = status.find("summary/current_dc")
     if dc is None or cib.find("configuration") is None:
         return {}
     resources: dict[str, dict[str, str]] = {}
-    for resource in shown.iterfind("resources//resource"):
+    for resource in status.iterfind("resources//resource"):
         role = resource.get("role", "")
         if (
             resource.get("active") == "true"
@@ -54,47 +54,49 @@ def _view(screen: str, copy: str) -> dict[str, Any]:
             and role in ROLES
             and not resource.get("pending")
         ):
-            places = resources.setdefault(resource.get("id", "").partition(":")[0], {})
-            places.update({node.get("name", ""): role for node in resource.iterfind("node")})
+            by_node = resources.setdefault(resource.get("id", "").partition(":")[0], {})
+            by_node.update({node.get("name", ""): role for node in resource.iterfind("node")})
     return {
-        "nodes": {node.get("name", ""): _node(node) for node in shown.iterfind("nodes/node")},
+        "nodes": {node.get("name", ""): _parse_node_state(node) for node in status.iterfind("nodes/node")},
         "resources": {name: dict(sorted(resources[name].items())) for name in sorted(resources)},
-        "failcounts": _fail_counts(cib),
+        "failcounts": _parse_fail_counts(cib),
         "quorate": dc.get("with_quorum") == "true",
-        "constraints": sorted(_constraint(constraint) for constraint in cib.iterfind("configuration/constraints/*")),
+        "constraints": sorted(
+            _format_constraint(constraint) for constraint in cib.iterfind("configuration/constraints/*")
+        ),
     }
 
 
-def _node(shown: ET.Element) -> str:
+def _parse_node_state(status: ET.Element) -> str:
     """Return the most severe state of a node as one word."""
     for word in ("unclean", "pending"):
-        if shown.get(word) == "true":
+        if status.get(word) == "true":
             return word
-    if shown.get("online") != "true":
+    if status.get("online") != "true":
         return "offline"
-    return next((word for word in ("standby", "maintenance") if shown.get(word) == "true"), "online")
+    return next((word for word in ("standby", "maintenance") if status.get(word) == "true"), "online")
 
 
-def _fail_counts(cib: ET.Element) -> dict[str, dict[str, int]]:
+def _parse_fail_counts(cib: ET.Element) -> dict[str, dict[str, int]]:
     counts: dict[str, dict[str, int]] = {}
     for state in cib.iterfind("status/node_state"):
         for pair in state.iterfind("transient_attributes//nvpair"):
             name, value = pair.get("name", ""), pair.get("value", "")
             if name.startswith("fail-count-") and value != "0":
-                places = counts.setdefault(name.removeprefix("fail-count-").partition("#")[0].partition(":")[0], {})
+                by_node = counts.setdefault(name.removeprefix("fail-count-").partition("#")[0].partition(":")[0], {})
                 node = state.get("uname", "")
-                places[node] = min(LIMIT, places.get(node, 0) + (LIMIT if value == "INFINITY" else int(value)))
+                by_node[node] = min(INFINITY, by_node.get(node, 0) + (INFINITY if value == "INFINITY" else int(value)))
     return {name: dict(sorted(counts[name].items())) for name in sorted(counts)}
 
 
-def _constraint(constraint: ET.Element) -> str:
+def _format_constraint(constraint: ET.Element) -> str:
     """Format a constraint as one line, independent of attribute order."""
     attributes = " ".join(f"{name}={value}" for name, value in sorted(constraint.attrib.items()))
-    parts = "".join(f" ({_constraint(part)})" for part in constraint)
+    parts = "".join(f" ({_format_constraint(part)})" for part in constraint)
     return f"{constraint.tag} {attributes}{parts}"
 
 
-def _failed(screen: str) -> list[str]:
+def _parse_failed_actions(status_text: str) -> list[str]:
     """Return the failed actions, without their times."""
-    listed = screen.partition("Failed Resource Actions:\n")[2].partition("\n\n")[0]
+    listed = status_text.partition("Failed Resource Actions:\n")[2].partition("\n\n")[0]
     return sorted(line[4:].partition(" at ")[0] for line in listed.splitlines() if line)

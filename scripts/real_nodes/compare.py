@@ -15,9 +15,9 @@ from hasim.session import Session
 from scripts.real_nodes.cluster_state import read_cluster_state
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
-REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
+PENDING_REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
 """Matches cleanup output about pending replies, whose number is nondeterministic."""
-REMARKS = ("state", "answer", "time")
+RESULT_KEYS = ("state", "answer", "time")
 OTHER_CHECKS = ("contains", "expect", "lines")
 """The checks in `tests/data/recorded-sessions`, which has its own format."""
 
@@ -25,10 +25,10 @@ OTHER_CHECKS = ("contains", "expect", "lines")
 def read_state(world: World) -> dict[str, Any]:
     """Read the state of a simulated world without advancing its time."""
 
-    def ask(at: str, line: str) -> str:
+    def run_command(at: str, line: str) -> str:
         return run_step(world, parse_input({"at": at, "run": line}, world.nodes)).result.stdout
 
-    return read_cluster_state(ask, world.nodes)
+    return read_cluster_state(run_command, world.nodes)
 
 
 def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
@@ -36,31 +36,31 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
 
     Raises UnplayableSessionError if the file is not a complete recording.
     """
-    head, *lines = (json.loads(line) for line in recording.read_text(encoding="utf-8").splitlines() if line)
-    check_playable(head, lines)
+    header, *lines = (json.loads(line) for line in recording.read_text(encoding="utf-8").splitlines() if line)
+    check_playable(header, lines)
     _check_recorded(lines)
-    world = Session.from_header(head).world
+    world = Session.from_header(header).world
     for number, line in enumerate(lines, 2):
-        given = {name: value for name, value in line.items() if name not in REMARKS}
-        step = run_step(world, parse_input(given, world.nodes))
+        data = {name: value for name, value in line.items() if name not in RESULT_KEYS}
+        step = run_step(world, parse_input(data, world.nodes))
         world = step.world
         if "answer" in line:
             actual = {"stdout": step.result.stdout, "exit": step.result.exit}
             for name, value in actual.items():
-                if _told(line["answer"][name]) != _told(value):
+                if _normalize_output(line["answer"][name]) != _normalize_output(value):
                     yield number, name, line["answer"][name], value
         if "state" in line:
-            late = line.get("time", 0) - world.time / 1000
-            if late > 0:  # Catch up with the recording so that the same timers have expired.
-                world = run_step(world, parse_input({"wait": late}, world.nodes)).world
-            ours = read_state(world)
-            for name in sorted({*ours, *line["state"]}):
-                if ours.get(name) != line["state"].get(name):
-                    yield number, name, line["state"].get(name), ours.get(name)
+            lag_seconds = line.get("time", 0) - world.time / 1000
+            if lag_seconds > 0:  # Catch up with the recording so that the same timers have expired.
+                world = run_step(world, parse_input({"wait": lag_seconds}, world.nodes)).world
+            simulated = read_state(world)
+            for name in sorted({*simulated, *line["state"]}):
+                if simulated.get(name) != line["state"].get(name):
+                    yield number, name, line["state"].get(name), simulated.get(name)
 
 
-def _told(answer: Any) -> Any:
-    return REPLIES.sub("", answer) if isinstance(answer, str) else answer
+def _normalize_output(value: Any) -> Any:
+    return PENDING_REPLIES.sub("", value) if isinstance(value, str) else value
 
 
 def _check_recorded(lines: list[dict[str, Any]]) -> None:

@@ -26,39 +26,39 @@ PARAMETER = """\
 <parameter name="%s" unique="0" required="%d"><content type="%s"/><shortdesc lang="en">%s</shortdesc></parameter>
 """
 PARAMETERS = (
-    ("action", 0, "string", "What to do"),
+    ("action", 0, "string", "Fencing action"),
     ("ip", 1, "string", "Address of the switch"),
-    ("ipport", 0, "integer", "Its port"),
-    ("username", 1, "string", "Name to log in with"),
-    ("password", 0, "string", "Password to log in with"),
+    ("ipport", 0, "integer", "TCP port of the switch"),
+    ("username", 1, "string", "Login name"),
+    ("password", 0, "string", "Login password"),
     ("plug", 0, "string", "Outlet"),
-    ("delay", 0, "second", "Wait before fencing"),
-    ("login_timeout", 0, "second", "Wait for the switch to answer"),
-    ("power_wait", 0, "second", "Wait after a command"),
+    ("delay", 0, "second", "Delay before fencing"),
+    ("login_timeout", 0, "second", "Connection timeout"),
+    ("power_wait", 0, "second", "Delay after a command"),
 )
 
 
-def ask(given: dict[str, str], command: str) -> str:
+def send_request(options: dict[str, str], command: str) -> str:
     """Send a request after the switch's greeting and return the reply, which is empty if it is unreachable."""
-    address = (given.get("ip", ""), int(given.get("ipport", 23)))
+    address = (options.get("ip", ""), int(options.get("ipport", 23)))
     try:
-        with socket.create_connection(address, float(given.get("login_timeout", 5))) as line:
-            line.settimeout(10)
-            answers = line.makefile()
-            answers.readline()
-            line.sendall(f"{given.get('plug') or '-'} {command}\n".encode())
-            return answers.readline().strip()
+        with socket.create_connection(address, float(options.get("login_timeout", 5))) as connection:
+            connection.settimeout(10)
+            replies = connection.makefile()
+            replies.readline()
+            connection.sendall(f"{options.get('plug') or '-'} {command}\n".encode())
+            return replies.readline().strip()
     except OSError:
         return ""
 
 
-def turn(given: dict[str, str], wanted: str) -> bool:
+def set_power(options: dict[str, str], state: str) -> bool:
     """Switch an outlet and wait for confirmation."""
-    if ask(given, wanted) != "ok":
+    if send_request(options, state) != "ok":
         return False
-    time.sleep(float(given.get("power_wait", 0)))
+    time.sleep(float(options.get("power_wait", 0)))
     for _ in range(20):
-        if ask(given, "status") == wanted:
+        if send_request(options, "status") == state:
             return True
         time.sleep(1)
     return False
@@ -66,18 +66,18 @@ def turn(given: dict[str, str], wanted: str) -> bool:
 
 def main() -> int:
     """Run the action. Return 0 on success, 1 on failure, or 2 if `status` finds the outlet off."""
-    given = dict(line.strip().split("=", 1) for line in sys.stdin if "=" in line) if not sys.argv[1:] else {}
-    action = given.get("action", sys.argv[-1].removeprefix("--action=").removeprefix("-o"))
+    options = dict(line.strip().split("=", 1) for line in sys.stdin if "=" in line) if not sys.argv[1:] else {}
+    action = options.get("action", sys.argv[-1].removeprefix("--action=").removeprefix("-o"))
     if action == "metadata":
         print(METADATA % (os.path.basename(sys.argv[0]), "".join(PARAMETER % parameter for parameter in PARAMETERS)))
         return 0
     if action in ("off", "on", "reboot"):
-        time.sleep(float(given.get("delay", 0)))
-        done = turn(given, "off" if action == "reboot" else action)
-        if done and action == "reboot":
-            turn(given, "on")  # Fencing has succeeded even if the node does not power on again.
-        return 0 if done else 1
-    reply = ask(given, "status" if action == "status" else "list")
+        time.sleep(float(options.get("delay", 0)))
+        succeeded = set_power(options, "off" if action == "reboot" else action)
+        if succeeded and action == "reboot":
+            set_power(options, "on")  # Fencing has succeeded even if the node does not power on again.
+        return 0 if succeeded else 1
+    reply = send_request(options, "status" if action == "status" else "list")
     if action == "list":
         print(reply.replace(" ", "\n"))
     return 1 if not reply or reply == "unknown" else 2 if reply == "off" else 0
@@ -86,5 +86,5 @@ def main() -> int:
 if __name__ == "__main__":
     code = main()
     if code == 1:
-        print(f"{os.path.basename(sys.argv[0])}: the switch does not do it", file=sys.stderr)
+        print(f"{os.path.basename(sys.argv[0])}: the power switch request failed", file=sys.stderr)
     sys.exit(code)

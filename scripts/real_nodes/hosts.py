@@ -28,16 +28,16 @@ from scripts.real_nodes.switch import PowerOutlets, PowerSwitchServer, listen_in
 HERE = Path(__file__).parent
 GATEWAY = "192.168.0.1"
 ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.168.0.204", "node4": "192.168.0.205"}
-FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
+ADDRESS_POOL = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
 """The host addresses in order of assignment; Pacemaker Remote nodes follow the cluster members."""
 REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
 """The daemon from the pacemaker-remote package, which cannot be installed together with Pacemaker."""
 FAULTS = ("power-off", "power-on", "unplug", "plug", "cut", "heal", "unreachable", "reachable", "host-down", "host-up")
-NO_ANSWER = "no answer in time\n"
+TIMEOUT_MESSAGE = "timed out\n"
 """The standard error reported for a command that timed out."""
-NOBODY = "02:00:00:00:de:ad"
+BLACKHOLE_MAC = "02:00:00:00:de:ad"
 """An unused MAC address; packets sent to it are silently dropped."""
-MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
+APACHE_MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
 HTTPD_CONF = """\
 ServerRoot "/etc/httpd"
 {modules}
@@ -59,14 +59,14 @@ ErrorLog "/var/log/httpd_error_log"
 IncludeOptional conf.d/*.conf
 PidFile /var/run/httpd/httpd.pid
 """
-FIRST_CIB = """\
+INITIAL_CIB = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
 <nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="4s"/>
 </cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
 """
 """The initial CIB, which spares the nodes the 20-second wait before the DC election."""
-PREPARE = """\
+PREPARE_SCRIPT = """\
 rm -rf /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/* /var/lib/corosync/* /var/log/pacemaker/*
 mkdir -p /var/log/cluster /var/log/pacemaker /etc/httpd/conf /etc/httpd/conf.d /etc/httpd/logs /var/www/html
 ln -sfn /run/httpd /etc/httpd/run
@@ -76,10 +76,10 @@ ln -sf fence_apc /usr/sbin/fence_ipmilan
 chown -R hacluster:haclient /var/lib/pacemaker/cib
 chmod 600 /var/lib/pacemaker/cib/* 2>/dev/null || true
 """
-COLOURS = re.compile(r"\x1b\[[0-9;]*m")
-SWITCHING = 1
+ANSI_COLORS = re.compile(r"\x1b\[[0-9;]*m")
+SWITCH_DELAY_SECONDS = 1
 """The delay of the power switch, in seconds."""
-PRIORITY = -10
+NICENESS = -10
 """The niceness of the hosts, regardless of that of this process. Slow responses would count as failures."""
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -100,14 +100,14 @@ class HostOutput:
     exit: int
 
 
-def _call(*command: str, timeout: float = 240, given: str = "") -> HostOutput:
-    punctual = ["nice", "-n", str(PRIORITY - os.nice(0)), *command]
+def _call(*command: str, timeout: float = 240, stdin: str = "") -> HostOutput:
+    niced = ["nice", "-n", str(NICENESS - os.nice(0)), *command]
     try:
-        done = subprocess.run(punctual, env=ENVIRONMENT, input=given.encode(), capture_output=True, timeout=timeout)
+        result = subprocess.run(niced, env=ENVIRONMENT, input=stdin.encode(), capture_output=True, timeout=timeout)
     except subprocess.TimeoutExpired:
-        return HostOutput("", NO_ANSWER, 124)
-    stdout, stderr = (COLOURS.sub("", text.decode(errors="replace")) for text in (done.stdout, done.stderr))
-    return HostOutput(stdout, stderr, done.returncode)
+        return HostOutput("", TIMEOUT_MESSAGE, 124)
+    stdout, stderr = (ANSI_COLORS.sub("", text.decode(errors="replace")) for text in (result.stdout, result.stderr))
+    return HostOutput(stdout, stderr, result.returncode)
 
 
 class NamespaceHosts:
@@ -118,30 +118,33 @@ class NamespaceHosts:
         self.members = tuple(ADDRESSES)[:count]
         self.remotes = tuple(remotes)
         self.names = (*self.members, *self.remotes)
-        self.addresses = dict(zip(self.names, FREE, strict=False))
-        self._first: dict[str, int] = {}  # The PID of each running host's init process, in this PID namespace.
+        self.addresses = dict(zip(self.names, ADDRESS_POOL, strict=False))
+        self._init_pids: dict[str, int] = {}  # The PID of each running host's init process, in this PID namespace.
         self._holders: dict[str, subprocess.Popen[bytes]] = {}
-        self._lost: set[tuple[str, str]] = set()  # The (node, address) pairs whose traffic is dropped.
+        self._blackholes: set[tuple[str, str]] = set()  # The (node, address) pairs whose traffic is dropped.
         self._unplugged: set[str] = set()
         # The booting hosts, each with an event that is set if power is cut again.
         self._booting: dict[str, threading.Event] = {}
-        self._boots = ThreadPoolExecutor(
+        self._boot_pool = ThreadPoolExecutor(
             len(self.names)
         )  # A host exits with the thread that started it, so these threads must persist.
 
     def __enter__(self) -> NamespaceHosts:
         self.folder.mkdir(parents=True, exist_ok=True)
         subprocess.run(["mount", "-t", "tmpfs", "hosts", str(self.folder)], check=True)
-        self._holders["gateway"] = self._hold("unshare", "--net", "--fork", "sleep", "infinity")
-        self._first["gateway"] = self._child(self._holders["gateway"])
-        boards = {name: get_bmc_address(self.addresses[name]) for name in self.names}
-        self._at_gateway(
+        self._holders["gateway"] = self._start_holder("unshare", "--net", "--fork", "sleep", "infinity")
+        self._init_pids["gateway"] = self._find_child_pid(self._holders["gateway"])
+        bmc_addresses = {name: get_bmc_address(self.addresses[name]) for name in self.names}
+        self._run_on_gateway(
             "ip link set lo up; ip link add br0 address 02:00:00:a8:00:01 type bridge forward_delay 0 mcast_snooping 0;"
-            + "".join(f"ip addr add {address}/24 dev br0;" for address in (GATEWAY, POWER_SWITCH, *boards.values()))
+            + "".join(
+                f"ip addr add {address}/24 dev br0;" for address in (GATEWAY, POWER_SWITCH, *bmc_addresses.values())
+            )
             + "ip link set br0 up"
         )
         self._switch = PowerSwitchServer(
-            listen_in_namespace(self._first["gateway"]), PowerOutlets(boards, self.powered, self._turn)
+            listen_in_namespace(self._init_pids["gateway"]),
+            PowerOutlets(bmc_addresses, self.is_powered, self._set_power),
         )
         for name in self.names:
             self.power_on(name)
@@ -152,81 +155,81 @@ class NamespaceHosts:
         self._switch.close()
         for name in [*self.names, "gateway"]:
             self.power_off(name)
-        self._boots.shutdown()
+        self._boot_pool.shutdown()
         subprocess.run(["umount", "-l", str(self.folder)], check=False)
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def on(self, name: str) -> bool:
+    def is_on(self, name: str) -> bool:
         """Return whether a machine is on."""
-        return name in self._first
+        return name in self._init_pids
 
-    def powered(self, name: str) -> bool:
+    def is_powered(self, name: str) -> bool:
         """Return whether a machine is on or booting."""
-        return self.on(name) or name in self._booting
+        return self.is_on(name) or name in self._booting
 
     @property
-    def booting(self) -> bool:
+    def is_booting(self) -> bool:
         """Whether any machine is booting."""
         return bool(self._booting)
 
-    def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> HostOutput:
+    def run(self, name: str, line: str, timeout: float = 240, stdin: str = "") -> HostOutput:
         """Run a shell command on a node."""
-        first = self._first.get(name)
-        if first is None:
+        pid = self._init_pids.get(name)
+        if pid is None:
             return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
-        enter = ["nsenter", "-t", str(first), "-m", "-n", "-u", "-i", "-p", "-r", "--wdns=/root"]
-        return _call(*enter, "bash", "-c", line, timeout=timeout, given=given)
+        enter = ["nsenter", "-t", str(pid), "-m", "-n", "-u", "-i", "-p", "-r", "--wdns=/root"]
+        return _call(*enter, "bash", "-c", line, timeout=timeout, stdin=stdin)
 
     def write(self, name: str, path: str, text: str) -> HostOutput:
         """Write a file on a node."""
-        return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", given=text)
+        return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", stdin=text)
 
     def power_on(self, name: str) -> None:
         """Boot a machine without starting its daemons."""
-        if name in self._first:
+        if name in self._init_pids:
             return
         node_folder = self.folder / name
         isolated = ["--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child"]
-        holder = self._hold("unshare", *isolated, "bash", str(HERE / "host.sh"), name, str(node_folder))
-        first = self._child(holder)
+        holder = self._start_holder("unshare", *isolated, "bash", str(HERE / "host.sh"), name, str(node_folder))
+        pid = self._find_child_pid(holder)
         self._holders[name] = holder
-        while Path(f"/proc/{first}/comm").read_text().strip() != "python3":
+        while Path(f"/proc/{pid}/comm").read_text().strip() != "python3":
             time.sleep(0.05)
-        self._first[name] = first
+        self._init_pids[name] = pid
         cable = "down" if name in self._unplugged else "up"
-        self._at_gateway(
-            f"ip link add {name} type veth peer name ens33 netns {first}; ip link set {name} master br0 {cable}"
+        self._run_on_gateway(
+            f"ip link add {name} type veth peer name ens33 netns {pid}; ip link set {name} master br0 {cable}"
         )
         self.run(
             name,
             f"ip link set ens33 up; ip addr add {self.addresses[name]}/24 brd + dev ens33;"
             f"ip route add default via {GATEWAY}",
         )
-        for node, address in self._lost:
+        for node, address in self._blackholes:
             if node == name:
-                self._lose(node, address)
+                self._add_blackhole(node, address)
 
     def power_off(self, name: str) -> None:
         """Cut a machine's power: its processes end at once and its files remain."""
         if name in self._booting:
             self._booting.pop(name).set()
-        if name in self._first:
+        if name in self._init_pids:
             if name != "gateway":  # Remove the link first, or the kernel would notify peers of closed connections.
-                self._at_gateway(f"ip link del {name}")
-            os.kill(self._first.pop(name), signal.SIGKILL)
+                self._run_on_gateway(f"ip link del {name}")
+            os.kill(self._init_pids.pop(name), signal.SIGKILL)
             self._holders.pop(name).wait()
 
-    def _turn(self, name: str, wanted: str) -> None:
+    def _set_power(self, name: str, state: str) -> None:
         """Switch power. A machine takes as long to boot as a simulated one, then starts its daemons."""
-        time.sleep(SWITCHING)
-        if wanted == "off":
+        time.sleep(SWITCH_DELAY_SECONDS)
+        if state == "off":
             self.power_off(name)
-        elif not self.powered(name):
+        elif not self.is_powered(name):
             self._booting[name] = threading.Event()
-            self._boots.submit(self._boot, name, self._booting[name])
+            self._boot_pool.submit(self._boot, name, self._booting[name])
 
-    def _boot(self, name: str, cut: threading.Event) -> None:
-        if not cut.wait(BOOT_MS / 1000):
+    def _boot(self, name: str, power_cut: threading.Event) -> None:
+        if not power_cut.wait(BOOT_MS / 1000):
             self.power_on(name)
             self.start(name)
             self._booting.pop(name, None)
@@ -234,52 +237,52 @@ class NamespaceHosts:
     def start(self, *names: str) -> None:
         """Start the daemons that are enabled, on several nodes at the same time."""
 
-        def begin(name: str) -> None:
+        def start_daemons(name: str) -> None:
             self.run(name, f"systemctl start {'pacemaker_remote' if name in self.remotes else 'corosync pacemaker'}")
 
         with ThreadPoolExecutor(len(names)) as pool:
-            list(pool.map(begin, names))
+            list(pool.map(start_daemons, names))
 
-    def fault(self, kind: str, where: Mapping[str, object]) -> None:
+    def apply_fault(self, kind: str, where: Mapping[str, object]) -> None:
         """Inject or repair a fault, named as in a session file."""
         node, host = str(where.get("node")), str(where.get("host"))
         match kind:
             case "power-off":
                 self.power_off(node)
             case "power-on":
-                if not self.on(node):
+                if not self.is_on(node):
                     self.power_on(node)
                     self.start(node)
             case "unplug" | "plug":
                 (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(node)
-                self._at_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
+                self._run_on_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
             case "cut" | "heal":
                 first, other = map(str, where["between"])  # type: ignore[call-overload]
                 for near, far in ((first, other), (other, first)):
-                    self._reach(near, self.addresses[far], kind == "heal")
+                    self._set_reachable(near, self.addresses[far], kind == "heal")
             case "unreachable" | "reachable":
-                self._reach(node, host, kind == "reachable")
+                self._set_reachable(node, host, kind == "reachable")
             case "host-down" | "host-up":
-                self._at_gateway(f"ip addr {'del' if kind == 'host-down' else 'add'} {host}/24 dev br0")
+                self._run_on_gateway(f"ip addr {'del' if kind == 'host-down' else 'add'} {host}/24 dev br0")
             case _:
                 raise ValueError(f"unknown fault {kind!r}")
 
-    def _reach(self, node: str, address: str, good: bool) -> None:
-        if good:
-            self._lost.discard((node, address))
+    def _set_reachable(self, node: str, address: str, reachable: bool) -> None:
+        if reachable:
+            self._blackholes.discard((node, address))
             self.run(node, f"ip neigh del {address} dev ens33")
         else:
-            self._lost.add((node, address))
-            self._lose(node, address)
+            self._blackholes.add((node, address))
+            self._add_blackhole(node, address)
 
-    def _lose(self, node: str, address: str) -> None:
-        self.run(node, f"ip neigh replace {address} lladdr {NOBODY} dev ens33 nud permanent")
+    def _add_blackhole(self, node: str, address: str) -> None:
+        self.run(node, f"ip neigh replace {address} lladdr {BLACKHOLE_MAC} dev ens33 nud permanent")
 
-    def _at_gateway(self, line: str) -> None:
-        if "gateway" in self._first:
-            _call("nsenter", "-t", str(self._first["gateway"]), "-n", "sh", "-c", line)
+    def _run_on_gateway(self, line: str) -> None:
+        if "gateway" in self._init_pids:
+            _call("nsenter", "-t", str(self._init_pids["gateway"]), "-n", "sh", "-c", line)
 
-    def _hold(self, *command: str) -> subprocess.Popen[bytes]:
+    def _start_holder(self, *command: str) -> subprocess.Popen[bytes]:
         """Start the process that keeps the namespaces alive; it ends with this process."""
         log = (self.folder / "hosts.log").open("ab")
         return subprocess.Popen(
@@ -287,22 +290,22 @@ class NamespaceHosts:
         )
 
     @staticmethod
-    def _child(holder: subprocess.Popen[bytes]) -> int:
+    def _find_child_pid(holder: subprocess.Popen[bytes]) -> int:
         """Return the process that `unshare` has started."""
         for _ in range(200):
             children = Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text().split()
             if children:
                 return int(children[0])
             time.sleep(0.05)
-        raise RuntimeError("namespaces cannot be made here; is this root on Linux?")
+        raise RuntimeError("cannot create namespaces; this requires root on Linux")
 
     def _prepare(self, name: str) -> None:
         """Create the files of a server with the cluster software installed and configured."""
         addresses = {node: self.addresses[node] for node in self.members}
         modules = "\n".join(
-            f"LoadModule {module}_module /usr/lib/apache2/modules/mod_{module}.so" for module in MODULES
+            f"LoadModule {module}_module /usr/lib/apache2/modules/mod_{module}.so" for module in APACHE_MODULES
         )
-        # Use unicast, because the `cut` fault does not block multicast.
+        # Use unicast, because the `power_cut` fault does not block multicast.
         conf = format_corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
         files = {
             "/etc/hostname": f"{name}\n",
@@ -310,13 +313,13 @@ class NamespaceHosts:
             "/etc/corosync/corosync.conf": conf,
             "/etc/httpd/conf/httpd.conf": HTTPD_CONF.format(modules=modules, name=name),
             "/etc/httpd/conf.d/server-status.conf": SERVER_STATUS,
-            "/var/lib/pacemaker/cib/cib.xml": FIRST_CIB,
+            "/var/lib/pacemaker/cib/cib.xml": INITIAL_CIB,
             "/usr/bin/systemctl": (HERE / "systemctl.sh").read_text(),
             "/usr/sbin/fence_apc": (HERE / "fence_agent.py").read_text(),
         }
         if self.remotes:
-            files["/etc/pacemaker/authkey"] = "a key that is on all of them\n"
-        self.run(name, PREPARE)
+            files["/etc/pacemaker/authkey"] = "shared key for test nodes\n"
+        self.run(name, PREPARE_SCRIPT)
         if name in self.remotes:
             self.run(
                 name,
@@ -324,4 +327,4 @@ class NamespaceHosts:
             )
         for path, text in files.items():
             self.write(name, path, text)
-        self.run(name, PREPARE.partition("\n")[2])
+        self.run(name, PREPARE_SCRIPT.partition("\n")[2])

@@ -10,33 +10,33 @@ from pathlib import Path
 from typing import Any
 
 from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
-from scripts.real_nodes.cluster_state import WEB, read_cluster_state
-from scripts.real_nodes.hosts import NO_ANSWER, HostOutput, NamespaceHosts
+from scripts.real_nodes.cluster_state import CHECK_WEB_SERVER, read_cluster_state
+from scripts.real_nodes.hosts import TIMEOUT_MESSAGE, HostOutput, NamespaceHosts
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 Line = dict[str, Any]
-IDLE = ("S_IDLE", "S_NOT_DC")
-QUIET = 7
+IDLE_STATES = ("S_IDLE", "S_NOT_DC")
+IDLE_SECONDS = 7
 """Seconds for which all controllers must be idle to count as settled, as a dampened attribute may follow."""
-SEEN = 14
+MONITOR_DELAY_SECONDS = 14
 """Seconds after the last input by which every 10-second monitor has run."""
-REACHED = 32
+PING_DELAY_SECONDS = 32
 """The corresponding delay for faults after which a ping must time out or recover."""
-LIMIT = 150
-BUSY = """\
+SETTLE_TIMEOUT_SECONDS = 150
+LOAD_CONTROLLER = """\
 until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
 for _ in {1..100}; do timeout 1 crmadmin -q -S $(hostname); done"""
-STATE = """\
+PRINT_CONTROLLER_STATE = """\
 pidof corosync >/dev/null && pidof pacemakerd >/dev/null || { echo none; exit; }
 pidof pacemaker-controld >/dev/null || { echo starting; exit; }
 timeout 5 crmadmin -q -S $(hostname) 2>&1 | tail -1"""
-MISSING = """\
+LIST_MISSING_DAEMONS = """\
 pidof corosync >/dev/null && pidof pacemakerd >/dev/null || exit
 for daemon in based fenced execd attrd schedulerd controld; do
     pidof pacemaker-$daemon >/dev/null || echo pacemaker-$daemon
 done"""
 """A shell script that lists the Pacemaker daemons that should be running but are not."""
-NOT_PROVIDED = (": command not found", "is not known here")
+UNSUPPORTED_ERRORS = (": command not found", "is not supported on this host")
 """The errors for a program that is not installed, and for a request that `systemctl.sh` does not implement."""
 
 
@@ -46,39 +46,39 @@ class NondeterministicRunError(Exception):
 
 def record(session: Path, recording: Path, folder: Path) -> None:
     """Run a session file on new nodes stored in `folder`, and write the recording."""
-    head, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
-    check_playable(head, lines)
-    with NamespaceHosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
-        _begin(hosts, head)
-        player = SessionRecorder(hosts)
-        played = [head, *(player.play(line) for line in lines)]
-        _keep_logs(hosts, recording)
-    recording.write_text("".join(json.dumps(line) + "\n" for line in played))
+    header, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
+    check_playable(header, lines)
+    with NamespaceHosts(folder, len(header.get("nodes", ("node1", "node2"))), header.get("remotes", ())) as hosts:
+        _set_up_scenario(hosts, header)
+        recorder = SessionRecorder(hosts)
+        recorded = [header, *(recorder.play(line) for line in lines)]
+        _copy_logs(hosts, recording)
+    recording.write_text("".join(json.dumps(line) + "\n" for line in recorded))
 
 
-def _begin(hosts: NamespaceHosts, head: Line) -> None:
+def _set_up_scenario(hosts: NamespaceHosts, header: Line) -> None:
     """Set up the header's scenario. As in the simulation, all nodes start together and the first is DC."""
     first, *others = hosts.members
     hosts.start(*hosts.names)
     # The controller with the most CPU time wins the election, so put load on the first node.
-    hosts.run(first, BUSY)
+    hosts.run(first, LOAD_CONTROLLER)
     online = dict.fromkeys(hosts.members, "online")
-    _until(
+    _wait_until(
         lambda: read_cluster_state(lambda at, line: hosts.run(at, line).stdout, hosts.members).get("nodes") == online
     )
     if hosts.run(first, "crmadmin -q -D").stdout.strip() != first:
         raise NondeterministicRunError(f"{first} is not DC")
     _order_states(hosts)
-    _configure(hosts, head.get("configure") or (TUTORIAL_CONFIG if head["scenario"] == "tutorial" else ""))
+    _configure(hosts, header.get("configure") or (TUTORIAL_CONFIG if header["scenario"] == "tutorial" else ""))
     hosts.run(first, "crm_attribute -n dc-deadtime -D")
     SessionRecorder(hosts).settle()
-    if head["scenario"] == "tutorial" and _site(hosts) != [first]:
+    if header["scenario"] == "tutorial" and _find_web_server(hosts) != [first]:
         for verb in ("-v on", "-D"):
             for name in others:
                 hosts.run(first, f"crm_attribute -N {name} -n standby -l reboot {verb}")
             SessionRecorder(hosts).settle()
-        if _site(hosts) != [first]:
-            raise NondeterministicRunError(f"the site does not run on {first}")
+        if _find_web_server(hosts) != [first]:
+            raise NondeterministicRunError(f"the web server is not running on {first}")
 
 
 def _order_states(hosts: NamespaceHosts) -> None:
@@ -94,9 +94,9 @@ def _order_states(hosts: NamespaceHosts) -> None:
     SessionRecorder(hosts).settle()
 
 
-def _site(hosts: NamespaceHosts) -> list[str]:
+def _find_web_server(hosts: NamespaceHosts) -> list[str]:
     """Return the nodes that run the web server."""
-    return [name for name in hosts.names if hosts.run(name, WEB).stdout]
+    return [name for name in hosts.names if hosts.run(name, CHECK_WEB_SERVER).stdout]
 
 
 def _configure(hosts: NamespaceHosts, text: str) -> None:
@@ -109,19 +109,19 @@ def _configure(hosts: NamespaceHosts, text: str) -> None:
 
 def _check_played(line: Line, output: HostOutput) -> None:
     """Raise UnplayableSessionError if a command failed because of how the real nodes are built."""
-    if output.stderr == NO_ANSWER or any(text in output.stderr for text in NOT_PROVIDED):
+    if output.stderr == TIMEOUT_MESSAGE or any(text in output.stderr for text in UNSUPPORTED_ERRORS):
         raise UnplayableSessionError(f"{line['run']}: {output.stderr.strip()}")
 
 
-def _until(done: Callable[[], bool], longest: float = 90) -> None:
-    end = time.monotonic() + longest
-    while not done():
-        if time.monotonic() > end:
-            raise RuntimeError("the cluster does not come up")
+def _wait_until(predicate: Callable[[], bool], timeout: float = 90) -> None:
+    deadline = time.monotonic() + timeout
+    while not predicate():
+        if time.monotonic() > deadline:
+            raise RuntimeError("the cluster did not start")
         time.sleep(0.5)
 
 
-def _keep_logs(hosts: NamespaceHosts, recording: Path) -> None:
+def _copy_logs(hosts: NamespaceHosts, recording: Path) -> None:
     """Copy the nodes' logs next to the recording, for diagnosis."""
     for name in hosts.names:
         hosts.power_on(name)
@@ -134,31 +134,33 @@ class SessionRecorder:
 
     def __init__(self, hosts: NamespaceHosts) -> None:
         self.hosts = hosts
-        self._begun = time.monotonic()
-        self._seen_from = self._begun  # The time by which every monitor will have run since the last input.
+        self._start_time = time.monotonic()
+        self._monitors_done_at = self._start_time  # The time by which every monitor will have run since the last input.
 
     def play(self, line: Line) -> Line:
         """Apply one input and return it with its output or, for a settle input, the resulting state."""
         if "settle" in line:
             self.settle()
             self._check_daemons()
-            state = read_cluster_state(self._ask, self.hosts.names)
-            return line | {"time": round(time.monotonic() - self._begun, 1), "state": state}
+            state = read_cluster_state(self._query, self.hosts.names)
+            return line | {"time": round(time.monotonic() - self._start_time, 1), "state": state}
         if "wait" in line:
             time.sleep(line["wait"])
             return line
-        answer = None
+        output = None
         if "run" in line:
-            answer = self.hosts.run(line["at"], line["run"])
-            _check_played(line, answer)
+            output = self.hosts.run(line["at"], line["run"])
+            _check_played(line, output)
         elif "write" in line:
             if (written := self.hosts.write(line["at"], line["write"], line["text"])).exit:
                 raise UnplayableSessionError(f"cannot write {line['write']}: {written.stderr.strip()}")
         else:
-            self.hosts.fault(line["fault"], line)
-        far = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")
-        self._seen_from = max(self._seen_from, time.monotonic() + (REACHED if far else SEEN))
-        result = {"stdout": answer.stdout, "stderr": answer.stderr, "exit": answer.exit} if answer else {}
+            self.hosts.apply_fault(line["fault"], line)
+        affects_ping = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")
+        self._monitors_done_at = max(
+            self._monitors_done_at, time.monotonic() + (PING_DELAY_SECONDS if affects_ping else MONITOR_DELAY_SECONDS)
+        )
+        result = {"stdout": output.stdout, "stderr": output.stderr, "exit": output.exit} if output else {}
         return line | ({"answer": result} if result else {})
 
     def _check_daemons(self) -> None:
@@ -169,25 +171,31 @@ class SessionRecorder:
         indefinitely.
         """
         for name in self.hosts.names:
-            missing = self.hosts.run(name, MISSING).stdout.split() if self.hosts.on(name) else []
+            missing = self.hosts.run(name, LIST_MISSING_DAEMONS).stdout.split() if self.hosts.is_on(name) else []
             if missing:
-                raise NondeterministicRunError(f"{', '.join(missing)} was not started again on {name}")
+                raise NondeterministicRunError(f"{', '.join(missing)} was not restarted on {name}")
 
-    def _ask(self, at: str, line: str) -> str:
+    def _query(self, at: str, line: str) -> str:
         """Return a command's output, skipping cluster queries on Pacemaker Remote nodes, where they can block."""
-        about_cluster = line.startswith(("crm_mon", "cibadmin"))
-        return "" if about_cluster and at in self.hosts.remotes else self.hosts.run(at, line).stdout
+        is_cluster_query = line.startswith(("crm_mon", "cibadmin"))
+        return "" if is_cluster_query and at in self.hosts.remotes else self.hosts.run(at, line).stdout
 
     def settle(self) -> None:
         """Wait until the controllers have been idle for a while and all monitors have run."""
-        begun = quiet = time.monotonic()
+        start = idle_since = time.monotonic()
         while True:
-            states = [self.hosts.run(name, STATE).stdout.strip() for name in self.hosts.members if self.hosts.on(name)]
+            states = [
+                self.hosts.run(name, PRINT_CONTROLLER_STATE).stdout.strip()
+                for name in self.hosts.members
+                if self.hosts.is_on(name)
+            ]
             now = time.monotonic()
             alive = [state for state in states if state != "none"]
-            idle = all(state in IDLE for state in alive) and (not alive or "S_IDLE" in alive)
-            if not idle or self.hosts.booting:
-                quiet = now
-            if now - begun > LIMIT or (now - quiet > QUIET and now > self._seen_from):
+            idle = all(state in IDLE_STATES for state in alive) and (not alive or "S_IDLE" in alive)
+            if not idle or self.hosts.is_booting:
+                idle_since = now
+            if now - start > SETTLE_TIMEOUT_SECONDS or (
+                now - idle_since > IDLE_SECONDS and now > self._monitors_done_at
+            ):
                 return
             time.sleep(1.5)

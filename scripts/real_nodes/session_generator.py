@@ -61,7 +61,7 @@ systemctl restart pacemaker
 systemctl stop pacemaker corosync | systemctl start corosync pacemaker""",
 }
 """Weighted commands, each with the command that reverts it."""
-OWN = """\
+CUSTOM_RESOURCE_COMMANDS = """\
 crm configure location l-own d1 {score}: {node} | crm configure delete l-own
 crm configure colocation c-own inf: d1 web | crm configure delete c-own
 crm configure colocation c-own -inf: d1 web | crm configure delete c-own
@@ -79,11 +79,11 @@ pcs resource move d1 {node} | pcs resource clear d1
 pcs constraint location d1 prefers {node}={score}
 pcs constraint colocation add d1 with web INFINITY"""
 """Commands, and the commands that revert them, for a resource that the learner created."""
-MAKING = (
+CREATE_COMMANDS = (
     "crm configure primitive d1 ocf:pacemaker:Dummy op monitor interval=10s",
     "pcs resource create d1 ocf:pacemaker:Dummy",
 )
-WORDS: dict[str, tuple[str, ...]] = {
+PLACEHOLDERS: dict[str, tuple[str, ...]] = {
     "name": ("web", "httpd", "httpd", "vip", "clone_ping"),
     "score": ("0", "100", "500", "INFINITY"),
     "other": ("one", "two", "three", "state", "each", "states", "eaches"),
@@ -91,7 +91,7 @@ WORDS: dict[str, tuple[str, ...]] = {
     "seconds": ("20", "40"),
     "policy": ("stop", "freeze", "ignore"),
 }
-LARGER = """\
+EXTRA_CONFIG = """\
 primitive state ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
 clone states state meta promotable=true
 primitive one ocf:pacemaker:Dummy op monitor interval=10s on-fail=standby
@@ -106,11 +106,11 @@ order each-then-three Optional: eaches three
 location two-here two 50: node2
 """
 """Extra configuration for some sessions, in addition to the tutorial's and with milder defaults."""
-MILDER = {
+RELAXED_SETTINGS = {
     "no-quorum-policy=ignore": "no-quorum-policy=stop",
     "INFINITY migration-threshold=3": "100 migration-threshold=2",
 }
-WITH_LARGER = """\
+EXTRA_CONFIG_COMMANDS = """\
 rm -f /run/Dummy-{other}.state
 rm -f /run/Dummy-{other}.state
 rm -f /run/Dummy-{other}.state
@@ -138,7 +138,7 @@ KILLS = (
     "ip addr del 192.168.0.203/24 dev ens33",
 )
 CONF = "/etc/httpd/conf/httpd.conf"
-BREAKING = (
+CONFIG_FAULTS = (
     (f"mv {CONF} /root/httpd.conf", f"mv /root/httpd.conf {CONF}"),
     (f"echo Nonsense >> {CONF}", f"sed -i /Nonsense/d {CONF}"),
 )
@@ -148,21 +148,21 @@ BREAKING = (
 class SessionGenerator:
     """Generates the inputs of one learner; `repairs` holds the pending repairs."""
 
-    def __init__(self, seed: int, nodes: tuple[str, ...], larger: bool) -> None:
-        self.larger = larger
-        self.chance = random.Random(seed)
+    def __init__(self, seed: int, nodes: tuple[str, ...], has_extra_config: bool) -> None:
+        self.has_extra_config = has_extra_config
+        self.rng = random.Random(seed)
         self.nodes = nodes
-        self.off: set[str] = set()
+        self.powered_off: set[str] = set()
         self.repairs: list[list[Line]] = []
         self.lines: list[Line] = []
-        self.own = False
+        self.has_custom_resource = False
 
-    def session(self) -> list[Line]:
+    def generate(self) -> list[Line]:
         """Generate actions separated by pauses, ending in a settled state."""
-        for _ in range(self.chance.randint(4, 7)):
-            mend = self.repairs and self.chance.random() < 0.4
-            lines = self.repairs.pop(self.chance.randrange(len(self.repairs))) if mend else self._choose_action()
-            self.off -= {line["node"] for line in lines if line.get("fault") == "power-on"}
+        for _ in range(self.rng.randint(4, 7)):
+            should_repair = self.repairs and self.rng.random() < 0.4
+            lines = self.repairs.pop(self.rng.randrange(len(self.repairs))) if should_repair else self._choose_action()
+            self.powered_off -= {line["node"] for line in lines if line.get("fault") == "power-on"}
             self.lines += lines
             self._pause()
         if self.lines[-1] != {"settle": True}:
@@ -171,83 +171,89 @@ class SessionGenerator:
 
     def _pause(self) -> None:
         """Let time pass, settling after actions whose timing is nondeterministic."""
-        drawn = self.chance.random()
-        if drawn < 0.65 or self._takes_time(self.lines[-1]):
+        roll = self.rng.random()
+        if roll < 0.65 or self._is_timing_sensitive(self.lines[-1]):
             self.lines.append({"settle": True})
-        elif drawn < 0.85:
-            self.lines.append({"wait": self.chance.choice((2, 15, 30))})
+        elif roll < 0.85:
+            self.lines.append({"wait": self.rng.choice((2, 15, 30))})
 
     def _choose_action(self) -> list[Line]:
-        drawn = self.chance.random()
+        roll = self.rng.random()
         node = self._choose_running_node()
-        if drawn < 0.2:
-            at = self.nodes[0] if self.chance.random() < 0.75 and self.nodes[0] not in self.off else node
-            return [{"at": at, "run": self.chance.choice(KILLS)}]
-        if drawn < 0.27:
-            daemon = self.chance.choice([*(f"pacemaker-{daemon}" for daemon in DAEMONS), "pacemakerd", "corosync"])
+        if roll < 0.2:
+            at = self.nodes[0] if self.rng.random() < 0.75 and self.nodes[0] not in self.powered_off else node
+            return [{"at": at, "run": self.rng.choice(KILLS)}]
+        if roll < 0.27:
+            daemon = self.rng.choice([*(f"pacemaker-{daemon}" for daemon in DAEMONS), "pacemakerd", "corosync"])
             return [{"at": node, "run": f"kill -9 $(pidof {daemon})"}]
-        if drawn < 0.33:
-            breaks, repairs = self.chance.choice(BREAKING)
+        if roll < 0.33:
+            breaks, repairs = self.rng.choice(CONFIG_FAULTS)
             self.repairs.append([{"at": node, "run": repairs}])
             return [{"at": node, "run": breaks}]
-        if drawn < 0.45:
-            return self._fault(node)
-        return self._command(drawn > 0.85)
+        if roll < 0.45:
+            return self._choose_fault(node)
+        return self._choose_command(roll > 0.85)
 
     @staticmethod
-    def _takes_time(line: Line) -> bool:
+    def _is_timing_sensitive(line: Line) -> bool:
         """Return whether an input's timing differs on real hosts, which boot faster than simulated machines."""
-        typed = line.get("run", "")
-        return typed in KILLS or typed.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
+        command = line.get("run", "")
+        return command in KILLS or command.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
 
     def _choose_running_node(self) -> str:
         """Return a node that is on."""
-        return self.chance.choice([candidate for candidate in self.nodes if candidate not in self.off])
+        return self.rng.choice([candidate for candidate in self.nodes if candidate not in self.powered_off])
 
-    def _command(self, custom: bool) -> list[Line]:
+    def _choose_command(self, custom: bool) -> list[Line]:
         at = self._choose_running_node()
-        if custom and not self.own:
-            self.own = True
-            return [{"at": at, "run": self.chance.choice(MAKING)}]
+        if custom and not self.has_custom_resource:
+            self.has_custom_resource = True
+            return [{"at": at, "run": self.rng.choice(CREATE_COMMANDS)}]
         weights = [weight * text.count("\n") for weight, text in COMMANDS.items()]
-        listed = (
-            OWN
+        templates = (
+            CUSTOM_RESOURCE_COMMANDS
             if custom
-            else WITH_LARGER
-            if self.larger and self.chance.random() < 0.7
-            else self.chance.choices(list(COMMANDS.values()), weights)[0]
+            else EXTRA_CONFIG_COMMANDS
+            if self.has_extra_config and self.rng.random() < 0.7
+            else self.rng.choices(list(COMMANDS.values()), weights)[0]
         )
-        words = {name: self.chance.choice(given) for name, given in WORDS.items()}
-        typed = self.chance.choice(listed.splitlines()).format(**words, node=self.chance.choice(self.nodes))
-        line, _, undoing = typed.partition(" | ")
-        if undoing:
-            self.repairs.append([{"at": at, "run": undoing}])
+        words = {name: self.rng.choice(choices) for name, choices in PLACEHOLDERS.items()}
+        command = self.rng.choice(templates.splitlines()).format(**words, node=self.rng.choice(self.nodes))
+        line, _, undo_command = command.partition(" | ")
+        if undo_command:
+            self.repairs.append([{"at": at, "run": undo_command}])
         return [{"at": at, "run": line}]
 
-    def _fault(self, node: str) -> list[Line]:
+    def _choose_fault(self, node: str) -> list[Line]:
         others = [candidate for candidate in self.nodes if candidate != node]
         kinds: list[tuple[str, str, list[Line]]] = [
             ("cut", "heal", [{"between": [node, other]} for other in others]),
             ("host-down", "host-up", [{"host": GATEWAY}]),
             ("unreachable", "reachable", [{"node": node, "host": GATEWAY}]),
         ]
-        if not self.off:
+        if not self.powered_off:
             kinds += [("power-off", "power-on", [{"node": node}])] * 3
-        breaks, repairs, places = self.chance.choice(kinds)
-        self.off |= {node} if breaks == "power-off" else set()
+        breaks, repairs, targets = self.rng.choice(kinds)
+        self.powered_off |= {node} if breaks == "power-off" else set()
         if breaks != "host-down":  # It is nondeterministic which node first detects that the gateway has recovered.
-            self.repairs.append([{"fault": repairs, **place} for place in places])
-        return [{"fault": breaks, **place} for place in places]
+            self.repairs.append([{"fault": repairs, **target} for target in targets])
+        return [{"fault": breaks, **target} for target in targets]
 
 
 def generate_session(seed: int) -> list[Line]:
     """Generate a header and inputs. Half of the sessions have three nodes, and half have extra resources."""
     nodes = tuple(ADDRESSES)[: 3 if seed % 2 else 2]
-    larger = seed // 2 % 2 == 1
-    head = {"hasim": 1, "scenario": "tutorial", "dialect": "2.1", "nodes": list(nodes), "about": f"random, seed {seed}"}
-    if larger:
-        site = TUTORIAL_CONFIG
-        for strict, mild in MILDER.items():
-            site = site.replace(strict, mild)
-        head |= {"scenario": "two-servers", "configure": site + LARGER}
-    return [head, {"settle": True}, *SessionGenerator(seed, nodes, larger).session()]
+    has_extra_config = seed // 2 % 2 == 1
+    header = {
+        "hasim": 1,
+        "scenario": "tutorial",
+        "dialect": "2.1",
+        "nodes": list(nodes),
+        "about": f"random, seed {seed}",
+    }
+    if has_extra_config:
+        config = TUTORIAL_CONFIG
+        for strict, relaxed in RELAXED_SETTINGS.items():
+            config = config.replace(strict, relaxed)
+        header |= {"scenario": "two-servers", "configure": config + EXTRA_CONFIG}
+    return [header, {"settle": True}, *SessionGenerator(seed, nodes, has_extra_config).generate()]

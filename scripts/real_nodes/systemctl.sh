@@ -40,7 +40,7 @@ stop_units() {
 }
 
 for unit in $units; do
-    [[ $unit =~ ^(corosync|pacemaker|pacemaker_remote)$ ]] || { echo "systemctl: $unit is not known here" >&2; exit 1; }
+    [[ $unit =~ ^(corosync|pacemaker|pacemaker_remote)$ ]] || { echo "systemctl: $unit is not supported on this host" >&2; exit 1; }
 done
 case "$verb $units" in
 "start "*" pacemaker_remote "*) start_remote; exit ;;
@@ -51,5 +51,5 @@ case $verb in
 start) if [[ $units == *" pacemaker "* ]]; then start_pacemaker; else start_corosync; fi ;;
 stop) stop_units ;;
 restart) stop_units; start_pacemaker ;;
-*) echo "systemctl: $verb is not known here" >&2; exit 1 ;;
+*) echo "systemctl: $verb is not supported on this host" >&2; exit 1 ;;
 esac

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from hasim.replay.inputs import FaultAction, RunAction, SessionError, SettleAction, parse_input
-from scripts.real_nodes.hosts import ADDRESSES, FAULTS, FREE
+from scripts.real_nodes.hosts import ADDRESS_POOL, ADDRESSES, FAULTS
 
 SCENARIOS = ("tutorial", "two-servers")
 HEADER_KEYS = frozenset({"hasim", "scenario", "dialect", "nodes", "remotes", "configure", "lang", "about"})
@@ -46,6 +46,6 @@ def _check_header(header: Mapping[str, Any]) -> list[str]:
     if not members or members != list(ADDRESSES)[: len(members)]:
         raise UnplayableSessionError(f"the nodes must be the first of {', '.join(ADDRESSES)}, in this order")
     names = [*members, *header.get("remotes", ())]
-    if len(names) > len(FREE):
-        raise UnplayableSessionError(f"there are addresses for only {len(FREE)} machines")
+    if len(names) > len(ADDRESS_POOL):
+        raise UnplayableSessionError(f"there are addresses for only {len(ADDRESS_POOL)} machines")
     return names

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-DATA = """\
+SHARED_DISK_CONFIG = """\
 node 1: a
 node 2: b
 primitive disk Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s

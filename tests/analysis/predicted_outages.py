@@ -1,8 +1,8 @@
 """Write outages predicted by ``hasim check`` as session files, to be verified on real nodes.
 
     python -m tests.analysis.predicted_outages FOLDER [NAME...]                  write the session files
-    nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    record them (as root)
-    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/predicted-outages
+    nice -n -10 python -m scripts.real_nodes play RECORDINGS --files FOLDER/*    record them (as root)
+    python -m scripts.real_nodes copy RECORDINGS/*.jsonl tests/data/predicted-outages
 
 The ``state`` key after each event holds the predicted placement.
 """
@@ -28,7 +28,7 @@ primitive switch stonith:fence_apc \\
     params ip={SWITCH} username=apc pcmk_host_map="node1:1;node2:2" pcmk_delay_base="node1:5s;node2:0s"
 {VIP}property stonith-enabled=true no-quorum-policy=stop
 """
-BOARDS: Final = f"""\
+IPMI_FENCED: Final = f"""\
 {VIP}primitive f1 stonith:fence_ipmilan params ip=192.168.0.101 username=x pcmk_host_list=node1 pcmk_delay_base=5s
 primitive f2 stonith:fence_ipmilan params ip=192.168.0.102 username=x pcmk_host_list=node2
 location f1-not-1 f1 -inf: node1
@@ -75,7 +75,7 @@ FAILS: Final = Disturbance("fails", "node1", "httpd", 3)
 CUT: Final = Disturbance("cut", "node1", "node2")
 SITE: Final = ("node1", "node2"), ("node3", "node4")
 OFF: Final = {node: Disturbance("power-off", node) for node in ("node1", "node2")}
-PLAYS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
+OUTAGE_SCENARIOS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
     "link-cut": ("", (CUT,)),
     "gateway-lost": ("", (Disturbance("host-down", other=GATEWAY),)),
     "corosync-dies": ("", (Disturbance("killed", "node1", "corosync"),)),
@@ -85,8 +85,11 @@ PLAYS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
     "failures-on-both": ("", (FAILS, Disturbance("fails", "node2", "httpd", 3))),
     "standby-then-link-cut": (FENCED, (Disturbance("standby", "node1"), CUT)),
     "fence-device-then-power": (FENCED, (Disturbance("host-down", other=SWITCH), OFF["node2"])),
-    "boards-link-cut-then-power": (BOARDS, (CUT, OFF["node1"])),
-    "boards-forgotten-move-then-cable": (BOARDS, (Disturbance("move", other="vip"), Disturbance("unplug", "node2"))),
+    "boards-link-cut-then-power": (IPMI_FENCED, (CUT, OFF["node1"])),
+    "boards-forgotten-move-then-cable": (
+        IPMI_FENCED,
+        (Disturbance("move", other="vip"), Disturbance("unplug", "node2")),
+    ),
     "opt-in-power": (OPT_IN, (OFF["node1"],)),
     "opt-in-link-cut": (OPT_IN, (CUT,)),
     "preferred-standby-move-power": (
@@ -132,8 +135,10 @@ def main() -> None:
     """Write the named scenarios, or all of them."""
     folder, *names = sys.argv[1:]
     Path(folder).mkdir(parents=True, exist_ok=True)
-    for name in names or PLAYS:
-        (Path(folder) / f"{name}.session.jsonl").write_text(build_session_file(*PLAYS[name]), encoding="utf-8")
+    for name in names or OUTAGE_SCENARIOS:
+        (Path(folder) / f"{name}.session.jsonl").write_text(
+            build_session_file(*OUTAGE_SCENARIOS[name]), encoding="utf-8"
+        )
 
 
 if __name__ == "__main__":

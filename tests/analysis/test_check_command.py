@@ -37,34 +37,34 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 @pytest.fixture
-def given(tmp_path: Path) -> str:
+def config_path(tmp_path: Path) -> str:
     path = tmp_path / "cluster.crm"
     path.write_text(ONE_SERVICE, encoding="utf-8")
     return str(path)
 
 
 def test_single_fault_fails_check_unless_in_baseline(
-    given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    config_path: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert main(["check", given, "--seconds", "0", "--format", "json"]) == 1
+    assert main(["check", config_path, "--seconds", "0", "--format", "json"]) == 1
     data = json.loads(capsys.readouterr().out)
     assert "cut:a:b vip=twice" in data["accepted"]
     baseline = tmp_path / "accepted.json"
     baseline.write_text(json.dumps(data), encoding="utf-8")
-    assert main(["check", given, "--seconds", "0", "--baseline", str(baseline)]) == 0
+    assert main(["check", config_path, "--seconds", "0", "--baseline", str(baseline)]) == 0
     data["accepted"].remove("cut:a:b vip=twice")
     baseline.write_text(json.dumps(data), encoding="utf-8")
     capsys.readouterr()
-    assert main(["check", given, "--seconds", "0", "--baseline", str(baseline), "--format", "junit"]) == 1
+    assert main(["check", config_path, "--seconds", "0", "--baseline", str(baseline), "--format", "junit"]) == 1
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     failed = [case.get("name") for case in suite if case.find("failure") is not None]
     assert failed == ["the link between a and b fails"]
     assert suite.get("failures") == "1"
 
 
-def test_saved_findings_can_be_replayed(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_saved_findings_can_be_replayed(config_path: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     folder = tmp_path / "found"
-    assert main(["check", given, "--seconds", "0", "--save", str(folder), "--verbose"]) == 1
+    assert main(["check", config_path, "--seconds", "0", "--save", str(folder), "--verbose"]) == 1
     printed = capsys.readouterr().out
     files = sorted(folder.iterdir())
     assert files
@@ -74,8 +74,8 @@ def test_saved_findings_can_be_replayed(given: str, tmp_path: Path, capsys: pyte
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_output_fits_terminal(given: str, lang: str, capsys: pytest.CaptureFixture[str]) -> None:
-    main(["check", given, "--seconds", "0", "--lang", lang])
+def test_output_fits_terminal(config_path: str, lang: str, capsys: pytest.CaptureFixture[str]) -> None:
+    main(["check", config_path, "--seconds", "0", "--lang", lang])
     assert max(cell_len(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
 
 
@@ -108,7 +108,7 @@ def test_interrupt_keeps_findings() -> None:
 
 
 @pytest.mark.parametrize(
-    "words",
+    "args",
     [
         [],
         ["--workers", "0", "a"],
@@ -119,14 +119,14 @@ def test_interrupt_keeps_findings() -> None:
         ["--seconds", "soon", "a"],
     ],
 )
-def test_invalid_arguments_print_usage(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["check", *words]) == 64
+def test_invalid_arguments_print_usage(args: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["check", *args]) == 64
     assert "usage: hasim check FILE" in capsys.readouterr().err
 
 
-def test_invalid_files_set_exit_status(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_invalid_files_set_exit_status(config_path: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(tmp_path / "absent.xml")]) == 66
-    assert main(["check", given, "--baseline", given]) == 65
+    assert main(["check", config_path, "--baseline", config_path]) == 65
 
 
 @pytest.mark.parametrize("fencing", ["true", "false"])
@@ -195,17 +195,19 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
     full, asked = serial.failover_table, 0
     search = OutageSearch(parse_config(ONE_SERVICE).create_session(), Stuck())
     assert list(search.run(lambda: False, 1))
-    report = build_report(search, "en", time_left, lambda words: None)
+    report = build_report(search, "en", time_left, lambda message: None)
     assert [entry.finding for entry in report.findings] == serial.list_findings()
     assert report.result.failures
     assert not any(entry.cause for entry in report.findings)
-    assert any("skipped because the check timed out" in words for words in report.describe_limits("en"))
+    assert any("skipped because the check timed out" in text for text in report.describe_limits("en"))
 
 
-def test_invalid_baseline_error_includes_path(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_invalid_baseline_error_includes_path(
+    config_path: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     baseline = tmp_path / "accepted.json"
     baseline.write_text("no JSON")
-    assert main(["check", given, "--baseline", str(baseline)]) == 65
+    assert main(["check", config_path, "--baseline", str(baseline)]) == 65
     assert str(baseline) in capsys.readouterr().err
 
 

@@ -29,7 +29,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.importers import parse_config
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import run_step
-from tests.analysis.configurations import DATA
+from tests.analysis.configurations import SHARED_DISK_CONFIG
 
 FENCED_WITHOUT_QUORUM = """\
 node 1: node1
@@ -96,7 +96,7 @@ def test_inapplicable_event_returns_none(world: World) -> None:
 
 def test_conflict_distinguishes_data_from_address(world: World) -> None:
     assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is ServicePartKind.ADDRESS
-    disks = build_world(DATA)
+    disks = build_world(SHARED_DISK_CONFIG)
     assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is ServicePartKind.DATA
     # An unplugged node is unreachable, but can still write to the shared disk.
     assert inject_outcome(disks, Disturbance("unplug", find_provider(disks))).conflict is ServicePartKind.DATA

@@ -17,7 +17,7 @@ from tests.support.corosync_conf import DEVICE, format_conf
 
 CLUSTER = "node 1: a\nnode 2: b\nprimitive app Dummy op monitor interval=10\n"
 SWITCH = "primitive f stonith:fence_apc params ip=10.0.0.9"
-BOARDS = (
+IPMI_DEVICES = (
     "primitive fa stonith:fence_ipmilan params pcmk_host_list=a {}\n"
     "primitive fb stonith:fence_ipmilan params pcmk_host_list=b {}\n"
 )
@@ -30,7 +30,7 @@ PRIORITY_DELAY = f"{SWITCH}\nproperty priority-fencing-delay=15s\n"
         SWITCH,
         f"{SWITCH} pcmk_delay_base=10s",
         f"{SWITCH} pcmk_delay_base=10s pcmk_delay_max=10s",
-        BOARDS.format("delay=15", "pcmk_delay_base=15"),
+        IPMI_DEVICES.format("delay=15", "pcmk_delay_base=15"),
         PRIORITY_DELAY,
         "primitive f stonith:external/sbd",
         f"{SWITCH}\nprimitive k stonith:fence_kdump params pcmk_delay_max=20\nfencing_topology k f",
@@ -46,7 +46,7 @@ def test_equal_delays_cause_fence_race(text: str) -> None:
     [
         f"{SWITCH} pcmk_delay_max=15",
         f'{SWITCH} pcmk_delay_base="a:5s"',
-        BOARDS.format("delay=15", ""),
+        IPMI_DEVICES.format("delay=15", ""),
         f"{PRIORITY_DELAY}primitive db Dummy meta priority=1",
         f"{SWITCH} pcmk_host_list=a",
         f"{SWITCH}\nproperty stonith-enabled=false",
@@ -87,7 +87,7 @@ def network_faults(monkeypatch: pytest.MonkeyPatch) -> None:
     ("text", "conf", "status", "expected"),
     [
         (SWITCH, "", 2, "A fence race"),
-        (BOARDS.format("", ""), "", 1, "A fence race"),
+        (IPMI_DEVICES.format("", ""), "", 1, "A fence race"),
         (f"{SWITCH} pcmk_delay_max=15", "", 0, "token 3000 ms"),
         (SWITCH, format_conf("token: 9000", DEVICE), 0, "token 9000 ms, links 1, qdevice arbiter"),
         (SWITCH, format_conf(links=2), 1, "Prevention (tested): add an ocf:pacemaker:ping clone"),

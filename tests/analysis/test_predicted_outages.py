@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from scripts.real_nodes.compare import REMARKS
-from tests.analysis.predicted_outages import PLAYS, build_session_file
+from scripts.real_nodes.compare import RESULT_KEYS
+from tests.analysis.predicted_outages import OUTAGE_SCENARIOS, build_session_file
 from tests.support import ROOT
 
 RECORDED = {
@@ -17,16 +17,16 @@ RECORDED = {
 
 
 def _strip_metadata(lines: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    return [{name: value for name, value in line.items() if name not in REMARKS} for line in lines]
+    return [{name: value for name, value in line.items() if name not in RESULT_KEYS} for line in lines]
 
 
 def test_every_scenario_is_recorded() -> None:
-    assert set(RECORDED) == set(PLAYS)
+    assert set(RECORDED) == set(OUTAGE_SCENARIOS)
 
 
 @pytest.mark.parametrize("name", RECORDED)
 def test_prediction_matches_recording(name: str) -> None:
-    predicted = [json.loads(line) for line in build_session_file(*PLAYS[name]).splitlines()]
+    predicted = [json.loads(line) for line in build_session_file(*OUTAGE_SCENARIOS[name]).splitlines()]
     recorded = [json.loads(line) for line in RECORDED[name].read_text(encoding="utf-8").splitlines()]
     assert _strip_metadata(recorded) == _strip_metadata(predicted)
     assert predicted[-1]["state"]["running"].items() <= recorded[-1]["state"]["running"].items()

@@ -2,7 +2,7 @@
 
 from hasim.analysis.outage_search import OutageSearch, rank_findings
 from hasim.importers import parse_config
-from tests.analysis.configurations import DATA
+from tests.analysis.configurations import SHARED_DISK_CONFIG
 
 ALONE = """\
 node 1: a
@@ -15,10 +15,10 @@ property stonith-enabled=false
 """
 
 
-def summarize_ranking(text: str, longest: int) -> list[tuple[str, int]]:
+def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
     """Return the event kinds of each finding and the number of similar traces."""
     search = OutageSearch(parse_config(text).create_session())
-    for _ in search.run(lambda: search.trace_search.injection_count < 60, longest):
+    for _ in search.run(lambda: search.trace_search.injection_count < 60, max_depth):
         pass
     return [
         ("+".join(event.kind for event in finding.trace.events), len(finding.similar))
@@ -27,15 +27,15 @@ def summarize_ranking(text: str, longest: int) -> list[tuple[str, int]]:
 
 
 def test_data_corruption_ranks_first() -> None:
-    search = OutageSearch(parse_config(DATA).create_session())
+    search = OutageSearch(parse_config(SHARED_DISK_CONFIG).create_session())
     for _ in search.run(lambda: search.trace_search.injection_count < 60, 2):
         pass
-    torn = [
+    corrupts_data = [
         any(outcome.conflict == "data" for outcome in finding.trace.outcomes)
         for finding in rank_findings(search.list_findings())
     ]
-    assert torn[0]
-    assert torn == sorted(torn, reverse=True)
+    assert corrupts_data[0]
+    assert corrupts_data == sorted(corrupts_data, reverse=True)
 
 
 def test_single_faults_are_merged_and_precede_sequences() -> None:

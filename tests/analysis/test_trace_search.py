@@ -56,12 +56,12 @@ def list_keys(trace: FaultTrace) -> list[str]:
     return [event.key for event in trace.events]
 
 
-def search_exhaustively(search: TraceSearch, longest: int) -> Iterator[tuple[tuple[Disturbance, ...], World]]:
+def search_exhaustively(search: TraceSearch, max_depth: int) -> Iterator[tuple[tuple[Disturbance, ...], World]]:
     """Yield every minimal sequence that ends in an outage, with its final world, without any pruning."""
     known = search.runner.state_space
     lost: dict[tuple[Disturbance, ...], bool] = {}
     worlds = {(): (known.start, frozenset[str]())}
-    for length in range(1, longest + 1):
+    for length in range(1, max_depth + 1):
         for path in [item for item in worlds if len(item) == length - 1]:
             world, excluded = worlds[path]
             for event in (*iter_admin_actions(world, ["app"]), *iter_major_faults(world)):

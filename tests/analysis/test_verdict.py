@@ -30,7 +30,7 @@ pcs cluster setup demo a b c
 pcs stonith create power fence_apc ip=10.0.0.9 username=admin password=S3CRET pcmk_host_list="a b c"
 pcs resource create app ocf:pacemaker:Dummy op monitor interval=10s
 """
-LOST = SAFE + "pcs constraint colocation add app with absent\n"
+FAILING_SCRIPT = SAFE + "pcs constraint colocation add app with absent\n"
 UNFENCED = "node a\nnode b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
 APP = "primitive app Dummy op monitor interval=10s\n"
 
@@ -69,22 +69,22 @@ def test_safe_cluster_passes_with_assumptions_first(tmp_path: Path, capsys: pyte
 
 @pytest.mark.usefixtures("few_faults")
 def test_failed_command_is_inconclusive_in_every_format(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert check(tmp_path, LOST) == 2
+    assert check(tmp_path, FAILING_SCRIPT) == 2
     assert capsys.readouterr().out.startswith("INCONCLUSIVE")
-    assert check(tmp_path, LOST, options=("--format", "junit")) == 2
+    assert check(tmp_path, FAILING_SCRIPT, options=("--format", "junit")) == 2
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     assert (suite.get("errors"), len(list(suite.iter("error")))) == ("1", 1)
-    assert check(tmp_path, LOST, options=("--format", "json")) == 2
+    assert check(tmp_path, FAILING_SCRIPT, options=("--format", "json")) == 2
     baseline = tmp_path / "accepted.json"
     baseline.write_text(capsys.readouterr().out, encoding="utf-8")
     assert json.loads(baseline.read_bytes())["verdict"] == "inconclusive"
-    assert check(tmp_path, LOST, options=("--baseline", str(baseline))) == 2
+    assert check(tmp_path, FAILING_SCRIPT, options=("--baseline", str(baseline))) == 2
 
 
 @pytest.mark.usefixtures("few_faults")
 def test_failed_command_is_preserved_in_saved_session() -> None:
     with pytest.warns(UserWarning, match="failed"):
-        session = Session.from_config(LOST)
+        session = Session.from_config(FAILING_SCRIPT)
     assert search_single_faults(Session.loads(session.dumps())).assess().verdict is Verdict.INCONCLUSIVE
     assert search_single_faults(Session.from_config(SAFE)).assess().verdict is Verdict.PASS
 

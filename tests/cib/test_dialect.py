@@ -9,17 +9,17 @@ import hasim
 from hasim.cib import Dialect
 
 PACKAGE = Path(hasim.__file__).parent
-FACTS = [name for name, member in vars(Dialect).items() if isinstance(member, property)]
+PROPERTIES = [name for name, member in vars(Dialect).items() if isinstance(member, property)]
 
 
-@pytest.mark.parametrize("fact", FACTS)
-def test_property_differs_between_dialects(fact: str) -> None:
-    assert len({getattr(dialect, fact) for dialect in Dialect}) == 2
+@pytest.mark.parametrize("name", PROPERTIES)
+def test_property_differs_between_dialects(name: str) -> None:
+    assert len({getattr(dialect, name) for dialect in Dialect}) == 2
 
 
 def test_every_dialect_property_is_used() -> None:
     text = "".join(path.read_text(encoding="utf-8") for path in PACKAGE.rglob("*.py") if path.name != "dialect.py")
-    assert [fact for fact in FACTS if f".{fact}" not in text] == []
+    assert [name for name in PROPERTIES if f".{name}" not in text] == []
 
 
 def test_dialects_are_not_compared_directly() -> None:

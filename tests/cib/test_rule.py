@@ -14,7 +14,7 @@ NOON = 1_106_222_400  # 2005-01-20 12:00 UTC
 CONTEXT = RuleContext(NOON, ElementIdIndex(Element("cib")), attributes={"a": "10", "b": "9", "v": "1.10", "s": "Web"})
 
 
-def holds(conditions: str, context: RuleContext = CONTEXT, operator: str = "and") -> bool:
+def evaluate(conditions: str, context: RuleContext = CONTEXT, operator: str = "and") -> bool:
     return evaluate_rule(parse_xml(f'<rule id="r" boolean-op="{operator}">{conditions}</rule>'), context)
 
 
@@ -44,27 +44,27 @@ def test_attribute_expression_compares_by_type(
     attribute: str, operation: str, value: str, type_: str | None, expected: bool
 ) -> None:
     given = {"attribute": attribute, "operation": operation, "value": value} | ({"type": type_} if type_ else {})
-    assert holds(expression(**given)) is expected
+    assert evaluate(expression(**given)) is expected
 
 
 def test_defined_expression_rejects_value() -> None:
-    assert holds(expression(attribute="a", operation="defined"))
-    assert not holds(expression(attribute="a", operation="not_defined"))
-    assert not holds(expression(attribute="a", operation="defined", value="10"))
+    assert evaluate(expression(attribute="a", operation="defined"))
+    assert not evaluate(expression(attribute="a", operation="not_defined"))
+    assert not evaluate(expression(attribute="a", operation="defined", value="10"))
 
 
 def test_value_source_reads_parameters_and_meta_attributes() -> None:
     context = replace(CONTEXT, parameters={"p": "10"}, meta={"m": "9"})
-    assert holds(expression(attribute="a", operation="eq", value="p", value_source="param"), context)
-    assert holds(expression(attribute="b", operation="eq", value="m", value_source="meta"), context)
-    assert not holds(expression(attribute="a", operation="eq", value="nothing", value_source="param"), context)
+    assert evaluate(expression(attribute="a", operation="eq", value="p", value_source="param"), context)
+    assert evaluate(expression(attribute="b", operation="eq", value="m", value_source="meta"), context)
+    assert not evaluate(expression(attribute="a", operation="eq", value="nothing", value_source="param"), context)
 
 
 def test_boolean_op_combines_conditions() -> None:
     true, false = expression(attribute="a", operation="defined"), expression(attribute="x", operation="defined")
-    assert (holds(true + false), holds(true + false, operator="or")) == (False, True)
-    assert holds("")
-    assert holds(f'<rule id="n" boolean-op="or">{false}{true}</rule>{true}')
+    assert (evaluate(true + false), evaluate(true + false, operator="or")) == (False, True)
+    assert evaluate("")
+    assert evaluate(f'<rule id="n" boolean-op="or">{false}{true}</rule>{true}')
 
 
 @pytest.mark.parametrize(
@@ -81,22 +81,22 @@ def test_boolean_op_combines_conditions() -> None:
     ],
 )
 def test_date_expression_compares_with_current_time(attributes: str, inner: str, expected: bool) -> None:
-    assert holds(f"<date_expression {attributes}>{inner}</date_expression>") is expected
+    assert evaluate(f"<date_expression {attributes}>{inner}</date_expression>") is expected
 
 
 def test_date_expression_records_boundaries() -> None:
     context = RuleContext(NOON, ElementIdIndex(Element("cib")))
-    holds('<date_expression start="2005-01-20T13:00" end="2005-01-20T14:00"/>', context.for_node({"a": "1"}))
+    evaluate('<date_expression start="2005-01-20T13:00" end="2005-01-20T14:00"/>', context.for_node({"a": "1"}))
     assert context.boundaries == [NOON + 3600, NOON + 7201]
 
 
 def test_rsc_and_op_expressions_match_context() -> None:
     context = replace(CONTEXT, agent=("ocf", "heartbeat", "apache"), operation=("monitor", 10_000))
-    assert holds('<rsc_expression class="ocf" type="apache"/>', context)
-    assert not holds('<rsc_expression class="systemd"/>', context)
-    assert holds('<op_expression name="monitor" interval="10s"/>', context)
-    assert not holds('<op_expression name="start"/>', context)
-    assert not holds('<rsc_expression class="ocf"/>')
+    assert evaluate('<rsc_expression class="ocf" type="apache"/>', context)
+    assert not evaluate('<rsc_expression class="systemd"/>', context)
+    assert evaluate('<op_expression name="monitor" interval="10s"/>', context)
+    assert not evaluate('<op_expression name="start"/>', context)
+    assert not evaluate('<rsc_expression class="ocf"/>')
 
 
 def test_rule_reference_is_resolved_unless_circular() -> None:
@@ -111,12 +111,12 @@ def test_rule_reference_is_resolved_unless_circular() -> None:
 
 
 def test_dangling_rule_reference_is_false() -> None:
-    assert not holds('<rule id-ref="nowhere"/>')
+    assert not evaluate('<rule id-ref="nowhere"/>')
 
 
 def test_regex_groups_expand_in_attribute_names() -> None:
     context = replace(CONTEXT, groups=("web-a", "a"))
-    assert holds(expression(attribute="%1", operation="eq", value="10"), context)
+    assert evaluate(expression(attribute="%1", operation="eq", value="10"), context)
     assert expand_groups("ping-%0-%9", context.groups) == "ping-web-a-"
 
 
@@ -124,6 +124,9 @@ def test_regex_groups_expand_in_attribute_names() -> None:
 def test_attribute_expression_is_false_without_node(operation: str) -> None:
     value = {} if operation == "not_defined" else {"value": "x"}
     condition = expression(attribute="#uname", operation=operation, **value)
-    nowhere = replace(CONTEXT, attributes={})
-    assert [holds(condition, context) for context in (nowhere, replace(nowhere, needs_node=True))] == [True, False]
-    assert holds(condition, replace(CONTEXT, needs_node=True))
+    without_node = replace(CONTEXT, attributes={})
+    assert [evaluate(condition, context) for context in (without_node, replace(without_node, needs_node=True))] == [
+        True,
+        False,
+    ]
+    assert evaluate(condition, replace(CONTEXT, needs_node=True))

@@ -22,7 +22,7 @@ def test_parse_integer_ignores_trailing_text(text: str, expected: int | None) ->
     assert parse_integer(text) == expected
 
 
-def _walk(left: str, right: str) -> int:
+def _compare_names(left: str, right: str) -> int:
     """Compare two names character by character, as a reference implementation of natural order."""
     i = j = 0
     while i < len(left) and j < len(right):
@@ -49,4 +49,4 @@ def _walk(left: str, right: str) -> int:
 
 @given(st.lists(st.text("aB-0129.z", min_size=1, max_size=6)))
 def test_natural_key_matches_reference_comparison(names: list[str]) -> None:
-    assert sorted(names, key=natural_key) == sorted(names, key=cmp_to_key(_walk))
+    assert sorted(names, key=natural_key) == sorted(names, key=cmp_to_key(_compare_names))

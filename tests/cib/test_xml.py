@@ -64,15 +64,15 @@ def test_wrong_root_element_is_rejected() -> None:
 
 
 @pytest.mark.parametrize(
-    ("value", "written", "told"),
+    ("value", "written", "parsed"),
     [
         ('it\'s <a & "b">', "it&apos;s &lt;a &amp; &quot;b&quot;&gt;", 'it\'s <a & "b">'),
         ("a\tb\nc\rd\x7f", "a    b\\nc\\rd\\177", "a    b\\nc\\rd\\177"),
         ('"é"\n', '&quot;é"\n', '"é" '),  # Escaping stops at the first non-ASCII character.
     ],
 )
-def test_escaping_matches_pacemaker(value: str, written: str, told: str) -> None:
-    assert (escape_like_pacemaker(value), round_trip_value(value)) == (written, told)
+def test_escaping_matches_pacemaker(value: str, written: str, parsed: str) -> None:
+    assert (escape_like_pacemaker(value), round_trip_value(value)) == (written, parsed)
 
 
 def test_escape_non_ascii_writes_character_references() -> None:

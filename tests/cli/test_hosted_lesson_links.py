@@ -34,10 +34,10 @@ def test_hub_link_pulls_repository_and_opens_lesson() -> None:
         build_launch_links("some-one", "hasim", "try/this", LESSON, hub="https://hub.example.org/base/").hub
     )
     assert ("hub.example.org", "/base/hub/user-redirect/git-pull") == (link.netloc, link.path)
-    asked = parse_qs(link.query)
-    assert ["try/this"] == asked["branch"]
-    assert asked["repo"][0].endswith("/some-one/hasim")
-    assert [f"lab/tree/hasim/notebooks/{LESSON}"] == asked["urlpath"]
+    query = parse_qs(link.query)
+    assert ["try/this"] == query["branch"]
+    assert query["repo"][0].endswith("/some-one/hasim")
+    assert [f"lab/tree/hasim/notebooks/{LESSON}"] == query["urlpath"]
 
 
 def test_lite_link_uses_github_pages_or_custom_site() -> None:
@@ -84,10 +84,10 @@ def test_badges_require_repository_address(tmp_path: Path) -> None:
 
 
 def test_link_command_prints_one_line_per_service(capsys: pytest.CaptureFixture[str]) -> None:
-    asked = ["link", "--owner", "o", "--name", "n", "--lesson", "5", "--lang", "ja", "--hub", "https://hub.example.org"]
-    assert 0 == main(asked)
-    meant = build_launch_links("o", "n", "main", LESSON, hub="https://hub.example.org")
-    assert list(meant) == [line.split()[-1] for line in capsys.readouterr().out.splitlines()]
+    query = ["link", "--owner", "o", "--name", "n", "--lesson", "5", "--lang", "ja", "--hub", "https://hub.example.org"]
+    assert 0 == main(query)
+    expected = build_launch_links("o", "n", "main", LESSON, hub="https://hub.example.org")
+    assert list(expected) == [line.split()[-1] for line in capsys.readouterr().out.splitlines()]
     assert 0 == main(["link", "--owner", "o", "--name", "n"])
     assert 2 == len(capsys.readouterr().out.splitlines())
 
@@ -95,9 +95,9 @@ def test_link_command_prints_one_line_per_service(capsys: pytest.CaptureFixture[
 @pytest.mark.parametrize("wrong", [["--lesson", "99"], ["--owner", "a b"], ["--hub", "x"], ["--colour", "red"]])
 def test_link_command_reports_invalid_argument(wrong: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["link", "--owner", "o", "--name", "n", *wrong])
-    said = capsys.readouterr()
-    assert "" == said.out
-    assert wrong[-1] in said.err
+    output = capsys.readouterr()
+    assert "" == output.out
+    assert wrong[-1] in output.err
 
 
 def test_missing_owner_prints_placeholder_and_hint(
@@ -105,6 +105,6 @@ def test_missing_owner_prints_placeholder_and_hint(
 ) -> None:
     monkeypatch.setattr("hasim.cli.link.read_text", lambda path: "")  # A published clone has an owner.
     assert 0 == main(["link"])
-    said = capsys.readouterr()
-    assert "OWNER/NAME" in said.out
-    assert "--owner" in said.err
+    output = capsys.readouterr()
+    assert "OWNER/NAME" in output.out
+    assert "--owner" in output.err

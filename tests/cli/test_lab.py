@@ -21,10 +21,10 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     """The (folder, notebook) pairs passed to `open_lab`, which is replaced with a stub."""
     calls: list[tuple[Path, str]] = []
 
-    def note(folder: Path, notebook: Path) -> None:
+    def record_call(folder: Path, notebook: Path) -> None:
         calls.append((folder, notebook.as_posix()))
 
-    monkeypatch.setattr(lab, "open_lab", note)
+    monkeypatch.setattr(lab, "open_lab", record_call)
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "mine"))
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
     return calls
@@ -50,11 +50,11 @@ def test_language_defaults_to_system_locale(opened: list[tuple[Path, str]], monk
 
 def test_existing_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     main(["lab"])
-    own = tmp_path / "mine" / "en" / "01-failover.ipynb"
-    own.write_text("my own notes")
+    edited = tmp_path / "mine" / "en" / "01-failover.ipynb"
+    edited.write_text("my own notes")
     (tmp_path / "mine" / "ja" / "01-failover.ipynb").unlink()
     assert main(["lab"]) == 0
-    assert own.read_text(encoding="utf-8") == "my own notes"
+    assert edited.read_text(encoding="utf-8") == "my own notes"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # Missing lessons are restored.
 
 
@@ -139,13 +139,13 @@ def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path) -> None:
     (tmp_path / "jupyter_server_config.json").write_text(
         json.dumps({"ServerApp": settings, "IdentityProvider": {"token": "secret"}}), encoding="utf-8"
     )
-    places = {"HASIM_LESSONS": str(tmp_path / "mine"), "JUPYTER_CONFIG_DIR": str(tmp_path)}
-    places |= {"JUPYTER_RUNTIME_DIR": str(tmp_path / "run"), "JUPYTERLAB_WORKSPACES_DIR": str(tmp_path / "workspaces")}
+    folders = {"HASIM_LESSONS": str(tmp_path / "mine"), "JUPYTER_CONFIG_DIR": str(tmp_path)}
+    folders |= {"JUPYTER_RUNTIME_DIR": str(tmp_path / "run"), "JUPYTERLAB_WORKSPACES_DIR": str(tmp_path / "workspaces")}
     command = [sys.executable, "-m", "hasim.cli", "lab", "--lang", "ja"]
     with (tmp_path / "log").open("w") as log:
-        server = subprocess.Popen(command, env=os.environ | places, stdout=log, stderr=log)
+        server = subprocess.Popen(command, env=os.environ | folders, stdout=log, stderr=log)
         try:
-            answer = wait_for(f"http://127.0.0.1:{port}/?token=secret", server)
+            answer = wait_for_redirect(f"http://127.0.0.1:{port}/?token=secret", server)
             with urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token=secret", timeout=30) as page:
                 config = page.read().decode()
             script = lab.LABEXTENSIONS / "hasim" / "page" / "predict_cells.js"
@@ -161,7 +161,7 @@ def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path) -> None:
     assert '"disabledExtensions": ["@jupyterlab/apputils-extension:announcements"' in config
 
 
-def wait_for(address: str, server: "subprocess.Popen[bytes]") -> str:
+def wait_for_redirect(address: str, server: "subprocess.Popen[bytes]") -> str:
     """Return the URL that the server redirects to, or "" if the server does not start."""
     end = time.monotonic() + 60
     while time.monotonic() < end and server.poll() is None:

@@ -24,7 +24,7 @@ def no_cib_file(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.delenv(name, raising=False)
 
 
-def only_line(capsys: pytest.CaptureFixture[str]) -> str:
+def read_error_line(capsys: pytest.CaptureFixture[str]) -> str:
     error = capsys.readouterr().err
     assert 1 == error.count("\n"), error
     return error
@@ -77,7 +77,7 @@ def test_internal_error_is_logged_with_its_traceback(
 ) -> None:
     monkeypatch.setattr("hasim.cli.play.run", lambda args: 1 / 0)
     assert 70 == main(["play", "file"])
-    assert "ZeroDivisionError" in only_line(capsys)
+    assert "ZeroDivisionError" in read_error_line(capsys)
     assert "Traceback" in caplog.text
     monkeypatch.setenv("HASIM_DEBUG", "1")
     assert 70 == main(["play", "file"])
@@ -100,7 +100,7 @@ def test_terminal_shows_a_progress_bar(
 
 def test_unknown_program_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["crm_nonsense"])
-    assert "crm_nonsense" in only_line(capsys)
+    assert "crm_nonsense" in read_error_line(capsys)
 
 
 @pytest.mark.parametrize(
@@ -118,13 +118,13 @@ def test_unsupported_usage_is_reported(line: str, message: str, capsys: pytest.C
 
 def test_misspelled_command_gets_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["chek"])
-    assert "did you mean check?" in only_line(capsys)
+    assert "did you mean check?" in read_error_line(capsys)
 
 
 def test_missing_cib_file_is_reported(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CIB_file", "/nowhere/cib.xml")
     assert 66 == main(["crm_mon", "-1"])
-    assert "/nowhere/cib.xml" in only_line(capsys)
+    assert "/nowhere/cib.xml" in read_error_line(capsys)
 
 
 def test_malformed_cib_file_is_reported(
@@ -134,7 +134,7 @@ def test_malformed_cib_file_is_reported(
     file.write_text("<cib><configuration>")
     monkeypatch.setenv("CIB_file", str(file))
     assert 78 == main(["crm_mon", "-1"])
-    assert "not well-formed" in only_line(capsys)
+    assert "not well-formed" in read_error_line(capsys)
     assert "<cib><configuration>" == file.read_text(encoding="utf-8")
 
 
@@ -143,7 +143,7 @@ def test_unknown_dialect_error_lists_choices(
 ) -> None:
     monkeypatch.setenv("HASIM_DIALECT", "9")
     assert 64 == main(["crm_mon", "-1"])
-    assert "unknown dialect '9'; choose from: 1.1, 2.1, 3.0" in only_line(capsys)
+    assert "unknown dialect '9'; choose from: 1.1, 2.1, 3.0" in read_error_line(capsys)
 
 
 def test_unsupported_feature_exits_with_3(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
@@ -152,7 +152,7 @@ def test_unsupported_feature_exits_with_3(capsys: pytest.CaptureFixture[str], tm
     file = tmp_path / "session.jsonl"
     file.write_text(json.dumps({"hasim": 1, "scenario": "two-servers", "cib": cib}) + "\n", encoding="utf-8")
     assert 3 == main(["play", "--json", str(file)])
-    error = only_line(capsys)
+    error = read_error_line(capsys)
     assert "more than 24 instances of bundles" in error
 
 
@@ -187,7 +187,7 @@ def test_invalid_session_file_is_reported(
     file = tmp_path / "bad.jsonl"
     file.write_text(text, encoding="utf-8")
     assert main(["play", "--json", str(file)]) in (65, 78)
-    assert reason in only_line(capsys)
+    assert reason in read_error_line(capsys)
 
 
 def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:

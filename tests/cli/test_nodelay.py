@@ -15,14 +15,14 @@ def test_option_sets_websocket_connection_class() -> None:
 
 
 def test_nodelay_is_set_before_connecting(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked: list[Any] = []
+    calls: list[Any] = []
 
     class Handler:
-        def set_nodelay(self, wanted: bool) -> None:
-            asked.append(wanted)
+        def set_nodelay(self, value: bool) -> None:
+            calls.append(value)
 
-    monkeypatch.setattr(_nodelay.ZMQChannelsWebsocketConnection, "connect", lambda self: asked.append("connected"))
-    one = _nodelay.NoDelayConnection.__new__(_nodelay.NoDelayConnection)
+    monkeypatch.setattr(_nodelay.ZMQChannelsWebsocketConnection, "connect", lambda self: calls.append("connected"))
+    connection = _nodelay.NoDelayConnection.__new__(_nodelay.NoDelayConnection)
     monkeypatch.setattr(_nodelay.NoDelayConnection, "websocket_handler", Handler())
-    _nodelay.NoDelayConnection.connect(one)
-    assert asked == [True, "connected"]
+    _nodelay.NoDelayConnection.connect(connection)
+    assert calls == [True, "connected"]

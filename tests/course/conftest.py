@@ -17,38 +17,38 @@ from hasim.cluster import World
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import Step
 
-_begun: dict[str, World] = {}
-_prepared: dict[str, tuple[Step, ...]] = {}
-_played: dict[tuple[int, str], tuple[World, Step]] = {}
+_world_cache: dict[str, World] = {}
+_setup_cache: dict[str, tuple[Step, ...]] = {}
+_step_cache: dict[tuple[int, str], tuple[World, Step]] = {}
 _play, _start_world, _prepare = session.run_step, session.build_initial_world, session.run_setup_steps
 
 
-def play_once(world: World, entry: SessionInput) -> Step:
+def run_step_cached(world: World, entry: SessionInput) -> Step:
     """Memoize a step. The cache holds a reference to the world so that its id is not reused."""
     key = id(world), repr(entry.action)
-    if key not in _played:
-        _played[key] = world, _play(world, entry)
-    return replace(_played[key][1], input=entry)
+    if key not in _step_cache:
+        _step_cache[key] = world, _play(world, entry)
+    return replace(_step_cache[key][1], input=entry)
 
 
-def start_once(header: Mapping[str, Any]) -> World:
+def build_world_cached(header: Mapping[str, Any]) -> World:
     """Memoize the initial world by header."""
     key = json.dumps(header, sort_keys=True)
-    if key not in _begun:
-        _begun[key] = _start_world(header)
-    return _begun[key]
+    if key not in _world_cache:
+        _world_cache[key] = _start_world(header)
+    return _world_cache[key]
 
 
-def prepare_once(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]:
+def run_setup_cached(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]:
     """Memoize the setup steps by header."""
     key = json.dumps(header, sort_keys=True)
-    if key not in _prepared:
-        _prepared[key] = _prepare(world, header)
-    return _prepared[key]
+    if key not in _setup_cache:
+        _setup_cache[key] = _prepare(world, header)
+    return _setup_cache[key]
 
 
 @pytest.fixture(autouse=True)
-def _once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(session, "run_step", play_once)
-    monkeypatch.setattr(session, "build_initial_world", start_once)
-    monkeypatch.setattr(session, "run_setup_steps", prepare_once)
+def _memoize(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(session, "run_step", run_step_cached)
+    monkeypatch.setattr(session, "build_initial_world", build_world_cached)
+    monkeypatch.setattr(session, "run_setup_steps", run_setup_cached)

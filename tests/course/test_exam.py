@@ -16,14 +16,14 @@ CASES = [(number, case) for number in NUMBERS for case in build_cases(number)]
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
 
 
-def after(number: int, name: str, inputs: Inputs) -> Session:
+def apply_inputs(number: int, name: str, inputs: Inputs) -> Session:
     session = get_exercise(name, number).setup.create_session("en", name)
     for entry in inputs:
         session.apply(entry)
     return session
 
 
-def done(number: int, name: str, *lines: str) -> bool | None:
+def is_solved(number: int, name: str, *lines: str) -> bool | None:
     """Run commands on the first node of a task and return whether it is solved."""
     session = get_exercise(name, number).setup.create_session("en", name)
     for line in lines:
@@ -38,14 +38,14 @@ def test_choose_variant_is_stable() -> None:
 
 @pytest.mark.parametrize(("number", "case"), CASES, ids=lambda each: getattr(each, "name", each))
 def test_each_exam_is_solvable(number: int, case: ExerciseCase) -> None:
-    verdict = get_exercise(case.name, number).evaluate(after(number, case.name, case.right))
+    verdict = get_exercise(case.name, number).evaluate(apply_inputs(number, case.name, case.right))
     assert [] == [text for text, met in verdict.goals if not met]
 
 
 @pytest.mark.parametrize("case", build_cases(PRACTICE_EXAM), ids=lambda case: case.name)
 def test_solution_of_another_exam_is_rejected(case: ExerciseCase) -> None:
     try:
-        session = after(NUMBERS[0], case.name, case.right)
+        session = apply_inputs(NUMBERS[0], case.name, case.right)
     except SessionError:  # The solution refers to nodes that this variant lacks.
         return
     assert not get_exercise(case.name, NUMBERS[0]).evaluate(session).done
@@ -63,9 +63,9 @@ def test_dummy_resources_are_rejected() -> None:
         f"crm node standby {peer}",
         f"crm node online {peer}",
     )
-    assert not done(PRACTICE_EXAM, "exam/build", *lines)
+    assert not is_solved(PRACTICE_EXAM, "exam/build", *lines)
     instead = (f"crm configure primitive {name} {DUMMY}" for name in ("vip", "httpd"))
-    assert not done(PRACTICE_EXAM, "exam/find", "crm configure erase", *lines[:2], *instead)
+    assert not is_solved(PRACTICE_EXAM, "exam/find", "crm configure erase", *lines[:2], *instead)
 
 
 @pytest.mark.parametrize("number", NUMBERS)
@@ -87,8 +87,8 @@ def test_fake_fencing_and_service_changes_are_rejected() -> None:
     name = fencing.choose_service(PRACTICE_EXAM).name
     stop = "crm configure property no-quorum-policy=stop"
     claim = ("crm configure primitive f stonith:fence_dummy", f"{stop} stonith-enabled=true")
-    assert not done(PRACTICE_EXAM, "exam/protect", *claim)
-    assert not done(
+    assert not is_solved(PRACTICE_EXAM, "exam/protect", *claim)
+    assert not is_solved(
         PRACTICE_EXAM, "exam/protect", stop, f"pcs resource update {name} op stop timeout=10s on-fail=ignore"
     )
 
@@ -107,7 +107,7 @@ def apply_blind_repairs(session: Session) -> None:
 
 @pytest.mark.parametrize("number", range(2, 10))
 def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> None:
-    session = after(number, "exam/find", ())
+    session = apply_inputs(number, "exam/find", ())
     apply_blind_repairs(session)
     assert session.running()["httpd"]
     assert not get_exercise("exam/find", number).evaluate(session).done
@@ -116,9 +116,11 @@ def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> Non
 @pytest.mark.parametrize("number", range(2, 5))
 def test_generic_fencing_and_maintenance_are_incomplete(number: int) -> None:
     device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"
-    assert not done(number, "exam/protect", device, "crm configure property no-quorum-policy=stop stonith-enabled=true")
+    assert not is_solved(
+        number, "exam/protect", device, "crm configure property no-quorum-policy=stop stonith-enabled=true"
+    )
     steps = tuple(step for step in maintain_case(number).right if "failure-timeout" not in step.get("run", ""))
-    result = get_exercise("exam/maintain", number).evaluate(after(number, "exam/maintain", steps))
+    result = get_exercise("exam/maintain", number).evaluate(apply_inputs(number, "exam/maintain", steps))
     assert [text.split()[0] for text, met in result.goals if not met] == ["failures"]
 
 
@@ -145,7 +147,7 @@ def test_answers_vary_across_exam_numbers() -> None:
 )
 def test_indiscriminate_changes_are_rejected(line: str) -> None:
     node = troubleshooting.choose_causes(PRACTICE_EXAM).node
-    session = after(PRACTICE_EXAM, "exam/find", (*find_case(PRACTICE_EXAM).right, *typed(node, line)))
+    session = apply_inputs(PRACTICE_EXAM, "exam/find", (*find_case(PRACTICE_EXAM).right, *typed(node, line)))
     assert not get_exercise("exam/find").evaluate(session).done
 
 

@@ -16,7 +16,7 @@ TASKS = [exercise for exercise in load_exercises().values() if isinstance(exerci
 QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, QuizExercise)]
 
 
-def tried(task: TaskExercise, inputs: Inputs) -> Session:
+def apply_inputs(task: TaskExercise, inputs: Inputs) -> Session:
     """Return the task's session after the inputs."""
     session = task.setup.create_session()
     for entry in inputs:
@@ -31,7 +31,7 @@ def ids(exercise: Exercise) -> str:
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_solution_passes_and_initial_state_fails(task: TaskExercise) -> None:
     assert task.evaluate(task.setup.create_session()).done is False
-    verdict = task.evaluate(tried(task, CASES[task.name].right))
+    verdict = task.evaluate(apply_inputs(task, CASES[task.name].right))
     assert [] == [text for text, met in verdict.goals if not met]
     assert (True, "") == (verdict.done, verdict.hint)
 
@@ -54,13 +54,13 @@ def test_alternative_solutions_are_accepted(task: TaskExercise) -> None:
     solutions = CASES[task.name].also_right
     assert len(solutions) >= 2 or task.name.startswith("exam/")
     assert {name: (True, []) for name in solutions} == {
-        name: verdict_of(task, inputs) for name, inputs in solutions.items()
+        name: evaluate_inputs(task, inputs) for name, inputs in solutions.items()
     }
 
 
-def verdict_of(task: TaskExercise, inputs: Inputs) -> tuple[bool | None, list[str]]:
+def evaluate_inputs(task: TaskExercise, inputs: Inputs) -> tuple[bool | None, list[str]]:
     """Return whether the task is solved, and its unmet goals."""
-    result = task.evaluate(tried(task, inputs))
+    result = task.evaluate(apply_inputs(task, inputs))
     return result.done, [text for text, met in result.goals if not met]
 
 
@@ -94,7 +94,9 @@ def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> N
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
     expected = {mistake.name: mistake.hint.render(lang) for mistake in task.misconceptions}
-    results = {name: task.evaluate(tried(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()}
+    results = {
+        name: task.evaluate(apply_inputs(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()
+    }
     assert expected == {result.misconception: result.hint for result in results.values()}
     assert list(results) == [result.misconception for result in results.values()]
     assert not any(result.done for result in results.values())
@@ -114,7 +116,7 @@ def test_quiz_accepts_correct_and_tied_answers(quiz: QuizExercise) -> None:
     assert quiz.evaluate(before, "").done is None
 
 
-SAID = {
+INITIAL_PLACEMENTS = {
     "screens/truth": {"httpd": ["node1"]},
     "screens/soon": {"httpd": ["node1"]},
     "scores/sum": {"db": ["node1"]},
@@ -130,10 +132,10 @@ SAID = {
 """The initial placement that each quiz's text describes."""
 
 
-@pytest.mark.parametrize("name", SAID)
+@pytest.mark.parametrize("name", INITIAL_PLACEMENTS)
 def test_quiz_setup_matches_its_text(name: str) -> None:
     running = get_exercise(name).setup.create_session().running()
-    assert SAID[name] == {resource: running[resource] for resource in SAID[name]}
+    assert INITIAL_PLACEMENTS[name] == {resource: running[resource] for resource in INITIAL_PLACEMENTS[name]}
 
 
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)

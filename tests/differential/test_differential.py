@@ -66,7 +66,7 @@ def test_known_differences_have_name_and_docstring() -> None:
         assert difference.shows.__doc__
 
 
-class LivingCluster(RuleBasedStateMachine):
+class EvolvingCluster(RuleBasedStateMachine):
     """A state machine that repeatedly changes a cluster and continues from the CIB that the real program writes."""
 
     program = ""
@@ -99,12 +99,12 @@ class LivingCluster(RuleBasedStateMachine):
         self.cib = self.cib.edit(node, node.with_children(values))
 
     @rule(number=st.integers(0, 3), option=st.sampled_from(("-u", "-d", "-f")))
-    def node_changes(self, number: int, option: str) -> None:
+    def change_node_state(self, number: int, option: str) -> None:
         """Bring a node up, take it down, or fail it."""
         self.injections += [option, self._nodes[number % len(self._nodes)]]
 
     @rule(number=st.integers(0, 5), where=st.integers(0, 3), rc=st.sampled_from((1, 7)))
-    def monitor_fails(self, number: int, where: int, rc: int) -> None:
+    def fail_monitor(self, number: int, where: int, rc: int) -> None:
         """Inject a failure of a recurring monitor."""
         resource = self._primitives[number % len(self._primitives)]
         node = self._nodes[where % len(self._nodes)]
@@ -129,13 +129,13 @@ class LivingCluster(RuleBasedStateMachine):
         self.cib = self.cib.with_section(constraints)
 
     @rule()
-    def time_goes_on(self) -> None:
+    def advance_time(self) -> None:
         """Advance the clock by one hour."""
         now = int(self.cib.root.get("execution-date") or NOW)
         self.cib = self.cib.with_root_attributes({"execution-date": str(now + 3600)})
 
     @invariant()
-    def the_real_program_says_the_same(self) -> None:
+    def check_against_real_program(self) -> None:
         if not self.program or not self.cib.nodes.children:
             return
         path = self.folder / "living.xml"
@@ -164,8 +164,8 @@ class LivingCluster(RuleBasedStateMachine):
 
 @pytest.mark.differential
 def test_evolving_cluster_matches_real_program(simulator: str, tmp_path: Path) -> None:
-    LivingCluster.program, LivingCluster.folder = simulator, tmp_path
-    machine = LivingCluster.TestCase
+    EvolvingCluster.program, EvolvingCluster.folder = simulator, tmp_path
+    machine = EvolvingCluster.TestCase
     machine.settings = settings(make_settings(15), stateful_step_count=6, phases=(Phase.explicit, Phase.generate))
     machine("runTest").runTest()
 

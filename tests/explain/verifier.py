@@ -16,7 +16,7 @@ from hasim.explain.transition_prediction import PredictedResourceRoles, Transiti
 from hasim.i18n import LANGUAGES
 from tests.explain.remedies.oracle import simulate_placement
 
-FIRST_LINE = 420
+MAX_HEADLINE_LENGTH = 420
 """The maximum length of a first line, allowing for names of fifty characters."""
 
 
@@ -59,7 +59,7 @@ class ExplanationVerifier:
         """Explain a resource and verify the explanation with hasim's scheduler."""
         explanation = explain_resource(cib, now, resource, policy=policy)
         situation = explanation.situation.partition(".")[0]
-        assert 0 < len(explanation.cause) <= FIRST_LINE, explanation.cause
+        assert 0 < len(explanation.cause) <= MAX_HEADLINE_LENGTH, explanation.cause
         if not explanation.is_problem:
             self.tally[situation, "well"] += 1
         elif not explanation.is_proven or not explanation.causes:

@@ -20,7 +20,7 @@ from tests.support.cib_xml import cib, primitive, promotable
 
 CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 """The configurations in Pacemaker's scheduler regression suite."""
-LIVE = (54, 52, 52, 52, 52, 52, 51, 52)
+MIN_LIVE_COUNTS = (54, 52, 52, 52, 52, 52, 51, 52)
 """For each eighth of the suite, the minimum number of configurations that can be simulated."""
 
 
@@ -204,10 +204,10 @@ def test_forecast_moves_resources_off_dead_node() -> None:
 @pytest.mark.conformance
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.skipif(not CASES, reason="Pacemaker's suite is absent")
-@pytest.mark.parametrize("first", range(len(LIVE)))
+@pytest.mark.parametrize("first", range(len(MIN_LIVE_COUNTS)))
 def test_all_cts_configs_are_imported(first: int) -> None:
     modes: dict[str, list[str]] = {}
-    for path in CASES[first :: len(LIVE)]:
+    for path in CASES[first :: len(MIN_LIVE_COUNTS)]:
         try:
             config = parse_config(path.read_bytes())
         except (ConfigImportError, Unsupported) as error:
@@ -218,7 +218,7 @@ def test_all_cts_configs_are_imported(first: int) -> None:
         _assert_usable(config, path)
     print({mode: len(names) for mode, names in modes.items()})
     assert modes.keys() <= {ImportMode.LIVE, ImportMode.STATIC}  # No configuration is rejected.
-    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # This is a lower bound, because support may improve.
+    assert len(modes[ImportMode.LIVE]) >= MIN_LIVE_COUNTS[first]  # This is a lower bound, because support may improve.
 
 
 def _assert_usable(config: ImportedConfig, path: Path) -> None:
@@ -231,19 +231,19 @@ def _assert_usable(config: ImportedConfig, path: Path) -> None:
             assert config.forecast(dead=(node,)).after, path.name
 
 
-SHOWN = list_recordings("peer/show", "*.txt")
+CRM_OUTPUTS = list_recordings("peer/show", "*.txt")
 """The output of the real crmsh for these configurations."""
-UNREADABLE = 18
+UNPARSABLE_COUNT = 18
 """The number of outputs that crmsh itself cannot parse, for example because of Heartbeat-era node ids."""
 
 
 @pytest.mark.conformance
 @pytest.mark.exhaustive
 @pytest.mark.unpublished
-@pytest.mark.skipif(not SHOWN, reason="what crm printed is absent")
+@pytest.mark.skipif(not CRM_OUTPUTS, reason="what crm printed is absent")
 def test_crm_output_matches_cts_configs() -> None:
     refused = {}
-    for path in SHOWN:
+    for path in CRM_OUTPUTS:
         try:
             config = parse_config(path.read_bytes())
         except ConfigImportError as error:
@@ -252,7 +252,7 @@ def test_crm_output_matches_cts_configs() -> None:
         original = list_recordings("pacemaker-cts/xml", f"{path.stem}.xml")
         if original and not {"nodes.guessed", "dropped"} & collect_keys(config):
             assert config.resource_count == parse_config(original[0].read_bytes()).resource_count, path.name
-    assert len(refused) == UNREADABLE
+    assert len(refused) == UNPARSABLE_COUNT
     assert set(refused.values()) == {"own.error.crm", "own.error.id"}
 
 

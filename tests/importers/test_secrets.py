@@ -42,14 +42,20 @@ INPUT_FORMS = {
     "cib": STORED,
     "query": f"[root@n1 ~]# cibadmin -Q\n{STORED}\n",
 }
-SHOWN = ("crm configure show", "pcs resource config f", "pcs stonith config", "cibadmin -Q", "crm configure show xml")
+SHOW_COMMANDS = (
+    "crm configure show",
+    "pcs resource config f",
+    "pcs stonith config",
+    "cibadmin -Q",
+    "crm configure show xml",
+)
 
 
-@pytest.mark.parametrize("way", INPUT_FORMS)
-def test_no_output_contains_secrets(way: str) -> None:
-    config = parse_config(INPUT_FORMS[way])
+@pytest.mark.parametrize("form", INPUT_FORMS)
+def test_no_output_contains_secrets(form: str) -> None:
+    config = parse_config(INPUT_FORMS[form])
     session = config.create_session()
-    answers = [session.run(session.nodes[0], line) for line in SHOWN]
+    answers = [session.run(session.nodes[0], line) for line in SHOW_COMMANDS]
     out = [
         config.cib.text(),
         config.dump_sanitized() or "",
@@ -74,9 +80,9 @@ def test_no_output_contains_secrets(way: str) -> None:
     ],
 )
 def test_surrounding_text_is_not_stored(text: str) -> None:
-    kept = parse_config(text).dump_sanitized()
-    assert kept is not None
-    assert "S3CRET" not in kept
+    sanitized = parse_config(text).dump_sanitized()
+    assert sanitized is not None
+    assert "S3CRET" not in sanitized
 
 
 def test_clean_input_needs_no_sanitizing() -> None:

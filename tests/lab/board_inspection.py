@@ -18,7 +18,7 @@ def get_items(board: Board) -> dict[str, dict[str, str]]:
     return {node["name"]: {item["id"]: item["note"] for item in node["resources"]} for node in nodes}
 
 
-def get_barred(board: Board) -> dict[str, list[str]]:
+def get_restrictions(board: Board) -> dict[str, list[str]]:
     """Return {node: ["resource: note"]} for failed and banned resources in the last frame."""
     nodes = board.view.cluster_widget.view_data["frames"][-1]["nodes"]
     return {

@@ -18,10 +18,12 @@ from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
 _numbers = count(1)
-TRUTH = "[(v.title, v.controller.session.world.time) for v in [__import__('hasim').lab.kernel.CURRENT.view] if v]"
+KERNEL_STATE = (
+    "[(v.title, v.controller.session.world.time) for v in [__import__('hasim').lab.kernel.CURRENT.view] if v]"
+)
 """A kernel expression for the title and simulation time of the current Board."""
 
-SHOWN = """() => {
+DISPLAYED_STATE = """() => {
   const stage = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
   if (!stage) return null;
   const box = stage.querySelector(".hasim-nodes").getBoundingClientRect();
@@ -30,8 +32,8 @@ SHOWN = """() => {
 }"""
 """JavaScript that returns the displayed title and time, whether all nodes are visible, and the playback state."""
 
-PRESENT = f"(wanted) => JSON.stringify(({SHOWN})()) === JSON.stringify(wanted)"
-BACK = ".hasim-restore"
+SHOWS_STATE = f"(wanted) => JSON.stringify(({DISPLAYED_STATE})()) === JSON.stringify(wanted)"
+RESTORE_BUTTON = ".hasim-restore"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
 }"""
@@ -62,13 +64,13 @@ class LabPage:
     lang: str = "en"
     path: Path = Path()
 
-    def lab(self, *cells: str, lang: str = "en") -> None:
+    def open_lab(self, *cells: str, lang: str = "en") -> None:
         """Open a notebook with these cells (by default, a Board on the tutorial) in JupyterLab and run it."""
         server = self.server("jupyter")
         browser.open_notebook(self.page, server, self._write(server, cells, lang))
         browser.run_all(self.page)
 
-    def lesson(self, name: str, lang: str) -> None:
+    def open_lesson(self, name: str, lang: str) -> None:
         """Open a lesson in JupyterLab without running it.
 
         The lesson is copied to a new folder, because Jupyter would reuse an earlier test's kernel for the same path.
@@ -87,14 +89,14 @@ class LabPage:
         """Add a cell below the one that ran last, and run it."""
         return browser.run_cell(self.page, "", source)
 
-    def notebook_7(self, *cells: str, lang: str = "en") -> None:
+    def open_notebook_7(self, *cells: str, lang: str = "en") -> None:
         """Open a notebook with these cells in Notebook 7 and run it."""
         server = self.server("jupyter")
         browser.open_notebook_7(self.page, server, self._write(server, cells, lang))
         self.errors.clear()  # Ignore startup errors from JupyterLab plugins that are incompatible with Notebook 7.
         browser.run_all(self.page)
 
-    def voila(self, *cells: str, lang: str = "en") -> None:
+    def open_voila(self, *cells: str, lang: str = "en") -> None:
         """Open a notebook with these cells as a Voila dashboard."""
         server = self.server("voila")
         browser.open_dashboard(self.page, server, self._write(server, cells, lang))
@@ -106,19 +108,19 @@ class LabPage:
         browser.write_notebook(self.path, *(cells or (browser.BOARD,)))
         return str(self.path.relative_to(server.folder))
 
-    def board(self) -> Any:
+    def wait_for_board(self) -> Any:
         """Wait until the Board's diagram is rendered."""
         return self.page.wait_for_selector(".hasim-diagram")
 
-    def shows(self, place: str, text: str) -> None:
+    def wait_for_text(self, place: str, text: str) -> None:
         """Wait until the first element that matches the selector contains the text."""
         self.page.wait_for_function("([p, t]) => document.querySelector(p)?.innerText.includes(t)", arg=[place, text])
 
-    def lacks(self, place: str, text: str) -> None:
+    def wait_for_no_text(self, place: str, text: str) -> None:
         """Wait until the first element that matches the selector no longer contains the text."""
         self.page.wait_for_function("([p, t]) => !document.querySelector(p)?.innerText.includes(t)", arg=[place, text])
 
-    def runs(self, resource: str, node: str, note: str = "") -> None:
+    def wait_for_resource(self, resource: str, node: str, note: str = "") -> None:
         """Wait until the diagram is idle and shows the resource running on the node, with an optional note."""
         item = (
             f".hasim-node[data-node='{node}'] "
@@ -177,7 +179,7 @@ class LabPage:
         self.page.wait_for_selector(f"body[data-jp-theme-name='{theme}']", state="attached")
         self.page.wait_for_selector("#jupyterlab-splash", state="detached")
 
-    def focused(self) -> str:
+    def get_focused_selection(self) -> str:
         """Return the selection key of the focused diagram element, or "" if the focus is elsewhere."""
         return str(self.page.evaluate("() => document.activeElement?.dataset.hasimSelection ?? ''"))
 
@@ -196,7 +198,7 @@ class LabPage:
             self.page.wait_for_timeout(100)
         raise AssertionError(f"{self.path} does not contain {texts}")
 
-    def photograph(self, name: str) -> None:
+    def save_screenshot(self, name: str) -> None:
         """Save a screenshot to the folder in HASIM_SCREENSHOTS, if that variable is set."""
         wanted = os.environ.get("HASIM_SCREENSHOTS")
         if wanted:

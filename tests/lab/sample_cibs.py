@@ -2,11 +2,11 @@
 
 from tests.support.cib_xml import cib, primitive, promotable
 
-OWN = cib(
+LIVE_CIB = cib(
     primitive("sap", "ocf:heartbeat:SAPInstance") + promotable(primitive("pg", "ocf:heartbeat:pgsqlms"), "pgs"),
     ["alpha", "beta"],
     **{"no-quorum-policy": "ignore"},
 )
 MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
-CROWD = f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>'
-STATIC = cib(CROWD + primitive("a", "ocf:pacemaker:Dummy"), ["alpha", "beta"])
+LARGE_CLONE = f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>'
+STATIC_CIB = cib(LARGE_CLONE + primitive("a", "ocf:pacemaker:Dummy"), ["alpha", "beta"])

@@ -20,7 +20,7 @@ from scripts import browser
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def pins() -> dict[str, str]:
+def read_pins() -> dict[str, str]:
     text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
 
@@ -28,7 +28,7 @@ def pins() -> dict[str, str]:
 def test_pins_have_hashes_and_no_urls() -> None:
     text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     entries = re.split(r"^(?=[\w-]+==)", text, flags=re.MULTILINE)[1:]
-    assert len(pins()) == len([entry for entry in entries if "--hash=sha256:" in entry])
+    assert len(read_pins()) == len([entry for entry in entries if "--hash=sha256:" in entry])
     assert "://" not in text
 
 
@@ -38,7 +38,7 @@ def test_pins_satisfy_project_requirements() -> None:
     for requirement in (*project["dependencies"], *tools):
         found = re.match(r"([\w-]+)>=([\d.]+)", requirement)
         assert found, requirement
-        pinned = tuple(int(part) for part in re.findall(r"\d+", pins()[found[1].lower()]))
+        pinned = tuple(int(part) for part in re.findall(r"\d+", read_pins()[found[1].lower()]))
         assert pinned >= tuple(int(part) for part in found[2].split("."))
 
 
@@ -46,9 +46,9 @@ def test_pins_satisfy_project_requirements() -> None:
 def test_repo2docker_generates_dockerfile() -> None:
     pytest.importorskip("repo2docker")
     command = [sys.executable, "-m", "repo2docker", "--no-build", "--debug", str(ROOT)]
-    made = subprocess.run(command, capture_output=True, text=True, timeout=120)
-    assert made.returncode == 0
-    assert "./binder/postBuild" in made.stdout + made.stderr
+    result = subprocess.run(command, capture_output=True, text=True, timeout=120)
+    assert result.returncode == 0
+    assert "./binder/postBuild" in result.stdout + result.stderr
 
 
 def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
@@ -109,7 +109,7 @@ def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path
         server.wait(30)
 
 
-def container() -> list[tuple[str, str]]:
+def parse_containerfile() -> list[tuple[str, str]]:
     """Return the instructions of the Containerfile as (keyword, arguments) pairs."""
     text = (ROOT / "binder" / "Containerfile").read_text(encoding="utf-8")
     lines = re.sub(r"\\\n", " ", re.sub(r"^#.*\n", "", text, flags=re.MULTILINE)).splitlines()
@@ -117,7 +117,7 @@ def container() -> list[tuple[str, str]]:
 
 
 def test_container_uses_pins_and_non_root_user() -> None:
-    steps = container()
+    steps = parse_containerfile()
     assert (
         f"python:{(ROOT / 'binder' / 'runtime.txt').read_text(encoding='utf-8').strip().removeprefix('python-')}-"
         in steps[0][1]
@@ -140,7 +140,7 @@ def test_container_uses_pins_and_non_root_user() -> None:
 def test_files_copied_to_container_build_wheel(tmp_path: Path) -> None:
     """The wheel must also exclude checkpoints and autosave files next to the lessons."""
     pytest.importorskip("build")
-    for name, rest in container():
+    for name, rest in parse_containerfile():
         *sources, target = rest.split() if name == "COPY" else ["", ""]
         if not target.startswith("/tmp/hasim"):
             continue

@@ -8,7 +8,7 @@ from ipywidgets.widgets import widget
 from hasim.lab import Board
 from hasim.lab.magics import shell
 from hasim.session import Session
-from tests.lab.board_inspection import get_barred, get_items
+from tests.lab.board_inspection import get_items, get_restrictions
 
 
 def where(board: Board, resource: str) -> list[str]:
@@ -21,7 +21,7 @@ def test_three_kills_fail_over_and_undo_reverts_each(board: Board) -> None:
         board.kill("httpd", "node1")
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]
     assert where(board, "httpd") == where(board, "vip") == ["node2"]
-    assert get_barred(board) == {"node1": ["httpd: migration threshold reached"]}
+    assert get_restrictions(board) == {"node1": ["httpd: migration threshold reached"]}
     for count in (2, 1):
         board.undo()
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]
@@ -62,9 +62,9 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
 def test_forced_move_creates_ban_and_unmove_clears_it(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert where(board, "httpd") == ["node2"]
-    assert get_barred(board) == {"node1": ["web: banned by cli-ban-web-on-node1"]}
+    assert get_restrictions(board) == {"node1": ["web: banned by cli-ban-web-on-node1"]}
     board.unmove("web")
-    assert get_barred(board) == {}
+    assert get_restrictions(board) == {}
     assert where(board, "httpd") == ["node2"]
 
 

@@ -20,26 +20,26 @@ DURATION = (
 def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: str) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lesson("01-failover.ipynb", lang)
+    lab_page.open_lesson("01-failover.ipynb", lang)
     page.click(".jp-Notebook .jp-MarkdownCell")
     read = page.inner_text(".jp-Notebook .jp-MarkdownCell")
     actions, played = 0, 0.0
     for _ in range(5):  # The introduction, the setup cell, two kills, and the prediction.
         page.keyboard.press("Shift+Enter")
         actions += 1
-        played += rest(page)
+        played += wait_for_animation(page)
     page.get_by_role("button", name="node2", exact=True).last.click()
     page.wait_for_selector(".hasim-predict [role=status]")
     actions += 1
-    played += rest(page)
+    played += wait_for_animation(page)
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node2"]
     assert actions <= 7
     assert played <= 45
     assert (len(re.findall(r"[\w']+", read)) <= 150) if lang == "en" else (len(re.sub(r"\s", "", read)) <= 400)
-    lab_page.photograph("first-failover")
+    lab_page.save_screenshot("first-failover")
 
 
-def rest(page: Any) -> float:
+def wait_for_animation(page: Any) -> float:
     """Wait until the animation has finished, and return its nominal duration in seconds."""
     page.wait_for_function(browser.READY)
     page.wait_for_function("() => document.querySelector('[data-hasim-stage]')?.dataset.hasimPlaying !== 'true'")

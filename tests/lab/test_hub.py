@@ -18,40 +18,43 @@ pytestmark = pytest.mark.packaging
 CONFIGURATIONS = ROOT / "binder" / "hub"
 GUIDE = ROOT / "docs" / "how-to/deploy.md"
 
-NUMBER, TEXT, YES = {"type": "number"}, {"type": "string"}, {"type": "boolean"}
+NUMBER, TEXT, BOOLEAN = {"type": "number"}, {"type": "string"}, {"type": "boolean"}
 
 
-def keys(**known: Any) -> dict[str, Any]:
+def build_schema(**known: Any) -> dict[str, Any]:
     """Return the JSON schema of an object that allows only the given properties."""
     return {"type": "object", "additionalProperties": False, "properties": known}
 
 
 SIZE = {"type": "string", "pattern": r"^\d+[KMG]i?$"}
-FILE = keys(mountPath=TEXT, stringData=TEXT) | {"required": ["mountPath", "stringData"]}
+FILE = build_schema(mountPath=TEXT, stringData=TEXT) | {"required": ["mountPath", "stringData"]}
 
-CHART = keys(
-    singleuser=keys(
-        image=keys(name=TEXT, tag=TEXT) | {"required": ["name", "tag"]},
+CHART_SCHEMA = build_schema(
+    singleuser=build_schema(
+        image=build_schema(name=TEXT, tag=TEXT) | {"required": ["name", "tag"]},
         defaultUrl=TEXT,
         startTimeout={"type": "integer"},
-        memory=keys(limit=SIZE, guarantee=SIZE),
-        cpu=keys(limit=NUMBER, guarantee=NUMBER),
-        storage=keys(capacity=SIZE),
+        memory=build_schema(limit=SIZE, guarantee=SIZE),
+        cpu=build_schema(limit=NUMBER, guarantee=NUMBER),
+        storage=build_schema(capacity=SIZE),
         extraFiles={"type": "object", "additionalProperties": FILE},
     ),
-    cull=keys(enabled=YES, every={"type": "integer"}, timeout={"type": "integer"}),
-    prePuller=keys(hook=keys(enabled=YES), continuous=keys(enabled=YES)),
-    scheduling=keys(podPriority=keys(enabled=YES), userPlaceholder=keys(enabled=YES, replicas={"type": "integer"})),
+    cull=build_schema(enabled=BOOLEAN, every={"type": "integer"}, timeout={"type": "integer"}),
+    prePuller=build_schema(hook=build_schema(enabled=BOOLEAN), continuous=build_schema(enabled=BOOLEAN)),
+    scheduling=build_schema(
+        podPriority=build_schema(enabled=BOOLEAN),
+        userPlaceholder=build_schema(enabled=BOOLEAN, replicas={"type": "integer"}),
+    ),
 )
 """The subset of the Zero to JupyterHub 3 and 4 schema (values.schema.yaml) that `values.yaml` uses.
 
 That schema accepts any string as a size, but the hub does not, so values are also checked with `CHART_TRAITS`.
 """
 
-LITTLEST = keys(
-    user_environment=keys(default_app={"enum": ["classic", "jupyterlab"]}),
-    limits=keys(memory=SIZE, cpu=NUMBER),
-    services=keys(cull=keys(enabled=YES, every={"type": "integer"}, timeout={"type": "integer"})),
+TLJH_SCHEMA = build_schema(
+    user_environment=build_schema(default_app={"enum": ["classic", "jupyterlab"]}),
+    limits=build_schema(memory=SIZE, cpu=NUMBER),
+    services=build_schema(cull=build_schema(enabled=BOOLEAN, every={"type": "integer"}, timeout={"type": "integer"})),
 )
 """The subset of the tljh-config properties (The Littlest JupyterHub 1 and 2) that `tljh.yaml` uses."""
 
@@ -64,7 +67,7 @@ CHART_TRAITS = {
     "singleuser.defaultUrl": "default_url",
 }
 """The spawner trait to which the Helm chart maps each value."""
-LITTLEST_TRAITS = {"limits.memory": "mem_limit", "limits.cpu": "cpu_limit"}
+TLJH_TRAITS = {"limits.memory": "mem_limit", "limits.cpu": "cpu_limit"}
 """The trait of the systemd spawner to which The Littlest JupyterHub maps each value."""
 
 SPAWNER, SYSTEMD_SPAWNER = "jupyterhub.spawner:Spawner", "systemdspawner:SystemdSpawner"
@@ -90,12 +93,12 @@ def read(name: str) -> Any:
     return pytest.importorskip("yaml").safe_load((CONFIGURATIONS / name).read_text(encoding="utf-8"))
 
 
-def size(text: str) -> float:
+def parse_mib(text: str) -> float:
     """Convert a size to MiB. Both hubs interpret K, M, and G as powers of 1024."""
     return float(text[:-1]) * {"M": 1, "G": 1024}[text[-1]]
 
 
-def measured(title: str) -> float:
+def read_measurement(title: str) -> float:
     """Return the measurement in the last column of a table row in the deployment guide."""
     row = next(line for line in GUIDE.read_text(encoding="utf-8").splitlines() if line.startswith(f"| {title}"))
     found = re.match(r"[\d.]+", row.rsplit("|", 2)[1].strip())
@@ -103,18 +106,18 @@ def measured(title: str) -> float:
     return float(found[0])
 
 
-@pytest.mark.parametrize(("name", "schema"), [("values.yaml", CHART), ("tljh.yaml", LITTLEST)])
+@pytest.mark.parametrize(("name", "schema"), [("values.yaml", CHART_SCHEMA), ("tljh.yaml", TLJH_SCHEMA)])
 def test_yaml_configuration_matches_schema(name: str, schema: dict[str, Any]) -> None:
     pytest.importorskip("jsonschema").validate(read(name), schema)
 
 
-def take(class_name: str, name: str, value: Any) -> Any:
+def validate_trait(class_name: str, name: str, value: Any) -> Any:
     """Validate a value for a configurable trait. Raise KeyError if the trait is unknown, or TraitError."""
     kind = resolve_name(class_name)
     return kind.class_traits(config=True)[name]._validate(kind.__new__(kind), value)
 
 
-def loaded(name: str) -> Config:
+def load_config(name: str) -> Config:
     found: Config = PyFileConfigLoader(name, str(CONFIGURATIONS)).load_config()
     return found
 
@@ -128,23 +131,23 @@ def test_python_configuration_sets_only_valid_traits(
     for variable, value in given.items():
         monkeypatch.setenv(variable, str(value))
     monkeypatch.setattr("threading.Timer.start", lambda _: None)
-    found = loaded(name)
+    found = load_config(name)
     assert found
     for section, settings in found.items():
         for key, value in settings.items():
-            take(CONFIGURED[section], key, value)
+            validate_trait(CONFIGURED[section], key, value)
 
 
 @pytest.mark.parametrize(
     ("name", "traits", "spawner"),
-    [("values.yaml", CHART_TRAITS, SPAWNER), ("tljh.yaml", LITTLEST_TRAITS, SYSTEMD_SPAWNER)],
+    [("values.yaml", CHART_TRAITS, SPAWNER), ("tljh.yaml", TLJH_TRAITS, SYSTEMD_SPAWNER)],
 )
 def test_spawner_accepts_configured_values(name: str, traits: dict[str, str], spawner: str) -> None:
     for path, trait in traits.items():
         value = read(name)
         for key in path.split("."):
             value = value[key]
-        take(spawner, trait, value)
+        validate_trait(spawner, trait, value)
 
 
 @pytest.mark.parametrize(
@@ -153,13 +156,13 @@ def test_spawner_accepts_configured_values(name: str, traits: dict[str, str], sp
 )
 def test_trait_validation_rejects_invalid_setting(name: str, value: Any, error: type[Exception]) -> None:
     with pytest.raises(error):
-        take(SYSTEMD_SPAWNER, name, value)
+        validate_trait(SYSTEMD_SPAWNER, name, value)
 
 
 def test_tljh_configuration_overrides_default_url() -> None:
     """The Littlest JupyterHub reads jupyterhub_config.d after it applies the default app from config.yaml."""
     config = Config({"Spawner": {"default_url": "/lab"}})
-    config.merge(loaded("tljh.py"))
+    config.merge(load_config("tljh.py"))
     assert config.Spawner.default_url == read("values.yaml")["singleuser"]["defaultUrl"]
 
 
@@ -171,10 +174,10 @@ def test_chart_embeds_current_server_configuration() -> None:
 @pytest.mark.parametrize("name", ["values.yaml", "tljh.yaml"])
 def test_memory_limits_match_measurements(name: str) -> None:
     memory = read(name)["singleuser"]["memory"] if name == "values.yaml" else read(name)["limits"]
-    kernel, one = measured("Memory for each additional lesson"), measured("Peak memory")
-    limit = size(memory.get("limit") or memory["memory"])
+    kernel, one = read_measurement("Memory for each additional lesson"), read_measurement("Peak memory")
+    limit = parse_mib(memory.get("limit") or memory["memory"])
     assert one + 4 * kernel <= limit < one + 6 * kernel
-    assert one <= size(memory.get("guarantee", "384M")) < 1.5 * one
+    assert one <= parse_mib(memory.get("guarantee", "384M")) < 1.5 * one
 
 
 def test_server_copies_lessons_without_overwriting(tmp_path: Path) -> None:
@@ -198,29 +201,29 @@ def test_two_learners_complete_load_test_on_real_hub(tmp_path: Path) -> None:
     """Run the first part of lesson 1 through the proxy, and check the measurements and the process cleanup."""
     from benchmarks import hub
     from benchmarks.hub_measurements import LoadOptions
-    from benchmarks.hub_report import table
+    from benchmarks.hub_report import format_report
 
-    if reason := hub.missing():
+    if reason := hub.find_missing_requirement():
         pytest.skip(reason)
-    options = LoadOptions(learners=2, clicks=1, pace=0.1, whole=False, keep=str(tmp_path))
+    options = LoadOptions(learners=2, clicks=1, pace=0.1, full_lesson=False, keep=str(tmp_path))
     report = hub.measure(options)
     assert report.failures == []
-    for waits in (report.alone.waits, report.together.waits):
-        assert {way: len(found) for way, found in waits.items() if way.endswith("kill")} == {
-            "paced kill": len(waits["enter"]),
-            "rush kill": len(waits["enter"]),
+    for latencies in (report.single.latencies, report.whole_class.latencies):
+        assert {metric: len(found) for metric, found in latencies.items() if metric.endswith("kill")} == {
+            "paced kill": len(latencies["login"]),
+            "burst kill": len(latencies["login"]),
         }
-    assert len(report.together.waits["enter"]) == 2
-    for name in report.together.names:
-        cost = report.together.after["rush"].learner(name)
+    assert len(report.whole_class.latencies["login"]) == 2
+    for name in report.whole_class.names:
+        cost = report.whole_class.usage_after["burst"].learner(name)
         assert 0 < cost.private <= cost.pss <= cost.peak
         assert (tmp_path / "home" / name / "hasim-lessons" / "en" / "01-failover.ipynb").exists()
         assert list((tmp_path / "home" / name / "hasim-lessons" / "en").rglob("*.hasim.jsonl"))
-    assert "Failures: 0." in "\n".join(table(report, options))
-    assert running(tmp_path) == []
+    assert "Failures: 0." in "\n".join(format_report(report, options))
+    assert list_processes(tmp_path) == []
 
 
-def running(home: Path) -> list[str]:
+def list_processes(home: Path) -> list[str]:
     """Return the command lines of processes whose HOME is inside the given folder."""
     psutil = pytest.importorskip("psutil")
     found = []

@@ -18,15 +18,15 @@ from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
 from scripts import browser, jupyterlite
 from tests import support
-from tests.lab.lab_page import BACK, RESTART
+from tests.lab.lab_page import RESTART, RESTORE_BUTTON
 from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT, require_program
 
 pytestmark = pytest.mark.browser
 
-HALF = "show"
+STOP_CELL = "show"
 """The cell of lesson 1 that follows two failovers, their cleanup, and a forced move."""
-RUN_HALF = """async (end) => {
+RUN_CELLS_ABOVE = """async (end) => {
   const app = window.jupyterapp, notebook = app.shell.currentWidget.content;
   const place = notebook.widgets.findIndex(cell => cell.model.id === end);
   if (place < 0) throw new Error(`no cell ${end}`);
@@ -41,7 +41,7 @@ RUN_HALF = """async (end) => {
 }"""
 SAVE = "() => window.jupyterapp.commands.execute('docmanager:save')"
 STATUS = "from hasim.lab import libraries; libraries.get_plot_status('en')"
-MINUTES = 60_000
+MINUTE_MS = 60_000
 FAILED = "[data-node=node1] [data-key=httpd] .hasim-resource-note:has-text('1')"
 
 
@@ -108,7 +108,7 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
     with jupyterlite.serve_site(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-        page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)
+        page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTE_MS)
         assert site.stub_requested.wait(60)
         assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(translate("libraries.loading", "en"))
         jupyterlite.run_cell(
@@ -123,7 +123,7 @@ def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path
         assert jupyterlite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('pandas', [''])"
         fonts = "import glob, site; glob.glob(site.getsitepackages()[0] + '/matplotlib_fontja/fonts/*')"
         assert ".ttf" in jupyterlite.run_cell(page, fonts)["text/plain"]
-    assert site.elsewhere == []
+    assert site.external_requests == []
 
 
 @pytest.mark.exhaustive
@@ -133,25 +133,25 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     page.context.on("request", lambda request: requests.append(request.url))
     page.on("pageerror", lambda error: errors.append(str(error)))
     page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")
-    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)
+    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTE_MS)
     page.wait_for_function(browser.READY)
-    cells = page.evaluate(RUN_HALF, HALF)
+    cells = page.evaluate(RUN_CELLS_ABOVE, STOP_CELL)
     printed = {name: text for name, text, _ in cells}
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hasim-diagram")
     assert "クライアント" in page.inner_text(".hasim-client")  # The language follows the folder name.
     assert 1 <= page.locator(".hasim-controls").count()
-    clicked(page)
-    photograph(page)
+    check_clicks(page)
+    save_screenshot(page)
     failure = translate("libraries.download_failed", "en", names=", ".join(LIBRARIES))
     assert jupyterlite.run_cell(page, f"session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
     remote = set(jupyterlite.read_remote_packages(folder).values())
     assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote
-    while not remote <= set(site.elsewhere):
+    while not remote <= set(site.external_requests):
         assert site.reported.acquire(timeout=60)
-    assert set(site.elsewhere) == remote
+    assert set(site.external_requests) == remote
 
 
 def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
@@ -166,22 +166,22 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
     page.click(".hasim-play a")
     page.wait_for_selector("#hasim-loading progress")
     page.wait_for_function("document.querySelector('#hasim-loading img').naturalWidth > 0")
-    page.wait_for_selector("#hasim-loading", state="detached", timeout=4 * MINUTES)
+    page.wait_for_selector("#hasim-loading", state="detached", timeout=4 * MINUTE_MS)
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-action-kill")
     assert "served by node2" in page.inner_text(".hasim-client")
     page.locator(".hasim-tabs > .lm-TabBar:visible").get_by_text(translate("tab.terminal", "en")).click()
     check_command_and_edit(page, uses_jupyterlab_components=True)
-    photograph(page)
-    assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
+    save_screenshot(page)
+    assert set(site.external_requests) <= set(jupyterlite.read_remote_packages(folder).values())
 
 
 @pytest.mark.exhaustive
 def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSite, page: Any) -> None:
     """The kernel runs in the page, so a reload also terminates it."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTES)  # The lesson starts automatically.
+    page.wait_for_selector(".hasim-diagram", timeout=4 * MINUTE_MS)  # The lesson starts automatically.
     page.wait_for_function(browser.READY)
     browser.click(page, ".hasim-action-kill")
     page.wait_for_selector(FAILED)
@@ -189,9 +189,9 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
         page.evaluate(end)
         if end is SAVE:
             page.reload()
-        page.click(BACK, timeout=4 * MINUTES)
-        page.wait_for_selector(BACK, state="detached", timeout=4 * MINUTES)
-        page.wait_for_function(browser.READY, timeout=4 * MINUTES)
+        page.click(RESTORE_BUTTON, timeout=4 * MINUTE_MS)
+        page.wait_for_selector(RESTORE_BUTTON, state="detached", timeout=4 * MINUTE_MS)
+        page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
         page.wait_for_selector(FAILED)
 
 
@@ -202,11 +202,11 @@ def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any)
     page.evaluate(script.format("page"))
     page.evaluate(f"new Worker(URL.createObjectURL(new Blob([{script.format('worker')!r}])))")
     assert all(site.reported.acquire(timeout=60) for _ in range(2))
-    assert {"http://localhost:9"} == {url.rpartition("/")[0] or url for url in site.elsewhere}
-    assert 2 == len(site.elsewhere)
+    assert {"http://localhost:9"} == {url.rpartition("/")[0] or url for url in site.external_requests}
+    assert 2 == len(site.external_requests)
 
 
-def clicked(page: Any) -> None:
+def check_clicks(page: Any) -> None:
     """Check that the Kill and Undo buttons work, and that clicking a node opens its menu."""
     page.wait_for_selector("[data-hasim-playing='false']")
     before = page.inner_text(".hasim-diagram")
@@ -219,7 +219,7 @@ def clicked(page: Any) -> None:
     page.keyboard.press("Escape")
 
 
-def photograph(page: Any) -> None:
+def save_screenshot(page: Any) -> None:
     wanted = os.environ.get("HASIM_SCREENSHOTS")
     if wanted:
         page.locator(".hasim-diagram").first.scroll_into_view_if_needed()

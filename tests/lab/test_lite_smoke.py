@@ -31,7 +31,7 @@ def check_notebook_api(page: Any, lang: str) -> None:
 @pytest.mark.exhaustive
 def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
     """Keep the smoke test in sync with the API on machines without internet access."""
-    lab_page.lab(lang="ja")
+    lab_page.open_lab(lang="ja")
     check_notebook_api(lab_page.page, "ja")
 
 

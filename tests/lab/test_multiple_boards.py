@@ -12,20 +12,20 @@ from hasim.lab import Board, kernel, use
 from hasim.session import Session
 
 
-def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
+def create_boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     """Return a Board for each session, and a list that collects the index of each Board whose view changes."""
-    made = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
+    boards = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
-    for number, board in enumerate(made):
+    for number, board in enumerate(boards):
         board.view.cluster_widget.observe(lambda _, number=number: changed.append(number), "view_data")
-    return made, changed
+    return boards, changed
 
 
 def test_action_refreshes_only_its_own_board(start: Session) -> None:
-    made, changed = boards([start.fork("") for _ in range(10)])
+    boards, changed = create_boards([start.fork("") for _ in range(10)])
 
     async def click() -> None:
-        made[3].standby("node1")
+        boards[3].standby("node1")
         await asyncio.sleep(0)
 
     asyncio.run(click())
@@ -34,29 +34,29 @@ def test_action_refreshes_only_its_own_board(start: Session) -> None:
 
 def test_boards_sharing_session_refresh_only_when_visible(start: Session) -> None:
     session = start.fork("")
-    made, changed = boards([session] * 3)
-    made[2].view._listener.visible = False
+    boards, changed = create_boards([session] * 3)
+    boards[2].view._listener.visible = False
 
     async def click() -> None:
-        made[0].standby("node1")
+        boards[0].standby("node1")
         assert set(changed) == {0}
         await asyncio.sleep(0)
 
     asyncio.run(click())
     assert set(changed) == {0, 1}
-    made[2].view._listener.visible = True
+    boards[2].view._listener.visible = True
     assert set(changed) == {0, 1, 2}
 
 
 def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     gc.collect()
     before = len(kernel.VIEWS)
-    made, _ = boards([start.fork("")])
+    boards, _ = create_boards([start.fork("")])
     assert len(kernel.VIEWS) == before + 1
-    for each in made:
+    for each in boards:
         each.view.widget.close_all()
     use(start)
-    del made, each
+    del boards, each
     gc.collect()
     assert len(kernel.VIEWS) <= before + 1
 

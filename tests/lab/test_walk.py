@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import DIAGRAM_IN_VIEW, PRESENT, SHOWN, TRUTH, LabPage
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, DISPLAYED_STATE, KERNEL_STATE, SHOWS_STATE, LabPage
 from tests.support import lesson_runner
 
 LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
@@ -14,7 +14,7 @@ LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
 
 def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
     """Run a lesson cell by cell, and return a message for each cell after which the diagram was wrong."""
-    lab_page.lesson(name, lang)
+    lab_page.open_lesson(name, lang)
     page = lab_page.page
     cells = page.evaluate("() => window.jupyterapp.shell.currentWidget.content.model.cells.length")
     page.evaluate("() => { window.jupyterapp.shell.currentWidget.content.activeCellIndex = 0; }")
@@ -22,20 +22,20 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
     before: Any = None
     for number in range(cells):
         browser.run_lab_command(page, "notebook:run-cell-and-select-next")
-        truth = browser.evaluate_in_kernel(page, TRUTH)
+        truth = browser.evaluate_in_kernel(page, KERNEL_STATE)
         if not truth or truth == before:
             continue
         before = truth
         page.keyboard.press("Escape")
         try:
-            page.wait_for_function(PRESENT, arg=[*truth[0], True, "false"], timeout=60_000)
+            page.wait_for_function(SHOWS_STATE, arg=[*truth[0], True, "false"], timeout=60_000)
         except Exception:
-            wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(SHOWN)}")
+            wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(DISPLAYED_STATE)}")
     assert before, "the lesson displayed no cluster"
     lab_page.open_tab("plots")  # The last Board is usually that of an exercise.
     page.wait_for_selector(f"{browser.PLOT}:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.photograph(f"walk-{name[:2]}")
+    lab_page.save_screenshot(f"walk-{name[:2]}")
     return wrong
 
 

@@ -18,8 +18,8 @@ from tests.support import require_program
 from tests.support.machines import in_folder, run_shell
 
 COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
-REFUSED = 3
-DIFFERENT = {
+NOT_SIMULATED_STATUS = 3
+KNOWN_DIFFERENCES = {
     "syntax error in conditional expression": "bash -c ends with status 0 here, and goes on in the next line",
     "syntax error near `(((": "bash takes a subshell with (( in it for arithmetic that spans lines",
     "binary file matches": "grep does not print what has a null byte",
@@ -28,7 +28,7 @@ DIFFERENT = {
 """Error messages of the real programs that identify known differences, with the reason for each."""
 
 
-def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
+def run_real_bash(line: str, folder: Path) -> tuple[str, str, int]:
     """Run a line in the real bash with the test files, and return its stdout, stderr, and exit status."""
     folder.mkdir()
     for name, text in FILES.items():
@@ -50,19 +50,19 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
 
 @pytest.mark.differential
 def test_generated_lines_match_bash(tmp_path: Path) -> None:
-    draw, wrong, refused = CommandLineGenerator(support.SEED), [], 0
+    generator, wrong, refused = CommandLineGenerator(support.SEED), [], 0
     for number in range(COUNT):
-        line = draw.line()
-        mine = run_shell(in_folder(FILES), line)
-        if mine.exit == REFUSED and "not simulated by hasim" in mine.stderr:
+        line = generator.line()
+        ours = run_shell(in_folder(FILES), line)
+        if ours.exit == NOT_SIMULATED_STATUS and "not simulated by hasim" in ours.stderr:
             refused += 1
             continue
-        out, err, status = real_bash(line, tmp_path / str(number))
-        if "syntax error near unexpected token" in err and "syntax error" in mine.stderr:
+        out, err, status = run_real_bash(line, tmp_path / str(number))
+        if "syntax error near unexpected token" in err and "syntax error" in ours.stderr:
             continue  # The reported token, and whether earlier lines run, can differ.
-        if (mine.stdout, mine.exit) != (out, status) and not any(reason in err for reason in DIFFERENT):
+        if (ours.stdout, ours.exit) != (out, status) and not any(reason in err for reason in KNOWN_DIFFERENCES):
             wrong.append(
-                f"{line!r}\n  bash  {out!r} {status} {err!r}\n  hasim {mine.stdout!r} {mine.exit} {mine.stderr!r}"
+                f"{line!r}\n  bash  {out!r} {status} {err!r}\n  hasim {ours.stdout!r} {ours.exit} {ours.stderr!r}"
             )
     assert not wrong, f"{len(wrong)} of {COUNT} differ:\n" + "\n".join(wrong[:10])
     assert refused < COUNT / 20
@@ -74,5 +74,5 @@ def test_error_messages_match_bash(tmp_path: Path) -> None:
     for number, line in enumerate(
         ("echo $((1 + ))", "[ a b ]", "[ a b c ]", "printf %d x", "sort none", "echo $((08))")
     ):
-        _, err, _ = real_bash(line, tmp_path / str(number))
+        _, err, _ = run_real_bash(line, tmp_path / str(number))
         assert run_shell(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)

@@ -15,7 +15,7 @@ STATUS = (
 )
 
 
-def started(*, status: bool = True) -> Simulation:
+def start_apache(*, status: bool = True) -> Simulation:
     """Return a simulation with Apache running on node1, with or without a status page."""
     sim = create_simulation()
     if status:
@@ -26,7 +26,7 @@ def started(*, status: bool = True) -> Simulation:
 
 def test_pid_file_contains_parent_pid() -> None:
     """/etc/httpd/run is a link to /run/httpd. The parent runs as root, and the workers run as apache."""
-    sim = started()
+    sim = start_apache()
     pid = int(run_shell(sim, "cat /etc/httpd/run/httpd.pid").stdout)
     table = sim.machines["node1"].processes
     assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.list_children(pid)})
@@ -34,7 +34,7 @@ def test_pid_file_contains_parent_pid() -> None:
 
 def test_server_returns_document_or_error_status() -> None:
     """Request an existing document, a missing document, and a directory without an index."""
-    sim = started()
+    sim = start_apache()
     form = "curl -s -o /dev/null -w '%{http_code} ' http://192.168.0.201"
     result = run_shell(sim, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
     assert "hello\n404 403 " == result.stdout
@@ -42,12 +42,14 @@ def test_server_returns_document_or_error_status() -> None:
 
 @pytest.mark.parametrize(("node", "address", "status"), [("node1", "127.0.0.1", 200), ("node2", "192.168.0.201", 403)])
 def test_status_page_is_restricted_to_localhost(node: str, address: str, status: int) -> None:
-    result = run_shell(started(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
+    result = run_shell(start_apache(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
     assert str(status) == result.stdout
 
 
 def test_status_page_is_404_without_handler() -> None:
-    result = run_shell(started(status=False), "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1/server-status")
+    result = run_shell(
+        start_apache(status=False), "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1/server-status"
+    )
     assert "404" == result.stdout
 
 
@@ -68,14 +70,14 @@ def test_workers_of_a_killed_parent_keep_the_port() -> None:
 
 def test_systemd_kills_orphaned_workers() -> None:
     """With KillMode=mixed, systemd kills all remaining processes in the control group."""
-    sim = started()
+    sim = start_apache()
     run_shell(sim, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     assert [] == find_pids(sim, "node1", "httpd")
     assert "failed" in run_shell(sim, "systemctl is-active httpd; systemctl status httpd").stdout
 
 
 def test_killed_worker_is_respawned() -> None:
-    sim = started()
+    sim = start_apache()
     before = len(find_pids(sim, "node1", "httpd"))
     run_shell(sim, "kill -9 $(pgrep -u apache httpd | head -1)")
     assert before - 1 == len(find_pids(sim, "node1", "httpd"))
@@ -84,7 +86,7 @@ def test_killed_worker_is_respawned() -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "complaint"),
+    ("line", "message"),
     [
         ("BrokenDirective on", "Invalid command 'BrokenDirective', perhaps misspelled"),
         ("<Location /x>", "<Location> was not closed."),
@@ -95,12 +97,12 @@ def test_killed_worker_is_respawned() -> None:
         ("Listen eighty", "Port must be specified"),
     ],
 )
-def test_config_test_reports_syntax_errors(line: str, complaint: str) -> None:
+def test_config_test_reports_syntax_errors(line: str, message: str) -> None:
     sim = create_simulation()
     run_shell(sim, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
     result = run_shell(sim, "httpd -t")
     assert 1 == result.exit
-    assert complaint in result.stderr
+    assert message in result.stderr
     assert "AH00526: Syntax error on line " in result.stderr
 
 
@@ -114,7 +116,7 @@ def test_directive_is_invalid_without_its_module() -> None:
 
 def test_reload_applies_new_configuration() -> None:
     """A graceful restart keeps the parent process."""
-    sim = started()
+    sim = start_apache()
     pid = run_shell(sim, "cat /run/httpd/httpd.pid").stdout
     run_shell(sim, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")
     run_shell(sim, "echo 'DocumentRoot /var/www/html/other' >> /etc/httpd/conf/httpd.conf; systemctl reload httpd")

@@ -16,13 +16,13 @@ from tests.support.cib_strategies import make_settings
 from tests.support.malformed_cibs import BARE, CYCLES, DANGLING, DOCUMENTS, DUPLICATES, HUGE, NOT_A_CIB
 from tests.support.scheduler_oracle import ProcessResult, parse, run_real, run_simulated
 
-FAULT = 70
-SAME = (
+INTERNAL_ERROR_STATUS = 70
+COMPARED_CASES = (
     {f"{family}/{name}" for family, found in (("dangling", DANGLING), ("cycles", CYCLES)) for name in found}
     | {f"duplicates/{name}" for name in DUPLICATES}
     | {f"bare/{name}" for name in BARE}
 )
-NOT_SAME = {
+KNOWN_DIFFERENCES = {
     "bare/absurd-date": "2.1.5 overflows",
     "bare/negative-date": "2.1.5 prints a date that no calendar has",
     "bare/nameless-node": "2.1.5 dies",
@@ -35,7 +35,7 @@ NOT_SAME = {
 }
 
 
-def programs(path: Path) -> list[list[str]]:
+def list_commands(path: Path) -> list[list[str]]:
     """Return the command lines of the available tools that read a CIB file."""
     lines = [
         ["crm_simulate", "-x", str(path), "-S", "-s"],
@@ -51,10 +51,10 @@ def run_all(path: Path) -> list[tuple[str, ProcessResult]]:
     """Run every tool on a file, and assert that none of them crashes."""
     done = []
     text = path.read_text(encoding="utf-8")
-    for line in programs(path):
+    for line in list_commands(path):
         path.write_text(text, encoding="utf-8")
         run = run_simulated(line)
-        assert run.exit != FAULT, f"{line[0]}: {run.stderr}"
+        assert run.exit != INTERNAL_ERROR_STATUS, f"{line[0]}: {run.stderr}"
         assert "Traceback" not in run.stdout + run.stderr
         done.append((line[0], run))
     return done
@@ -92,25 +92,25 @@ def test_deep_nesting_is_rejected(name: str, cib_file: Path) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("name", sorted(SAME - set(NOT_SAME)))
+@pytest.mark.parametrize("name", sorted(COMPARED_CASES - set(KNOWN_DIFFERENCES)))
 def test_malformed_cib_result_matches_crm_simulate(name: str, cib_file: Path) -> None:
     program = require_program("crm_simulate")
     cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
-    theirs = run_real(program, ["-x", str(cib_file), "-S"])
-    mine = run_simulated(["crm_simulate", "-x", str(cib_file), "-S"])
-    assert mine.exit == theirs.exit
-    assert parse(mine.stdout, "").differences(parse(theirs.stdout, "")) == {}
+    real = run_real(program, ["-x", str(cib_file), "-S"])
+    simulated = run_simulated(["crm_simulate", "-x", str(cib_file), "-S"])
+    assert simulated.exit == real.exit
+    assert parse(simulated.stdout, "").differences(parse(real.stdout, "")) == {}
 
 
 @pytest.mark.slow
 def test_tools_do_not_crash_on_mutated_clusters(cib_file: Path) -> None:
     @make_settings(60)
     @given(mutate())
-    def spoil(cib: Cib) -> None:
+    def check(cib: Cib) -> None:
         cib_file.write_text(cib.text(), encoding="utf-8")
         run_all(cib_file)
 
-    spoil()
+    check()
 
 
 @pytest.mark.conformance
@@ -124,8 +124,8 @@ def test_tools_do_not_crash_on_mutated_regression_cases(cib_file: Path) -> None:
 
     @make_settings(60)
     @given(mutate(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text(encoding="utf-8")))))
-    def spoil(cib: Cib) -> None:
+    def check(cib: Cib) -> None:
         cib_file.write_text(cib.text(), encoding="utf-8")
         run_all(cib_file)
 
-    spoil()
+    check()

@@ -20,9 +20,9 @@ def world() -> World:
 def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:
     """Run a command on node1. If `seconds` is given, wait and return the mounts and fail counts instead."""
     sim = Simulation(world)
-    said = run_line(sim, "node1", line)
+    result = run_line(sim, "node1", line)
     if not seconds:
-        return said
+        return result
     sim.wait(seconds * 1000)
     return run_line(sim, "node1", "mount; crm_mon -1f | grep fail-count")
 
@@ -62,16 +62,16 @@ def test_umount_removes_the_newest_mount_only(world: World, line: str, left: lis
 
 
 @pytest.mark.parametrize(
-    ("what", "said"),
+    ("what", "message"),
     [("/tmp", "umount: /tmp: not mounted.\n"), ("/nosuch", "umount: /nosuch: no mount point specified.\n")],
 )
-def test_umount_fails_for_unmounted_path(world: World, what: str, said: str) -> None:
-    assert run_and_list_mounts(world, f"umount {what}") == CommandResult("", said, 32)
+def test_umount_fails_for_unmounted_path(world: World, what: str, message: str) -> None:
+    assert run_and_list_mounts(world, f"umount {what}") == CommandResult("", message, 32)
 
 
 @pytest.mark.parametrize(
     "line", ["mount --bind /srv /mnt", "mount -t glusterfs node2:/srv /mnt", "findmnt -J", "lsblk -J"]
 )
 def test_unsupported_mount_features_are_reported(world: World, line: str) -> None:
-    said = run_and_list_mounts(world, line)
-    assert (said.exit, said.stderr.startswith("not simulated by hasim")) == (3, True)
+    result = run_and_list_mounts(world, line)
+    assert (result.exit, result.stderr.startswith("not simulated by hasim")) == (3, True)

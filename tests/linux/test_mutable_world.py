@@ -16,7 +16,7 @@ class Note(NamedTuple):
     word: str
 
 
-class Routine(NamedTuple):
+class RecurringEvent(NamedTuple):
     pass
 
 
@@ -25,10 +25,10 @@ def note(sim: Simulation, event: ScheduledEvent[Note]) -> None:
     seen.append((sim.time, event.data.word))
 
 
-@on(Routine)
-def routine(sim: Simulation, event: ScheduledEvent[Routine]) -> None:
+@on(RecurringEvent)
+def handle_recurring_event(sim: Simulation, event: ScheduledEvent[RecurringEvent]) -> None:
     seen.append((sim.time, "routine"))
-    sim.schedule_dormant(1000, Routine(), event.node, first=1000)
+    sim.schedule_dormant(1000, RecurringEvent(), event.node, first=1000)
 
 
 def bare_sim() -> Simulation:
@@ -67,7 +67,7 @@ def test_frozen_world_keeps_scheduled_events() -> None:
 
 def test_dormant_event_wakes_on_node_change_and_keeps_phase() -> None:
     sim = bare_sim()
-    sim.schedule_dormant(1000, Routine(), "node1", first=1000)
+    sim.schedule_dormant(1000, RecurringEvent(), "node1", first=1000)
     sim.wait(3_600_000)
     assert seen == []
     sim.wait(300)
@@ -78,7 +78,7 @@ def test_dormant_event_wakes_on_node_change_and_keeps_phase() -> None:
 
 def test_change_on_other_node_wakes_only_wide_events() -> None:
     sim = bare_sim()
-    sim.schedule_dormant(1000, Routine(), "node1", first=1000)
+    sim.schedule_dormant(1000, RecurringEvent(), "node1", first=1000)
     sim.machines["node2"] = sim.machines["node2"].with_file("/tmp/x", "")
     sim.wait(5000)
     assert seen == []
@@ -90,27 +90,27 @@ def test_change_on_other_node_wakes_only_wide_events() -> None:
 
 def test_dormant_monitors_give_same_state_as_active_monitors() -> None:
     """Compare ten idle minutes with dormant monitors and with monitors that are woken every second."""
-    slept, awake = Simulation(tutorial()), Simulation(tutorial())
-    slept.wait(600_000)
+    dormant, active = Simulation(tutorial()), Simulation(tutorial())
+    dormant.wait(600_000)
     for _ in range(600):
-        awake.wake_dormant()
-        awake.wait(1000)
-    assert slept.freeze().stacks == {
-        **awake.freeze().stacks,
-        **{name: _as_asleep(slept, awake, name) for name in slept.nodes},
+        active.wake_dormant()
+        active.wait(1000)
+    assert dormant.freeze().stacks == {
+        **active.freeze().stacks,
+        **{name: _replace_executor(dormant, active, name) for name in dormant.nodes},
     }
 
 
-def _as_asleep(slept: Simulation, awake: Simulation, name: str) -> object:
+def _replace_executor(dormant: Simulation, active: Simulation, name: str) -> object:
     """Check that the monitor results match, and return the stack with the dormant run's executor."""
-    executor = slept.stacks[name].executor
+    executor = dormant.stacks[name].executor
     assert executor is not None
-    other = awake.stacks[name].executor
+    other = active.stacks[name].executor
     assert other is not None
     assert {key: (r.rc, r.status) for key, r in executor.recurring.items()} == {
         key: (r.rc, r.status) for key, r in other.recurring.items()
     }
-    return replace(awake.stacks[name], executor=executor)
+    return replace(active.stacks[name], executor=executor)
 
 
 def test_simulation_is_deterministic() -> None:

@@ -129,7 +129,7 @@ LINES = [
 ]
 
 
-def real_bash(line: str, folder: Path) -> tuple[str, int]:
+def run_real_bash(line: str, folder: Path) -> tuple[str, int]:
     """Run a line in the real bash with the test files, and return its stdout and exit status."""
     for name, text in FILES.items():
         (folder / name).write_text(text, encoding="utf-8")
@@ -140,7 +140,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, int]:
 @pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
 def test_stdout_and_exit_status_match_bash(line: str, tmp_path: Path) -> None:
-    expected = real_bash(line, tmp_path)
+    expected = run_real_bash(line, tmp_path)
     assert expected == output(line, FILES)
 
 
@@ -161,9 +161,9 @@ def test_stdout_and_exit_status_match_bash(line: str, tmp_path: Path) -> None:
     ],
 )
 def test_syntax_error_message_matches_bash(line: str, message: str) -> None:
-    with pytest.raises(ShellSyntaxError) as refusal:
+    with pytest.raises(ShellSyntaxError) as error:
         parse(line)
-    assert message == str(refusal.value)
+    assert message == str(error.value)
 
 
 def test_unknown_command_exits_with_127() -> None:

@@ -13,7 +13,7 @@ from tests.support import require_program
 from tests.support.malformed_cibs import MALICIOUS_NAMES
 
 
-def read_by_bash(line: str) -> list[str]:
+def split_with_bash(line: str) -> list[str]:
     """Return the words into which bash splits a line. PATH is disabled so that no program can run."""
     script = f"PATH=/nowhere; printf '%s\\0' {line}"
     done = subprocess.run(["/bin/bash", "-c", script], capture_output=True, check=True, env={"LC_ALL": "C.UTF-8"})
@@ -26,7 +26,7 @@ def test_control_characters_are_escaped(text: str) -> None:
     require_program("bash")
     line = quote_command("crm", text)
     assert line.isprintable()
-    assert read_by_bash(line) == ["crm", text]
+    assert split_with_bash(line) == ["crm", text]
 
 
 @pytest.mark.differential
@@ -36,7 +36,7 @@ def test_arbitrary_words_round_trip_through_bash(words: list[str]) -> None:
     require_program("bash")
     line = quote_command(*words)
     assert line.isprintable()
-    assert read_by_bash(line) == words
+    assert split_with_bash(line) == words
 
 
 def test_plain_words_are_not_quoted() -> None:

@@ -143,8 +143,8 @@ def test_exec_hooks_run_on_start_and_stop() -> None:
     write_unit(sim, "low", f"ExecStart=/usr/sbin/low\n{log}")
     write_unit(sim, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
     assert "ExecStartPost\nExecStopPost\n" == run_shell(sim, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
-    told = run_shell(sim, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
-    assert "ExecStartPost\nExecStop\nExecStopPost\n" == told
+    text = run_shell(sim, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
+    assert "ExecStartPost\nExecStop\nExecStopPost\n" == text
 
 
 def test_failing_unit_hits_start_limit() -> None:
@@ -275,9 +275,9 @@ def test_immediate_exit_is_logged_once() -> None:
     unit_text = "[Service]\nType=notify\nRestart=on-failure\nRestartSec=70\nExecStart=/usr/sbin/httpd -DFOREGROUND\n"
     sim.machines["node1"] = sim.machines["node1"].with_file("/etc/systemd/system/web.service", unit_text)
     assert 1 == run_shell(sim, "systemctl start web").exit
-    told = run_shell(sim, "journalctl -u web | grep -c 'Main process exited'").stdout
+    text = run_shell(sim, "journalctl -u web | grep -c 'Main process exited'").stdout
     assert ("1\n", "auto-restart", 1) == (
-        told,
+        text,
         systemd.get_state(sim.machines["node1"], "web.service").sub,
         systemd.get_state(sim.machines["node1"], "web.service").status,
     )

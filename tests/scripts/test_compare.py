@@ -77,7 +77,7 @@ def test_unplayable_input_is_rejected(header: dict[str, Any], line: dict[str, An
 
 def test_play_fails_without_writing_recording(tmp_path: Path) -> None:
     session = write_session(tmp_path, {"fault": "broken", "node": "node1"}, SETTLE)
-    assert main(["play", str(tmp_path / "out"), "--again", session]) == UNPLAYABLE
+    assert main(["play", str(tmp_path / "out"), "--files", session]) == UNPLAYABLE
     assert list((tmp_path / "out").iterdir()) == []
 
 

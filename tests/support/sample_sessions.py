@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from benchmarks.generated_clusters import cluster
+from benchmarks.generated_clusters import generate_cluster
 from hasim.cib import Cib, Unsupported
 from hasim.session import Session
 from tests import support
@@ -50,7 +50,7 @@ def get_sample_session(name: str) -> Session:
 @cache
 def build_large_cib() -> Cib:
     """Return a cluster of 32 nodes and 250 resources."""
-    return cluster(32, 250)
+    return generate_cluster(32, 250)
 
 
 RECORDED = tuple(path.stem for path in support.list_recordings("pacemaker-cts/xml", "*.xml"))[::14]

@@ -36,7 +36,7 @@ ENDLESS = [
     "echo a | sed ':a; s/a/aa/g; ba'",
     "echo a | sed ':a; ba'",
 ]
-DEEP = [
+DEEPLY_NESTED = [
     "f() { f; }; f",
     "f() { f | f; }; f",
     "echo 'bash s' > s; bash s",
@@ -64,7 +64,7 @@ def test_runaway_command_is_interrupted(line: str) -> None:
     assert run_shell(sim, "echo $?; echo on").stdout == "130\non\n"
 
 
-@pytest.mark.parametrize("line", DEEP)
+@pytest.mark.parametrize("line", DEEPLY_NESTED)
 def test_excessive_nesting_is_rejected(line: str) -> None:
     result = run_shell(in_folder({}), line)
     assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")

@@ -25,7 +25,7 @@ PIECES = st.recursive(
 )
 
 
-def longest(pattern: str, text: str) -> tuple[int, int] | None:
+def find_longest_match(pattern: str, text: str) -> tuple[int, int] | None:
     """Return the span of the leftmost-longest match, by trying each end position with `re`."""
     pattern = pattern.replace("$", r"\Z")
     first = re.search(pattern, text)
@@ -41,7 +41,7 @@ def longest(pattern: str, text: str) -> tuple[int, int] | None:
 @given(PIECES, st.text("abx.", max_size=8))
 def test_search_returns_leftmost_longest_match(pattern: str, text: str) -> None:
     found = compile_pattern(pattern).search(text)
-    assert (found and (found.start, found.end)) == longest(pattern, text)
+    assert (found and (found.start, found.end)) == find_longest_match(pattern, text)
     assert compile_pattern(pattern).is_found_in(text) == (found is not None)
 
 

@@ -15,7 +15,7 @@ import pytest
 
 from hasim.cluster.daemons.daemon_log import PACEMAKER_LOG
 from hasim.session import Session
-from scripts.real_nodes.compare import REMARKS, find_differences
+from scripts.real_nodes.compare import RESULT_KEYS, find_differences
 from tests.support import DATA
 
 FOLDER = DATA / "daemon-sessions"
@@ -58,7 +58,7 @@ def test_real_warnings_are_logged(path: Path) -> None:
     head, *lines = map(json.loads, (FOLDER / f"{get_name(path)}.session.jsonl").read_text("utf-8").splitlines())
     session = Session.from_header(head)
     for line in lines:
-        session.apply({key: value for key, value in line.items() if key not in REMARKS})
+        session.apply({key: value for key, value in line.items() if key not in RESULT_KEYS})
     log = "".join(machine.files.read(PACEMAKER_LOG) for machine in session.world.machines.values())
     expected = {message for message in read_warnings(path.read_text("utf-8")) if not NOT_WRITTEN.search(message)}
     assert sorted(expected - read_warnings(log)) == []

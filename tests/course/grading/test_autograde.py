@@ -13,7 +13,7 @@ from tests.support.exercise_cases import cases
 NAME = "failover/bring-back"
 
 
-def solved() -> str:
+def dump_solution() -> str:
     session = get_exercise(NAME).setup.create_session("en", NAME)
     for entry in cases()[NAME].right:
         session.apply(entry)
@@ -21,7 +21,7 @@ def solved() -> str:
 
 
 def test_solution_is_graded() -> None:
-    grade = grade_session("hanako", solved())
+    grade = grade_session("hanako", dump_solution())
     assert ("hanako", NAME, True, 5, 5, "", 6, "") == (
         grade.learner,
         grade.exercise,
@@ -51,7 +51,7 @@ def test_quiz_answer_is_reevaluated() -> None:
 
 
 def test_different_setup_is_rejected() -> None:
-    head, *rest = solved().splitlines()
+    head, *rest = dump_solution().splitlines()
     right = json.loads(head)
     for other in ({"prepared": right["prepared"][2:]}, {"prepared": []}, {"scenario": "two-servers"}):
         text = "\n".join([json.dumps(right | other), *rest])
@@ -103,7 +103,7 @@ def test_solution_in_header_is_rejected() -> None:
 
 @pytest.mark.parametrize("lang", ["xx", [], {"a": 1}, None])
 def test_invalid_language_does_not_affect_grade(lang: object) -> None:
-    head, *rest = solved().splitlines()
+    head, *rest = dump_solution().splitlines()
     assert grade_session("a", "\n".join([json.dumps({**json.loads(head), "lang": lang}), *rest])).points == 100
 
 
@@ -121,7 +121,7 @@ def test_initially_met_goals_earn_no_points() -> None:
 
 
 def test_truncated_last_line_is_ignored() -> None:
-    assert grade_session("a", solved() + '{"at": "node1", "ru').points == 100
+    assert grade_session("a", dump_solution() + '{"at": "node1", "ru').points == 100
 
 
 def test_fingerprint_ignores_waits() -> None:
@@ -130,7 +130,7 @@ def test_fingerprint_ignores_waits() -> None:
     for entry in cases()[NAME].right:
         session.wait(3)
         session.apply(entry)
-    assert grade_session("a", session.dumps()).fingerprint == grade_session("b", solved()).fingerprint != ""
+    assert grade_session("a", session.dumps()).fingerprint == grade_session("b", dump_solution()).fingerprint != ""
 
 
 def test_losing_initially_met_goal_scores_zero() -> None:

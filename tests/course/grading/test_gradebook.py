@@ -10,19 +10,19 @@ from hasim.course.grading.autograde import SessionGrade
 from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook
 
 
-def rows(*learners: LearnerGrades, lang: str = "en") -> list[list[str]]:
+def format_rows(*learners: LearnerGrades, lang: str = "en") -> list[list[str]]:
     text = format_gradebook(learners, ["exam/build", "exam/find"], lang)
     assert text.startswith(BOM)
     return list(csv.reader(io.StringIO(text.removeprefix(BOM))))
 
 
-def built(points: int, *, work: str = "", misconception: str = "") -> SessionGrade:
+def create_grade(points: int, *, work: str = "", misconception: str = "") -> SessionGrade:
     return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
 def test_lowest_score_of_multiple_sessions_is_used() -> None:
-    sessions = (built(50, work="1"), built(100, work="2"), SessionGrade("", "exam/find", points=33))
-    heading, row = rows(LearnerGrades("hanako", sessions))
+    sessions = (create_grade(50, work="1"), create_grade(100, work="2"), SessionGrade("", "exam/find", points=33))
+    heading, row = format_rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
     assert row == [
         "hanako",
@@ -36,17 +36,17 @@ def test_lowest_score_of_multiple_sessions_is_used() -> None:
 
 
 def test_backups_and_untouched_sessions_do_not_lower_the_score() -> None:
-    backup = replace(built(50, work="1"), is_backup=True)
-    assert rows(LearnerGrades("hanako", (backup, built(0), built(100, work="2"))))[1][1] == "100"
-    assert rows(LearnerGrades("hanako", (backup,)))[1][1] == "50"
+    backup = replace(create_grade(50, work="1"), is_backup=True)
+    assert format_rows(LearnerGrades("hanako", (backup, create_grade(0), create_grade(100, work="2"))))[1][1] == "100"
+    assert format_rows(LearnerGrades("hanako", (backup,)))[1][1] == "50"
 
 
 def test_remaining_misconception_is_listed() -> None:
-    assert rows(LearnerGrades("taro", (built(50, misconception="apart"),)))[1][4] == "exam/build: apart"
+    assert format_rows(LearnerGrades("taro", (create_grade(50, misconception="apart"),)))[1][4] == "exam/build: apart"
 
 
 def test_learner_without_submission_has_row() -> None:
-    assert rows(LearnerGrades("jiro", (), ("nothing submitted",)))[1] == [
+    assert format_rows(LearnerGrades("jiro", (), ("nothing submitted",)))[1] == [
         "jiro",
         "",
         "",
@@ -59,8 +59,9 @@ def test_learner_without_submission_has_row() -> None:
 
 def test_identical_work_is_flagged() -> None:
     names = ("hanako", "taro", "jiro")
-    table = rows(
-        *(LearnerGrades(name, (built(100, work="1"),)) for name in names), LearnerGrades("ai", (built(100, work="2"),))
+    table = format_rows(
+        *(LearnerGrades(name, (create_grade(100, work="1"),)) for name in names),
+        LearnerGrades("ai", (create_grade(100, work="2"),)),
     )
     assert [row[5] for row in table[1:]] == [
         "exam/build: taro and jiro",
@@ -71,14 +72,14 @@ def test_identical_work_is_flagged() -> None:
 
 
 def test_cells_are_sanitized() -> None:
-    row = rows(LearnerGrades("=1+1", (), ("-2\n@3", "\udcff")))[1]
+    row = format_rows(LearnerGrades("=1+1", (), ("-2\n@3", "\udcff")))[1]
     assert (row[0], row[6]) == ("'=1+1", "'-2\ufffd@3; \ufffd")
 
 
 @pytest.mark.parametrize("name", ["＝1+1", "\u3000＋1", "＠SUM(1)", "－2"])
 def test_full_width_formula_is_escaped(name: str) -> None:
-    assert rows(LearnerGrades(name, (), ()))[1][0] == f"'{name}"
+    assert format_rows(LearnerGrades(name, (), ()))[1][0] == f"'{name}"
 
 
 def test_header_is_translated_to_japanese() -> None:
-    assert rows(lang="ja")[0][0] == "学習者"
+    assert format_rows(lang="ja")[0][0] == "学習者"

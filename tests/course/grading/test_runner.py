@@ -16,14 +16,14 @@ from tests.support.exercise_cases import cases
 NAME = "failover/bring-back"
 
 
-def class_of(folder: Path, **texts: str | bytes) -> dict[str, LearnerGrades]:
+def grade_files(folder: Path, **texts: str | bytes) -> dict[str, LearnerGrades]:
     for name, text in texts.items():
         (folder / f"{name}.jsonl").write_bytes(text if isinstance(text, bytes) else text.encode())
     learners = grade_class(find_submissions([str(folder)]), GradingOptions(1, seconds=8), (), lambda done, of: None)
     return {learner.name: learner for learner in learners}
 
 
-def session(*inputs: object) -> str:
+def dump_session(*inputs: object) -> str:
     header = get_exercise(NAME).setup.create_session("en", NAME).dumps()
     return header + "".join(json.dumps(entry) + "\n" for entry in inputs)
 
@@ -34,12 +34,12 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     loop = "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"
     double = "x=aaaaaaaaaaaaaaaa; for i in $(seq 18); do x=$x$x; done"
     keep = [{"at": "node1", "run": f"x{number}={number}$x"} for number in range(150)]
-    learners = class_of(
+    learners = grade_files(
         tmp_path,
-        hanako=session(*cases()[NAME].right),
-        endless=session(*[{"at": "node1", "run": loop}] * 40),
-        greedy=session({"at": "node1", "run": double}, *keep),
-        latin=session().encode() + b'{"at": "node1", "run": "\xff"}\n',
+        hanako=dump_session(*cases()[NAME].right),
+        endless=dump_session(*[{"at": "node1", "run": loop}] * 40),
+        greedy=dump_session({"at": "node1", "run": double}, *keep),
+        latin=dump_session().encode() + b'{"at": "node1", "run": "\xff"}\n',
         nested="[" * 100_000 + "\n",
         shape='{"hasim": 1, "scenario": ["tutorial"], "exercise": "failover/bring-back", "nodes": {}}\n[1]\n',
     )
@@ -58,17 +58,19 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "CHILD", "import os; os._exit(9)")
-    assert class_of(tmp_path, hanako=session())["hanako"].remarks == ("hanako.jsonl: cannot be graded: status 9",)
+    assert grade_files(tmp_path, hanako=dump_session())["hanako"].remarks == (
+        "hanako.jsonl: cannot be graded: status 9",
+    )
 
 
 def test_modules_in_class_folder_are_not_imported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "json.py").write_text("raise SystemExit('run')")
-    assert class_of(tmp_path, hanako=session())["hanako"].remarks == ()
+    assert grade_files(tmp_path, hanako=dump_session())["hanako"].remarks == ()
 
 
 def test_session_without_exercise_is_ignored(tmp_path: Path) -> None:
-    learners = class_of(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
+    learners = grade_files(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
     assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing submitted",))
 
 
@@ -79,8 +81,8 @@ def test_remaining_sessions_are_skipped_after_repeated_timeouts(
     monkeypatch.setattr(runner, "TIMEOUT_FACTOR", 0.01)
     (tmp_path / "taro").mkdir()
     for number in range(5):
-        (tmp_path / "taro" / f"{number}.jsonl").write_text(session(), encoding="utf-8")
-    remarks = class_of(tmp_path)["taro"].remarks
+        (tmp_path / "taro" / f"{number}.jsonl").write_text(dump_session(), encoding="utf-8")
+    remarks = grade_files(tmp_path)["taro"].remarks
     assert [remark.split()[1] for remark in remarks] == ["used"] * 3 + ["not"] * 2
 
 
@@ -91,6 +93,6 @@ def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     for answer in ("node2", "nowhere"):
         start.header["answer"] = answer
         (tmp_path / "taro" / f"{answer}.jsonl").write_text(start.dumps(), encoding="utf-8")
-    learner = class_of(tmp_path)["taro"]
+    learner = grade_files(tmp_path)["taro"]
     assert sorted(grade.points for grade in learner.grades) == [0, 100]
     assert format_gradebook([learner], [quiz.name]).splitlines()[1].startswith("taro,0,0,")

@@ -9,7 +9,7 @@ import pytest
 from hasim import Session
 from hasim.importers import parse_config
 
-CIRCLE = """\
+CYCLE_CONFIG = """\
 node 1: node1
 node 2: node2
 primitive a Dummy op monitor interval=10s
@@ -21,7 +21,7 @@ order first-a Optional: a:start b:stop symmetrical=false
 property stonith-enabled=false no-quorum-policy=ignore
 rsc_defaults resource-stickiness=1
 """
-REAL = [  # The log of Pacemaker 2.1.5 for this configuration without resource c.
+REAL_LOG = [  # The log of Pacemaker 2.1.5 for this configuration without resource c.
     (
         "warning: Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=3, "
         "Source=/var/lib/pacemaker/pengine/pe-input-2.bz2): Terminated"
@@ -47,7 +47,7 @@ def standby(text: str) -> Session:
 
 @pytest.mark.parametrize("resource", ["a", "b"])
 def test_explanation_lists_constraints_in_cycle(resource: str) -> None:
-    explanation = standby(CIRCLE).why(resource)
+    explanation = standby(CYCLE_CONFIG).why(resource)
     assert ["circle"] == [cause.key for cause in explanation.causes]
     assert explanation.causes[0].elements == ("apart", "first-a")
     assert "start a → stop b → start a" in str(explanation) or "stop b → start a → stop b" in str(explanation)
@@ -55,7 +55,7 @@ def test_explanation_lists_constraints_in_cycle(resource: str) -> None:
 
 @pytest.mark.parametrize("constraint", ["apart", "first-a"])
 def test_removing_either_constraint_starts_resource(constraint: str) -> None:
-    session = standby(CIRCLE)
+    session = standby(CYCLE_CONFIG)
     offered = [command for remedy in session.why("a").remedies for command in remedy.commands]
     assert f"crm configure delete {constraint}" in offered
     session.run("node1", f"crm configure delete {constraint}")
@@ -64,22 +64,22 @@ def test_removing_either_constraint_starts_resource(constraint: str) -> None:
 
 
 def test_log_matches_real_controller() -> None:
-    session = standby("".join(line for line in CIRCLE.splitlines(True) if " c " not in line))
+    session = standby("".join(line for line in CYCLE_CONFIG.splitlines(True) if " c " not in line))
     log = session.run("node1", "cat /var/log/pacemaker/pacemaker.log").stdout.splitlines()
-    told = [line.partition("\t")[2] for line in log]
-    start = told.index(REAL[0])
-    assert told[start : start + len(REAL)] == REAL
+    messages = [line.partition("\t")[2] for line in log]
+    start = messages.index(REAL_LOG[0])
+    assert messages[start : start + len(REAL_LOG)] == REAL_LOG
 
 
 def test_resource_waiting_for_cycle_is_explained() -> None:
-    session = standby(CIRCLE + "primitive d Dummy\norder d-after-a Mandatory: a d\n")
+    session = standby(CYCLE_CONFIG + "primitive d Dummy\norder d-after-a Mandatory: a d\n")
     explanation = session.why("d")
     assert ["circle"] == [cause.key for cause in explanation.causes]
     assert "start d → start a → stop b → start a" in str(explanation)
 
 
 def test_remedy_lists_stopped_resources() -> None:
-    session = standby(CIRCLE)
+    session = standby(CYCLE_CONFIG)
     remedies = {remedy.commands[0].split()[-1]: remedy for remedy in session.why("a").remedies}
     assert [effect.resource for effect in remedies["first-a"].effects] == ["b"]
     assert remedies["apart"].effects == ()
@@ -88,7 +88,7 @@ def test_remedy_lists_stopped_resources() -> None:
 def test_cycle_between_clones_is_explained() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
     session = parse_config(
-        CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
+        CYCLE_CONFIG.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
     ).create_session()
     session.settle()
     (cause,) = session.why("a").causes
@@ -98,7 +98,7 @@ def test_cycle_between_clones_is_explained() -> None:
 
 def test_networkx_is_imported_only_for_cycles(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "networkx", None)
-    acyclic = standby(CIRCLE.replace("order first-a Optional: a:start b:stop symmetrical=false\n", ""))
+    acyclic = standby(CYCLE_CONFIG.replace("order first-a Optional: a:start b:stop symmetrical=false\n", ""))
     assert "apart" in str(acyclic.why("b"))
     with pytest.raises(ImportError, match="networkx"):
-        standby(CIRCLE.replace("first-a", "uncached")).why("a")
+        standby(CYCLE_CONFIG.replace("first-a", "uncached")).why("a")

@@ -17,22 +17,22 @@ SetupStep = Callable[[Session], object]
 
 
 def _kill(times: int) -> SetupStep:
-    def breaking(session: Session) -> None:
+    def setup_step(session: Session) -> None:
         for _ in range(times):
             session.run("node1", KILL)
             session.settle()
 
-    return breaking
+    return setup_step
 
 
 def _run(*lines: str) -> SetupStep:
-    def breaking(session: Session) -> None:
+    def setup_step(session: Session) -> None:
         for line in lines:
             result = session.run("node1", line)
             assert result.exit == 0, result
         session.settle()
 
-    return breaking
+    return setup_step
 
 
 def _fault(kind: str, **where: object) -> SetupStep:
@@ -81,10 +81,10 @@ def start() -> Session:
 @pytest.fixture(scope="module")
 def states(start: Session) -> dict[str, Session]:
     sessions = {}
-    for name, breakings in STATES.items():
+    for name, setup_steps in STATES.items():
         session = sessions[name] = start.fork(name)
-        for breaking in breakings:
-            breaking(session)
+        for setup_step in setup_steps:
+            setup_step(session)
         session.settle()
     return sessions
 

@@ -9,24 +9,26 @@ from tests.lab.terminal_pane import PaneDriver, check_command_and_edit
 pytestmark = pytest.mark.browser
 
 
-def panels(lab_page: Any) -> None:
+def check_panels(lab_page: Any) -> None:
     """Check that the explanation, terminal, events, and inputs tabs stay in sync with the session."""
     page, lang = lab_page.page, lab_page.lang
     lab_page.open_tab("explain")
-    lab_page.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
+    lab_page.wait_for_text(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
     lab_page.open_tab("events")
-    lab_page.shows(".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang])
+    lab_page.wait_for_text(
+        ".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang]
+    )
     lab_page.open_tab("inputs")
     page.focus(".hasim-history-slider .noUi-handle")
     page.keyboard.press("Home")
-    lab_page.runs("httpd", "node1")
-    lab_page.shows(".hasim-inputs [aria-current]", "0.")
+    lab_page.wait_for_resource("httpd", "node1")
+    lab_page.wait_for_text(".hasim-inputs [aria-current]", "0.")
 
 
-def places(lab_page: Any) -> list[Any]:
+def get_button_boxes(lab_page: Any) -> list[Any]:
     """Return the bounding boxes of the buttons that are clicked repeatedly."""
     return [lab_page.page.locator(f".hasim-action-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
@@ -35,23 +37,23 @@ def places(lab_page: Any) -> list[Any]:
 @pytest.mark.parametrize(("lang", "size"), [("en", (1440, 900)), ("ja", (1280, 720))])
 def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[int, int], lab_page: Any) -> None:
     lab_page.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
-    lab_page.lab(lang=lang)
-    lab_page.board()
-    lab_page.runs("httpd", "node1")
-    before = places(lab_page)
+    lab_page.open_lab(lang=lang)
+    lab_page.wait_for_board()
+    lab_page.wait_for_resource("httpd", "node1")
+    before = get_button_boxes(lab_page)
     for _ in range(3):
         assert lab_page.click(".hasim-action-kill")["blank"] == 0
-        assert places(lab_page) == before
-    lab_page.runs("httpd", "node2")
+        assert get_button_boxes(lab_page) == before
+    lab_page.wait_for_resource("httpd", "node2")
     lab_page.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
-    lab_page.shows(".hasim-log", "kill -9")
+    lab_page.wait_for_text(".hasim-log", "kill -9")
     for _ in range(3):
         lab_page.click(".hasim-action-undo")
-    lab_page.runs("httpd", "node1")
-    panels(lab_page)
+    lab_page.wait_for_resource("httpd", "node1")
+    check_panels(lab_page)
 
 
-LINES = """() => {
+PLAYBACK_STATE = """() => {
   const lines = [...document.querySelectorAll('.hasim-event-list li button')];
   const seen = lines.filter((each) => !each.closest('.upcoming'));
   const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
@@ -61,7 +63,7 @@ LINES = """() => {
 PLAYING = f"""() =>
   document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hasim-resource.dead[data-key=httpd]')
   && document.querySelector('.hasim-event-list li:nth-child(3)')
-  && [({LINES})(), document.querySelector('.hasim-viewport').getBoundingClientRect().top
+  && [({PLAYBACK_STATE})(), document.querySelector('.hasim-viewport').getBoundingClientRect().top
     - document.querySelector('.hasim-caption').getBoundingClientRect().top]"""
 """JavaScript that also returns the caption height, while the animation shows the failed resource."""
 
@@ -69,59 +71,59 @@ PLAYING = f"""() =>
 def test_animation_can_be_skipped_and_replayed(lab_page: Any) -> None:
     page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
-    lab_page.lab()
-    lab_page.board()
-    (_, at, told), high = lab_page.click_and_observe(".hasim-action-kill", PLAYING)
-    assert told == at + 1  # Future events are not listed yet.
+    lab_page.open_lab()
+    lab_page.wait_for_board()
+    (_, at, listed), height = lab_page.click_and_observe(".hasim-action-kill", PLAYING)
+    assert listed == at + 1  # Future events are not listed yet.
     page.keyboard.press("Escape")
-    playing, at, told = page.evaluate(LINES)
+    playing, at, listed = page.evaluate(PLAYBACK_STATE)
     assert playing == "false"
-    assert told == at + 1 >= 3
-    lab_page.runs("httpd", "node1", "1/3")
+    assert listed == at + 1 >= 3
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
     assert not page.locator(".hasim-event-list").is_visible()
     page.focus(".hasim-caption-events summary")
     page.keyboard.press("Enter")
     page.wait_for_selector(".hasim-event-list li time")
     caption, view = (page.locator(selector).bounding_box() for selector in (".hasim-caption", ".hasim-viewport"))
-    assert view["y"] - caption["y"] == pytest.approx(high, abs=1)  # The events overlay the diagram.
+    assert view["y"] - caption["y"] == pytest.approx(height, abs=1)  # The events overlay the diagram.
     page.keyboard.press("Tab")
     page.keyboard.press("Escape")
     page.wait_for_selector(".hasim-caption-events:not([open]) summary:focus")
     page.keyboard.press("Space")
     lab_page.click_and_observe(".hasim-replay", PLAYING)
-    lab_page.runs("httpd", "node1", "1/3")  # Wait for the animation to finish.
+    lab_page.wait_for_resource("httpd", "node1", "1/3")  # Wait for the animation to finish.
     page.click(".hasim-caption-events summary")
     page.click(".hasim-event-list [data-frame='0']")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hasim-resource.dead[data-key=httpd]")
 
 
-@pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
-def test_board_works_in_notebook_7_and_voila(where: str, lang: str, lab_page: Any) -> None:
-    getattr(lab_page, where)(lang=lang)
-    lab_page.board()
+@pytest.mark.parametrize(("front_end", "lang"), [("notebook_7", "en"), ("voila", "ja")])
+def test_board_works_in_notebook_7_and_voila(front_end: str, lang: str, lab_page: Any) -> None:
+    getattr(lab_page, f"open_{front_end}")(lang=lang)
+    lab_page.wait_for_board()
     for _ in range(3):
         assert lab_page.click(".hasim-action-kill")["blank"] == 0
-    lab_page.runs("httpd", "node2")
-    lab_page.photograph(where)
+    lab_page.wait_for_resource("httpd", "node2")
+    lab_page.save_screenshot(front_end)
     lab_page.open_tab("terminal")
-    check_command_and_edit(lab_page.page, uses_jupyterlab_components=where != "voila")
-    lab_page.photograph(f"{where}-terminal")
+    check_command_and_edit(lab_page.page, uses_jupyterlab_components=front_end != "voila")
+    lab_page.save_screenshot(f"{front_end}-terminal")
 
 
 @pytest.mark.exhaustive
 def test_explanation_shows_source_and_applies_remedy(lab_page: Any) -> None:
     """Expand the configuration statement of a cause, select a node, and apply the first remedy."""
-    lab_page.lab(lang="ja")
-    lab_page.board()
+    lab_page.open_lab(lang="ja")
+    lab_page.wait_for_board()
     for _ in range(3):
         lab_page.click(".hasim-action-kill")
     page = lab_page.page
     lab_page.open_tab("why")
-    lab_page.shows(".hasim-why", "migration-threshold=3")
+    lab_page.wait_for_text(".hasim-why", "migration-threshold=3")
     page.click(".hasim-config-source summary >> nth=0")
     page.wait_for_selector(".hasim-config-source[open] mark")
     page.select_option(".hasim-remedies-node select", label="node1")
-    lab_page.shows(".hasim-remedies", "crm resource cleanup")
-    lab_page.photograph("ways")
+    lab_page.wait_for_text(".hasim-remedies", "crm resource cleanup")
+    lab_page.save_screenshot("ways")
     page.click(".hasim-remedies-apply")
-    lab_page.runs("httpd", "node1")
+    lab_page.wait_for_resource("httpd", "node1")

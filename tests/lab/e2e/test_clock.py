@@ -18,28 +18,28 @@ def wait_for_ticks(lab_page: LabPage) -> None:
 def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab()
+    lab_page.open_lab()
     lab_page.open_tab("terminal")
     left, right = PaneDriver(page, 0), PaneDriver(page, 1)
     right.run("crm_mon -f")
     right.wait_for_mode("running")
     page.click(".hasim-action-play")
-    lab_page.shows(".hasim-action-play", "Pause")
+    lab_page.wait_for_text(".hasim-action-play", "Pause")
 
     left.focus()
     page.keyboard.type("pkill -9 ")
     wait_for_ticks(lab_page)
     page.keyboard.type("httpd\n")
-    lab_page.shows(".hasim-headline", "httpd")
-    lab_page.photograph("clock-killed")
+    lab_page.wait_for_text(".hasim-headline", "httpd")
+    lab_page.save_screenshot("clock-killed")
     right.wait_for_text("fail-count=1")
-    lab_page.runs("httpd", "node1", "1/3")
-    lab_page.photograph("clock-recovered")
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
+    lab_page.save_screenshot("clock-recovered")
 
     node = "[data-hasim-selection='node:node2']"
     page.focus(node)
     wait_for_ticks(lab_page)
-    assert lab_page.focused() == "node:node2"
+    assert lab_page.get_focused_selection() == "node:node2"
     page.click(node)
     page.wait_for_selector(".hasim-menu")
     wait_for_ticks(lab_page)
@@ -47,5 +47,5 @@ def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     page.keyboard.press("Escape")
 
     page.click(".hasim-action-undo")
-    lab_page.shows(".hasim-action-play", "Play")
-    lab_page.lacks(".hasim-diagram", "1/3")
+    lab_page.wait_for_text(".hasim-action-play", "Play")
+    lab_page.wait_for_no_text(".hasim-diagram", "1/3")

@@ -8,18 +8,18 @@ pytestmark = pytest.mark.browser
 
 
 @pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
-def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, lab_page: Any) -> None:
-    getattr(lab_page, where)(lang=lang)
-    lab_page.board()
+@pytest.mark.parametrize(("front_end", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
+def test_context_menu_acts_on_nodes_resources_and_links(front_end: str, lang: str, lab_page: Any) -> None:
+    getattr(lab_page, f"open_{front_end}")(lang=lang)
+    lab_page.wait_for_board()
     lab_page.choose("resource:httpd@node1", "kill:httpd")
-    lab_page.runs("httpd", "node1", "1/3")
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
     lab_page.choose("node:node1", "standby")
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
     lab_page.choose("host:192.168.0.1", "unreachable:node2")
     lab_page.page.wait_for_selector(".hasim-wire.lost")
     lab_page.choose("host:192.168.0.1", "reachable:node2")
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
     lab_page.choose("link:node1|node2", "cut")
     lab_page.page.wait_for_selector(".hasim-link.cut")
     lab_page.choose("link:node1|node2", "heal")
@@ -31,46 +31,46 @@ def test_context_menu_acts_on_nodes_resources_and_links(where: str, lang: str, l
 
 @pytest.mark.exhaustive
 def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
-    lab_page.lab()
-    lab_page.board()
+    lab_page.open_lab()
+    lab_page.wait_for_board()
     keys = lab_page.page.keyboard
     lab_page.page.focus(".hasim-cluster-view")
     keys.press("Tab")
-    assert lab_page.focused() == "node:node1"
+    assert lab_page.get_focused_selection() == "node:node1"
     keys.press("Enter")
     lab_page.page.wait_for_selector(".hasim-menu button:focus")
     keys.press("Escape")
-    assert lab_page.focused() == "node:node1"
-    while lab_page.focused() != "resource:httpd@node1":
+    assert lab_page.get_focused_selection() == "node:node1"
+    while lab_page.get_focused_selection() != "resource:httpd@node1":
         keys.press("Tab")
-        assert lab_page.focused()
+        assert lab_page.get_focused_selection()
     for count in (1, 2, 3):
         keys.press("Enter")
         lab_page.page.wait_for_selector(".hasim-menu button:focus")
         keys.press("ArrowDown")
         keys.press("Enter")
         if count < 3:
-            lab_page.runs("httpd", "node1", f"{count}/3")
-    lab_page.runs("httpd", "node2")
+            lab_page.wait_for_resource("httpd", "node1", f"{count}/3")
+    lab_page.wait_for_resource("httpd", "node2")
     assert lab_page.page.evaluate("() => window.jupyterapp.shell.currentWidget.content.mode") == "command"
-    assert lab_page.focused() in ("resource:httpd@node1", "")
+    assert lab_page.get_focused_selection() in ("resource:httpd@node1", "")
 
 
 @pytest.mark.exhaustive
 def test_click_selects_innermost_node_or_resource(lab_page: Any) -> None:
-    lab_page.lab()
-    lab_page.board()
+    lab_page.open_lab()
+    lab_page.wait_for_board()
     node = lab_page.page.locator(".hasim-node[data-node=node2]")
     size = node.bounding_box()
     node.click(position={"x": size["width"] / 2, "y": size["height"] - 12})
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item=power-off]")
     lab_page.page.keyboard.press("Escape")
-    assert lab_page.focused() == "node:node2"
+    assert lab_page.get_focused_selection() == "node:node2"
     lab_page.page.click(".hasim-node[data-node=node1] [data-key=httpd] .hasim-icon")
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item='kill:httpd']")
 
 
-ROOMS = """\
+FIVE_NODES = """\
 from hasim.lab import Board
 from hasim.session import Session
 names = [f"node{number}" for number in range(1, 6)]
@@ -80,23 +80,23 @@ CUT = """\
 for one in names[:2]:
     for other in names[2:]:
         board.fault("cut", between=[one, other])"""
-PLACES = (
+NODE_BOXES = (
     "() => [...document.querySelectorAll('.hasim-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
 )
 
 
 @pytest.mark.exhaustive
 def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
-    lab_page.lab(ROOMS)
-    lab_page.board()
-    lab_page.shows(".hasim-network", "node1")
+    lab_page.open_lab(FIVE_NODES)
+    lab_page.wait_for_board()
+    lab_page.wait_for_text(".hasim-network", "node1")
     assert lab_page.page.locator(".hasim-partition").count() == 1
-    before = lab_page.page.evaluate(PLACES)
+    before = lab_page.page.evaluate(NODE_BOXES)
     lab_page.add_cell(CUT)
     lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 2")
-    said = [each.split() for each in lab_page.page.locator(".hasim-partition-members").all_inner_texts()]
-    assert said == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
+    members = [each.split() for each in lab_page.page.locator(".hasim-partition-members").all_inner_texts()]
+    assert members == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
     assert lab_page.page.locator(".hasim-node .hasim-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
     assert lab_page.page.locator(".hasim-network > .hasim-link.cut").count() == 1
-    assert lab_page.page.evaluate(PLACES) == before
-    lab_page.photograph("rooms")
+    assert lab_page.page.evaluate(NODE_BOXES) == before
+    lab_page.save_screenshot("rooms")

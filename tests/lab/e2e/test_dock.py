@@ -6,52 +6,52 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import BACK, PRESENT, RESTART, TRUTH, LabPage
+from tests.lab.lab_page import KERNEL_STATE, RESTART, RESTORE_BUTTON, SHOWS_STATE, LabPage
 
 pytestmark = pytest.mark.browser
 
 KILL = "%%on node1\npkill -9 httpd"
-END = """async () => {
+SAVE_AND_SHUT_DOWN = """async () => {
   await window.jupyterapp.commands.execute('docmanager:save');
   await window.jupyterapp.shell.currentWidget.sessionContext.shutdown();
 }"""
 
 
-def present(page: Any) -> None:
+def wait_for_current_state(page: Any) -> None:
     """Wait until the diagram is idle and shows the kernel's current simulation time."""
     page.wait_for_selector("[data-hasim-stage]")
     page.keyboard.press("Escape")
-    title, time = browser.evaluate_in_kernel(page, TRUTH)[0]
-    page.wait_for_function(PRESENT, arg=[title, time, True, "false"])
+    title, time = browser.evaluate_in_kernel(page, KERNEL_STATE)[0]
+    page.wait_for_function(SHOWS_STATE, arg=[title, time, True, "false"])
 
 
-def failures(page: Any) -> int:
+def count_failures(page: Any) -> int:
     """Return the number of httpd failures in the kernel's session."""
     return int(browser.evaluate_in_kernel(page, "len(session.timeline().fail_counts)"))
 
 
-def survives(page: Any) -> None:
+def check_reload_and_restart(page: Any) -> None:
     """Check that the cluster state is preserved across a page reload and a kernel restart."""
-    present(page)
-    assert failures(page) == 1
+    wait_for_current_state(page)
+    assert count_failures(page) == 1
     page.reload()
     page.wait_for_function(browser.READY)
-    present(page)
+    wait_for_current_state(page)
     page.evaluate(RESTART)
-    page.click(BACK)
-    page.wait_for_selector(BACK, state="detached")
+    page.click(RESTORE_BUTTON)
+    page.wait_for_selector(RESTORE_BUTTON, state="detached")
     page.wait_for_function(browser.READY)
-    present(page)
-    assert failures(page) == 1
+    wait_for_current_state(page)
+    assert count_failures(page) == 1
 
 
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("front_end", ["lab", "notebook_7"])
 def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, front_end: str) -> None:
-    open_in: Callable[..., None] = getattr(lab_page, front_end)
+    open_in: Callable[..., None] = getattr(lab_page, f"open_{front_end}")
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     open_in(browser.BOARD, KILL)
-    survives(lab_page.page)
+    check_reload_and_restart(lab_page.page)
     # Notebook 7 raises this error at every start.
     lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]
 
@@ -59,35 +59,35 @@ def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, fr
 @pytest.mark.exhaustive
 def test_session_resumes_with_one_click_after_shutdown(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab(browser.BOARD, KILL)
-    present(lab_page.page)
-    lab_page.page.evaluate(END)
+    lab_page.open_lab(browser.BOARD, KILL)
+    wait_for_current_state(lab_page.page)
+    lab_page.page.evaluate(SAVE_AND_SHUT_DOWN)
     lab_page.page.reload()
     lab_page.page.wait_for_function(browser.READY)
-    lab_page.page.click(BACK)
-    lab_page.page.wait_for_selector(BACK, state="detached")
+    lab_page.page.click(RESTORE_BUTTON)
+    lab_page.page.wait_for_selector(RESTORE_BUTTON, state="detached")
     lab_page.page.wait_for_function(browser.READY)
-    present(lab_page.page)
-    assert failures(lab_page.page) == 1
+    wait_for_current_state(lab_page.page)
+    assert count_failures(lab_page.page) == 1
 
 
 @pytest.mark.exhaustive
 def test_second_browser_tab_shows_same_state(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab(browser.BOARD, KILL)
-    present(lab_page.page)
+    lab_page.open_lab(browser.BOARD, KILL)
+    wait_for_current_state(lab_page.page)
     other = lab_page.page.context.new_page()
     other.set_viewport_size({"width": 1440, "height": 900})
     other.goto(lab_page.page.url)
     other.wait_for_function(browser.READY)
-    present(other)
+    wait_for_current_state(other)
     browser.run_cell(lab_page.page, "c1")
-    present(lab_page.page)
-    present(other)
+    wait_for_current_state(lab_page.page)
+    wait_for_current_state(other)
     other.close()
 
 
 @pytest.mark.exhaustive
 def test_magic_without_session_shows_setup_hint(lab_page: LabPage) -> None:
-    lab_page.lab(KILL)
+    lab_page.open_lab(KILL)
     assert "This notebook has no cluster yet" in lab_page.page.inner_text(".jp-OutputArea-output")

@@ -38,8 +38,8 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
     page, violations = lab_page.page, {}
     sizes = [{"width": 1440, "height": 900}, {"width": 1280, "height": 720}]
     page.set_viewport_size(sizes[0])
-    lab_page.lab(lang=lang)
-    lab_page.board()
+    lab_page.open_lab(lang=lang)
+    lab_page.wait_for_board()
     with lab_page.use_theme(theme):
         lab_page.click(".hasim-action-kill")
         for panel in PANELS:
@@ -48,14 +48,14 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
                 page.set_viewport_size(size)
                 page.wait_for_function(DIAGRAM_IN_VIEW)
             page.wait_for_function(RENDERED)
-            lab_page.photograph(f"layout-{panel}")
+            lab_page.save_screenshot(f"layout-{panel}")
             violations[panel] = find_violations(page)
             if panel in DIALOGS:
                 page.click(".hasim-dialog-close")
         for name, opener in {"overflow": ".hasim-action-more", "node": "[data-hasim-selection='node:node1']"}.items():
             page.click(opener)
             page.wait_for_selector(".hasim-menu")
-            lab_page.photograph(f"layout-menu-{name}")
+            lab_page.save_screenshot(f"layout-menu-{name}")
             violations[name] = find_violations(page)
             page.keyboard.press("Escape")
     assert {name: lines for name, lines in violations.items() if lines} == {}
@@ -68,7 +68,7 @@ FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input
 def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPage) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
+    lab_page.open_lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
     for _ in range(2):  # Neither Run All nor a reload moves the focus.
         PaneDriver(page).wait_for_text("[root@node1 ~]#")
         page.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
@@ -82,7 +82,7 @@ def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPag
     PaneDriver(page).wait_for_text("crm node standby node1")
     page.wait_for_selector(".hasim-action-undo:enabled:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.photograph("layout-exercise")
+    lab_page.save_screenshot("layout-exercise")
     keys.press("Shift+Enter")
     page.wait_for_selector(".jp-Notebook:focus-within")
 
@@ -106,4 +106,4 @@ def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPag
     page.set_viewport_size({"width": 900, "height": 900})
     page.wait_for_selector(".hasim-dock-top")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.photograph("layout-narrow")
+    lab_page.save_screenshot("layout-narrow")

@@ -31,53 +31,53 @@ board
 
 def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     page = lab_page.page
-    lab_page.lab(CELL, lang="ja")
-    lab_page.board()
+    lab_page.open_lab(CELL, lang="ja")
+    lab_page.wait_for_board()
     page.click(".hasim-lecture-next")
-    lab_page.shows(".hasim-note", "マシンが 2 台")
+    lab_page.wait_for_text(".hasim-note", "マシンが 2 台")
     lab_page.choose("overflow", "large")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
-    lab_page.photograph("teach-large")
+    lab_page.save_screenshot("teach-large")
     page.click(".hasim-lecture-next")
     page.wait_for_selector(".hasim-question")
-    lab_page.photograph("teach-hidden")
-    lab_page.runs("httpd", "node1")  # The previous state is still shown.
+    lab_page.save_screenshot("teach-hidden")
+    lab_page.wait_for_resource("httpd", "node1")  # The previous state is still shown.
     assert page.query_selector(".hasim-event-list li") is None
     page.click(".hasim-lecture-reveal")
-    lab_page.runs("httpd", "node2")
-    lab_page.photograph("teach-revealed")
+    lab_page.wait_for_resource("httpd", "node2")
+    lab_page.save_screenshot("teach-revealed")
     page.click(".hasim-lecture-back")
-    lab_page.runs("httpd", "node1")
+    lab_page.wait_for_resource("httpd", "node1")
 
 
 @pytest.mark.exhaustive
 def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
-    lab_page.lab(CELL, lang="en")
-    lab_page.board()
+    lab_page.open_lab(CELL, lang="en")
+    lab_page.wait_for_board()
     page.focus(".hasim-cluster-view")  # A learner would reach the view with the Tab key.
     keys.press("?")
-    lab_page.shows(".hasim-keys", "next event")
-    lab_page.photograph("keys")
+    lab_page.wait_for_text(".hasim-keys", "next event")
+    lab_page.save_screenshot("keys")
     keys.press("Escape")
     page.wait_for_selector(".hasim-keys", state="hidden")
     keys.press("1")
     page.wait_for_selector(".hasim-menu button:focus")
     keys.press("Enter")
-    lab_page.runs("httpd", "node1", "1/3")
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
     keys.press("u")
-    lab_page.lacks(".hasim-diagram", "1/3")
+    lab_page.wait_for_no_text(".hasim-diagram", "1/3")
     keys.press("PageDown")
-    lab_page.shows(".hasim-note", "One web server")
+    lab_page.wait_for_text(".hasim-note", "One web server")
     keys.press("PageDown")
     page.wait_for_selector(".hasim-question")
     keys.press("h")
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
     keys.press("w")
-    lab_page.shows(".hasim-why", "httpd runs on node2")
+    lab_page.wait_for_text(".hasim-why", "httpd runs on node2")
     keys.press("ArrowLeft")
     keys.press("ArrowLeft")
-    lab_page.runs("httpd", "node1")
+    lab_page.wait_for_resource("httpd", "node1")
     keys.press("m")
     page.wait_for_selector(".hasim-terminal[data-hasim-mode=prompt] .hasim-terminal-input:focus", state="attached")
     keys.type("echo $((6 * 7))nsu?\n")  # These letters are shortcuts outside the terminal.

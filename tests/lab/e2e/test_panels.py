@@ -11,8 +11,8 @@ pytestmark = pytest.mark.browser
 
 
 def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
-    lab_page.lab(lang="en")
-    lab_page.board()
+    lab_page.open_lab(lang="en")
+    lab_page.wait_for_board()
     page = lab_page.page
     lab_page.open_tab("configuration")
     text = ".hasim-configure-text textarea"
@@ -20,36 +20,36 @@ def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     written = page.input_value(text)
     page.fill(text, written + "foo bar\n")
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-dry-run", "Unknown command near <foo>")
-    lab_page.photograph("configure-refused")
+    lab_page.wait_for_text(".hasim-dry-run", "Unknown command near <foo>")
+    lab_page.save_screenshot("configure-refused")
     page.fill(text, written.replace("group web vip httpd", "group web vip httpd meta target-role=Stopped"))
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-dry-run", "Stop")
-    lab_page.shows(".hasim-dry-run", "stopped")
+    lab_page.wait_for_text(".hasim-dry-run", "Stop")
+    lab_page.wait_for_text(".hasim-dry-run", "stopped")
     page.locator(".hasim-configure-preview").scroll_into_view_if_needed()
-    lab_page.photograph("configure")
+    lab_page.save_screenshot("configure")
     page.click(".hasim-configure-apply")
-    lab_page.shows(".hasim-log", "crm configure load update /root/cluster.crm")
+    lab_page.wait_for_text(".hasim-log", "crm configure load update /root/cluster.crm")
     page.wait_for_function("s => document.querySelector(s)?.value.includes('target-role=Stopped')", arg=text)
     lab_page.click(".hasim-action-undo")
-    lab_page.runs("httpd", "node1")
+    lab_page.wait_for_resource("httpd", "node1")
 
 
 @pytest.mark.exhaustive
 def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> None:
-    lab_page.lab(lang="ja")
-    lab_page.board()
+    lab_page.open_lab(lang="ja")
+    lab_page.wait_for_board()
     page = lab_page.page
     for _ in range(3):
         lab_page.click(".hasim-action-kill")
     lab_page.open_tab("events")
     page.select_option(".hasim-events-kind select", label="フェイルカウント")
-    lab_page.shows(".hasim-events", "件中 3 件")
+    lab_page.wait_for_text(".hasim-events", "件中 3 件")
     page.select_option(".hasim-events-resource select", label="httpd")
-    lab_page.photograph("events")
+    lab_page.save_screenshot("events")
     page.click(".hasim-events tr:last-child button")
-    lab_page.runs("httpd", "node1")
-    lab_page.shows(".hasim-events", "（取り消し済み）")
+    lab_page.wait_for_resource("httpd", "node1")
+    lab_page.wait_for_text(".hasim-events", "（取り消し済み）")
     lab_page.open_tab("logs")
     page.select_option(".hasim-logs-file select", label="/var/log/pacemaker/pacemaker.log")
     lab_page.click(".hasim-action-kill")
@@ -60,27 +60,27 @@ def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> N
     page.wait_for_function(below)
     page.fill(".hasim-logs-text input", "transition")
     page.press(".hasim-logs-text input", "Enter")
-    lab_page.photograph("logs")
+    lab_page.save_screenshot("logs")
 
 
 @pytest.mark.exhaustive
 def test_panels_work_in_voila(lab_page: Any) -> None:
-    lab_page.voila()
-    lab_page.board()
+    lab_page.open_voila()
+    lab_page.wait_for_board()
     page = lab_page.page
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
     lab_page.open_tab("commands")
-    lab_page.shows(".hasim-equivalents", "pcs node standby node1")
+    lab_page.wait_for_text(".hasim-equivalents", "pcs node standby node1")
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     page.click(".hasim-equivalents .hasim-command:nth-child(2) button")
-    lab_page.shows(".hasim-equivalents .hasim-command:nth-child(2) button", "Copied")
+    lab_page.wait_for_text(".hasim-equivalents .hasim-command:nth-child(2) button", "Copied")
     assert page.evaluate("navigator.clipboard.readText()") == "pcs node standby node1"
     page.wait_for_function(DIAGRAM_IN_VIEW)
     lab_page.open_tab("events")
     page.click(".hasim-events tr:last-child button")
-    lab_page.photograph("voila-events")
+    lab_page.save_screenshot("voila-events")
     lab_page.open_tab("configuration")
     page.click(".hasim-configure-preview")
-    lab_page.shows(".hasim-dry-run", "The configuration would not change.")
+    lab_page.wait_for_text(".hasim-dry-run", "The configuration would not change.")

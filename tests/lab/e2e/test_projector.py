@@ -11,10 +11,10 @@ from tests.lab.lab_page import DIAGRAM_IN_VIEW
 pytestmark = pytest.mark.browser
 
 SIZES = ((1280, 720), (1920, 1080))
-SMALLEST = 0.02
+MIN_FONT_RATIO = 0.02
 """The minimum font size in the diagram, as a fraction of the window height."""
 
-CUT_OFF = """async (smallest) => {
+FIND_CLIPPED_ELEMENTS = """async (smallest) => {
   await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
   const board = [...document.querySelectorAll(".hasim-large")].find((each) => each.clientHeight);
   const cut = [];
@@ -41,21 +41,21 @@ CUT_OFF = """async (smallest) => {
 @pytest.mark.exhaustive
 def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
-    lab_page.lab("1 + 1", "2 + 2")
+    lab_page.open_lab("1 + 1", "2 + 2")
     lab_page.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
     page.wait_for_selector(".hasim-fullscreen .hasim-diagram")
     for key in "dd":
         keys.press(key)
     keys.press("w")
-    lab_page.shows(".hasim-why", "runs on")
+    lab_page.wait_for_text(".hasim-why", "runs on")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.photograph("projector-tabs")
+    lab_page.save_screenshot("projector-tabs")
     keys.press("Escape")
     page.wait_for_selector(".hasim-panels", state="hidden")
     keys.press("PageDown")
-    lab_page.shows(".hasim-note", "node2")
-    lab_page.runs("httpd", "node2")
-    lab_page.photograph("projector")
+    lab_page.wait_for_text(".hasim-note", "node2")
+    lab_page.wait_for_resource("httpd", "node2")
+    lab_page.save_screenshot("projector")
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
@@ -67,7 +67,7 @@ def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> Non
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_every_scene_fits_in_viewport(lang: str, lab_page: Any) -> None:
     page = lab_page.page
-    lab_page.lab("from hasim.lab import demo", lang=lang)
+    lab_page.open_lab("from hasim.lab import demo", lang=lang)
     found = {}
     for name in list_demos():
         lab_page.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
@@ -85,7 +85,7 @@ def test_every_scene_fits_in_viewport(lang: str, lab_page: Any) -> None:
             position, hidden = next(filter((position, hidden).__ne__, states))
             for width, height in SIZES:
                 page.set_viewport_size({"width": width, "height": height})
-                filled, *cut = page.evaluate(CUT_OFF, SMALLEST)
+                filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_RATIO)
                 if cut or not filled:
                     found[name, position, hidden, width] = cut
     assert not found, "\n".join(f"{where}: {cut}" for where, cut in found.items())

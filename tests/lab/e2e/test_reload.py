@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import BACK, LabPage
+from tests.lab.lab_page import RESTORE_BUTTON, LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -43,10 +43,10 @@ def reload_and_check_place(page: Any) -> None:
 def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
+    lab_page.open_lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
     lab_page.run_cell("c1")
     page.wait_for_function(WRAPS)
-    lab_page.photograph("wrapped")
+    lab_page.save_screenshot("wrapped")
     lab_page.run_cell("c8").get_by_role("button", name="node2", exact=True).click()
     verdict = page.locator(".hasim-predict [role=status]", has_text="✘")
     verdict.wait_for()
@@ -60,17 +60,17 @@ def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> 
     page.add_init_script(DELAY_MODEL_POLLS)
     reload_and_check_place(page)
     verdict.wait_for()
-    lab_page.board()
+    lab_page.wait_for_board()
     page.locator(".hasim-predict .mod-primary", has_text="node2").wait_for()
-    lab_page.photograph("reloaded")
+    lab_page.save_screenshot("reloaded")
 
     # In JupyterLite, a reload also ends the kernel.
     page.evaluate("() => window.jupyterapp.shell.currentWidget.sessionContext.shutdown()")
     reload_and_check_place(page)
     record.filter(has_text="✘").filter(has_text="pkill -9 httpd").wait_for()
-    lab_page.photograph("reloaded-without-kernel")
-    page.click(BACK)
-    page.wait_for_selector(BACK, state="detached")
+    lab_page.save_screenshot("reloaded-without-kernel")
+    page.click(RESTORE_BUTTON)
+    page.wait_for_selector(RESTORE_BUTTON, state="detached")
     page.wait_for_function(browser.READY)
     page.wait_for_function(f"{IS_ACTIVE} && Math.abs({OFFSET}) < innerHeight")
-    lab_page.photograph("resumed")
+    lab_page.save_screenshot("resumed")

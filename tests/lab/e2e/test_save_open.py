@@ -10,7 +10,7 @@ import pytest
 from hasim.session import Session
 from scripts import browser
 from tests.lab.lab_page import RESTART
-from tests.lab.sample_cibs import OWN, STATIC
+from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
 
 pytestmark = pytest.mark.browser
 
@@ -21,7 +21,7 @@ def restart(lab_page: Any) -> None:
     lab_page.page.wait_for_function(browser.READY)
 
 
-def downloaded(lab_page: Any, link: str, target: Path) -> str:
+def download(lab_page: Any, link: str, target: Path) -> str:
     """Click a download link and return the content of the file."""
     with lab_page.page.expect_download() as waiting:
         lab_page.page.click(link)
@@ -36,41 +36,41 @@ def choose_file(lab_page: Any, button: str, file: Path) -> None:
 
 
 def test_running_all_cells_again_offers_to_resume(lab_page: Any) -> None:
-    lab_page.lab()
-    lab_page.board()
+    lab_page.open_lab()
+    lab_page.wait_for_board()
     lab_page.click(".hasim-action-kill")
     restart(lab_page)
     browser.run_all(lab_page.page)
     lab_page.page.wait_for_selector(".hasim-resume")
     assert "1/3" not in lab_page.page.inner_text(".hasim-diagram")
-    lab_page.photograph("resume")
+    lab_page.save_screenshot("resume")
     lab_page.click(".hasim-resume")
-    lab_page.runs("httpd", "node1", "1/3")
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
     lab_page.page.wait_for_selector(".hasim-resume", state="hidden")
 
 
 @pytest.mark.exhaustive
 def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Path) -> None:
-    lab_page.lab(lang="ja")
-    lab_page.board()
+    lab_page.open_lab(lang="ja")
+    lab_page.wait_for_board()
     page = lab_page.page
     lab_page.click(".hasim-action-kill")
     lab_page.open_tab("save")
     page.click(".hasim-save-link")
     page.wait_for_function("() => document.querySelector('.hasim-save-link-text textarea').value.startsWith('hasim1.')")
     link = page.input_value(".hasim-save-link-text textarea")
-    kept = downloaded(lab_page, ".hasim-save-file", tmp_path / "session.jsonl")
-    assert Session.loads(kept).world == Session.from_link(link).world
+    saved = download(lab_page, ".hasim-save-file", tmp_path / "session.jsonl")
+    assert Session.loads(saved).world == Session.from_link(link).world
     page.click(".hasim-save-report")
     page.wait_for_selector(".hasim-save-report-file")
-    lab_page.photograph("keep")
-    report = downloaded(lab_page, ".hasim-save-report-file", tmp_path / "report.html")
+    lab_page.save_screenshot("keep")
+    report = download(lab_page, ".hasim-save-report-file", tmp_path / "report.html")
     assert '<html lang="ja">' in report
     assert "httpd は node1 で 1 回故障しました" in report
     lab_page.click(".hasim-action-undo")
     page.fill(".hasim-save-paste textarea", f"https://example.org/#{link}")
     lab_page.click(".hasim-save-open")
-    lab_page.runs("httpd", "node1", "1/3")
+    lab_page.wait_for_resource("httpd", "node1", "1/3")
     three = Session("two-servers", nodes=["x", "y", "z"])
     (tmp_path / "three.jsonl").write_text(three.dumps(), encoding="utf-8")
     choose_file(lab_page, ".hasim-save-upload", tmp_path / "three.jsonl")
@@ -79,34 +79,34 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
 
 @pytest.mark.exhaustive
 def test_pasted_configuration_is_imported_and_fails_over(lab_page: Any, tmp_path: Path) -> None:
-    lab_page.lab(lang="en")
-    lab_page.board()
+    lab_page.open_lab(lang="en")
+    lab_page.wait_for_board()
     page = lab_page.page
     lab_page.open_tab("import")
     page.fill(".hasim-import-text textarea", "totem {\n}\n")
     page.click(".hasim-import-submit")
     lab_page.page.wait_for_selector(".hasim-controls [role=alert] >> text=corosync.conf")
-    page.fill(".hasim-import-text textarea", OWN)
+    page.fill(".hasim-import-text textarea", LIVE_CIB)
     lab_page.click(".hasim-import-submit")
     page.wait_for_selector(".hasim-node[data-node=alpha]")
-    lab_page.shows(".hasim-import-findings", "ocf:heartbeat:SAPInstance")
-    lab_page.photograph("own")
+    lab_page.wait_for_text(".hasim-import-findings", "ocf:heartbeat:SAPInstance")
+    lab_page.save_screenshot("own")
     lab_page.choose("node:alpha", "power-off")
-    lab_page.runs("sap", "beta")
-    (tmp_path / "remote.xml").write_text(STATIC, encoding="utf-8")
+    lab_page.wait_for_resource("sap", "beta")
+    (tmp_path / "remote.xml").write_text(STATIC_CIB, encoding="utf-8")
     choose_file(lab_page, ".hasim-import-upload", tmp_path / "remote.xml")
     page.wait_for_selector(".hasim-import-predict")
     page.click(".hasim-import-predict")
-    lab_page.shows(".hasim-import-forecast tbody", "changed")
-    lab_page.photograph("own-static")
+    lab_page.wait_for_text(".hasim-import-forecast tbody", "changed")
+    lab_page.save_screenshot("own-static")
 
 
 @pytest.mark.exhaustive
 def test_import_cluster_works_in_voila(lab_page: Any) -> None:
-    lab_page.voila("from hasim.lab import import_cluster\nimport_cluster(lang='en')")
-    lab_page.page.fill(".hasim-import-text textarea", OWN)
+    lab_page.open_voila("from hasim.lab import import_cluster\nimport_cluster(lang='en')")
+    lab_page.page.fill(".hasim-import-text textarea", LIVE_CIB)
     lab_page.page.click(".hasim-import-submit")
-    lab_page.board()
+    lab_page.wait_for_board()
     lab_page.choose("node:alpha", "power-off")
-    lab_page.runs("sap", "beta")
-    lab_page.photograph("bring-voila")
+    lab_page.wait_for_resource("sap", "beta")
+    lab_page.save_screenshot("bring-voila")

@@ -15,7 +15,7 @@ def open_lesson(lab_page: LabPage, number: str, lang: str) -> dict[str, str]:
     """Open a lesson and return its code cells by id."""
     (path,) = (NOTEBOOKS / lang).glob(f"{number}-*.ipynb")
     lab_page.page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.lesson(path.name, lang)
+    lab_page.open_lesson(path.name, lang)
     cells = json.loads(path.read_text(encoding="utf-8"))["cells"]
     return {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
 
@@ -37,7 +37,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     ):
         lab_page.click(f".hasim-action-{action}")
         alt = read_plot(lab_page)
-        lab_page.photograph(f"plot-{action}")
+        lab_page.save_screenshot(f"plot-{action}")
         assert f"httpd: {placement};" in alt
         assert f"httpd on node1: {counts};" in alt
         assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == placement.split()[-1:]
@@ -49,7 +49,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     lab_page.save()
     page.reload()
     assert read_plot(lab_page) == alt
-    lab_page.photograph("plot-reloaded")
+    lab_page.save_screenshot("plot-reloaded")
     light = read_plot(lab_page, "src")
     page.evaluate("document.body.dataset.jpThemeLight = 'false'")
     page.wait_for_function(
@@ -59,7 +59,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     assert "httpd: node1 → stopped → node1;" in read_plot(lab_page)
     page.select_option(".hasim-plot-kind select", label="Scores")
     page.wait_for_selector(f"{browser.PLOT}[width]")
-    lab_page.photograph("plot-scores")
+    lab_page.save_screenshot("plot-scores")
     with page.expect_download() as download:
         page.click(".hasim-plot-svg")
     assert download.value.path().read_bytes().startswith(b"<?xml")
@@ -67,12 +67,12 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
 
 @pytest.mark.exhaustive
 def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
-    lab_page.lab(browser.BOARD, "%%predict where httpd\n%%on node1\ncrm node standby node1")
+    lab_page.open_lab(browser.BOARD, "%%predict where httpd\n%%on node1\ncrm node standby node1")
     assert "httpd: node1;" in read_plot(lab_page)
     lab_page.page.locator(".hasim-predict-choice").first.click()
     lab_page.page.wait_for_selector(".hasim-predict [role=status]")
     assert "node2" in lab_page.page.locator("figure.hasim-result img:visible").get_attribute("alt")
-    lab_page.shows(".hasim-headline", "moved to node2")
+    lab_page.wait_for_text(".hasim-headline", "moved to node2")
     # The caption is not shown twice.
     lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")
     assert "httpd: node1 → stopped → node2;" in read_plot(lab_page)

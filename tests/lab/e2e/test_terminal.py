@@ -87,8 +87,8 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
 def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.lab(lang="ja")
-    lab_page.board()
+    lab_page.open_lab(lang="ja")
+    lab_page.wait_for_board()
     lab_page.open_tab("terminal")
     left, right = PaneDriver(page, 0), PaneDriver(page, 1)
     check_line_editing(page, left)
@@ -106,7 +106,7 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     try:
         page.wait_for_function(BACKGROUND, arg=True)
         page.wait_for_selector("#jupyterlab-splash", state="detached")
-        lab_page.photograph("terminal-editor")
+        lab_page.save_screenshot("terminal-editor")
         assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") > 30
         assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
@@ -165,12 +165,12 @@ def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
 def test_article_commands_work_in_browser_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))
-    lab_page.board()
+    lab_page.open_lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))
+    lab_page.wait_for_board()
     lab_page.open_tab("terminal")
     check_local_echo(page, PaneDriver(page))
     for step in article.STEPS:
         if isinstance(step, article.Interrupt):
-            lab_page.photograph("terminal-article")
+            lab_page.save_screenshot("terminal-article")
         perform(step, PaneDriver(page, step.pane))
-    lab_page.runs("httpd", "node2")
+    lab_page.wait_for_resource("httpd", "node2")

@@ -15,21 +15,21 @@ from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import cases
 
 
-def page(panel: ExercisePanel) -> str:
+def get_result_html(panel: ExercisePanel) -> str:
     return str(panel._page.value)
 
 
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
 def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
-    assert "" == page(panel)
+    assert "" == get_result_html(panel)
     panel.check()
-    assert 2 == page(panel).count("✘ ") - 1
-    assert hint in page(panel)
+    assert 2 == get_result_html(panel).count("✘ ") - 1
+    assert hint in get_result_html(panel)
     for entry in cases()["failover/bring-back"].right:
         panel.session.apply(entry)
     assert panel.check().done
-    assert 6 == page(panel).count("✔ ")
+    assert 6 == get_result_html(panel).count("✔ ")
 
 
 @pytest.mark.parametrize("name", ["incidents/no-failover", "incidents/half-alive", "incidents/network-is-fine"])
@@ -62,18 +62,18 @@ def test_restart_restores_initial_state() -> None:
     panel.session.run("node1", "crm node standby node2")
     panel.restart()
     assert panel.session.world is start
-    assert "" == page(panel)
+    assert "" == get_result_html(panel)
 
 
 def test_quiz_stores_answer_and_plays_inputs() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.check()
-    assert "Select an answer, and then click Check" in page(panel)
+    assert "Select an answer, and then click Check" in get_result_html(panel)
     assert panel._answers is not None
     panel._answers.value = "node2"
     assert '"answer": "node2"' in panel.session.dumps()
     assert panel.check().done is False
-    assert "Hint: " in page(panel)
+    assert "Hint: " in get_result_html(panel)
     panel._answers.value = "nowhere"
     panel.play()
     assert panel.check().done is True
@@ -89,15 +89,15 @@ def test_exception_is_shown_in_result_area(monkeypatch: pytest.MonkeyPatch) -> N
     panel = exercise("failover/bring-back", lang="en")
     monkeypatch.setattr(panel, "exercise", None)
     panel._handle_click(panel.check)
-    assert "AttributeError" in page(panel)
+    assert "AttributeError" in get_result_html(panel)
 
 
 def test_hints_can_be_disabled() -> None:
     panel = exercise("failover/bring-back", lang="en", hints=False)
     verdict = panel.check()
     assert verdict.hint
-    assert verdict.hint not in page(panel)
-    assert "not met" in page(panel)
+    assert verdict.hint not in get_result_html(panel)
+    assert "not met" in get_result_html(panel)
 
 
 def test_exam_number_is_saved() -> None:
@@ -129,18 +129,20 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
     return exercise(name, lang=lang)
 
 
-@pytest.mark.parametrize(("lang", "told"), [("en", "previous work has been restored"), ("ja", "前回の作業内容を復元")])
-def test_rerun_restores_task(folder: Path, lang: str, told: str) -> None:
+@pytest.mark.parametrize(
+    ("lang", "notice"), [("en", "previous work has been restored"), ("ja", "前回の作業内容を復元")]
+)
+def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
     name = "failover/bring-back"
     panel = cell(name, lang)
-    assert told not in page(panel)
+    assert notice not in get_result_html(panel)
     for entry in cases()[name].right:
         panel.session.apply(entry)
     solved = panel.check()
     assert solved.done
     again = cell(name, lang)
     assert (again.result, again.session.world) == (solved, panel.session.world)
-    assert told in page(again)
+    assert notice in get_result_html(again)
     again.restart()
     assert again.session.world == again.session.initial_world
     restarted = cell(name, lang)
@@ -175,6 +177,6 @@ def test_incomplete_replay_clears_result(folder: Path) -> None:
     assert cell("failover/bring-back").result is None
 
 
-@pytest.mark.parametrize("kept", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
-def test_invalid_saved_result_is_ignored(kept: object) -> None:
-    assert parse_result(kept) is None
+@pytest.mark.parametrize("saved", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
+def test_invalid_saved_result_is_ignored(saved: object) -> None:
+    assert parse_result(saved) is None

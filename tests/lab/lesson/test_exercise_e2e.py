@@ -17,8 +17,8 @@ panel
 @pytest.mark.browser
 def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None:
     page = lab_page.page
-    lab_page.lab(CELL, lang="en")
-    lab_page.board()
+    lab_page.open_lab(CELL, lang="en")
+    lab_page.wait_for_board()
     page.wait_for_selector("button.hasim-action-undo:disabled:visible")
     solution = [dict(entry) for entry in cases()["incidents/network-is-fine"].right]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
@@ -27,10 +27,10 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
     done.wait_for()
     page.keyboard.press("Shift+Enter")
     done.filter(has_text=translate("exercise.left", "en")).wait_for()
-    lab_page.runs("httpd", "node1")
-    lab_page.photograph("exercise-again")
+    lab_page.wait_for_resource("httpd", "node1")
+    lab_page.save_screenshot("exercise-again")
     page.click(".hasim-exercise-again")
-    lab_page.lacks(".hasim-exercise", translate("exercise.done", "en"))
+    lab_page.wait_for_no_text(".hasim-exercise", translate("exercise.done", "en"))
     page.locator(".hasim-cluster-view", has_text="httpd").wait_for()
     page.wait_for_selector("button.hasim-action-undo:disabled:visible")
 
@@ -40,11 +40,13 @@ def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None
 @pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
 def test_cells_act_on_selected_exercise(lab_page: LabPage, chosen_by: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
-    lab_page.lab('from hasim.lab import exercise\nexercise("failover/bring-back")', 'exercise("failover/one-more")')
+    lab_page.open_lab(
+        'from hasim.lab import exercise\nexercise("failover/bring-back")', 'exercise("failover/one-more")'
+    )
     front = ".hasim-dock-bar [aria-pressed='true']"
-    lab_page.shows(front, "Exercise 2")
+    lab_page.wait_for_text(front, "Exercise 2")
     lab_page.page.click(chosen_by)
-    lab_page.shows(front, "Exercise 1")
+    lab_page.wait_for_text(front, "Exercise 1")
     lab_page.add_cell("%%on node1\ncrm resource cleanup httpd")
     lab_page.page.click(".hasim-exercise-check")
-    lab_page.shows(".hasim-verdict", "all fail counts are cleared (met)")
+    lab_page.wait_for_text(".hasim-verdict", "all fail counts are cleared (met)")

@@ -30,7 +30,7 @@ def hint(exercise: str, name: str, lang: str) -> str:
 @pytest.mark.browser
 @pytest.mark.exhaustive
 def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
-    lab_page.lesson(LESSON, "en")
+    lab_page.open_lesson(LESSON, "en")
     verdicts = []
     for cell, source in cells("en").items():
         output = lab_page.run_cell(cell)
@@ -40,7 +40,7 @@ def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
             verdict.wait_for()
             verdicts.append(verdict.inner_text()[0])
         elif cell == "exercise-home":
-            lab_page.photograph("lesson-5-task")
+            lab_page.save_screenshot("lesson-5-task")
             solve(lab_page, "en")
         elif cell == "exercise-sum":
             answer(lab_page, "en")
@@ -61,7 +61,7 @@ def solve(lab_page: LabPage, lang: str) -> None:
         lab_page.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {score}: node1")
         panel.locator(".hasim-exercise-check").click()
         verdict.filter(has_text=text).wait_for()
-        lab_page.photograph(f"lesson-5-{score}")
+        lab_page.save_screenshot(f"lesson-5-{score}")
 
 
 def answer(lab_page: LabPage, lang: str) -> None:
@@ -72,4 +72,4 @@ def answer(lab_page: LabPage, lang: str) -> None:
         panel.locator("button", has_text=node).click()
         panel.locator(".hasim-exercise-check").click()
         panel.locator(".hasim-verdict").filter(has_text=text).wait_for()
-        lab_page.photograph(f"lesson-5-{node}")
+        lab_page.save_screenshot(f"lesson-5-{node}")

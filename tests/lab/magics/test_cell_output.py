@@ -25,7 +25,7 @@ CELLS = {
     "another session": "other = Session('tutorial', lang='ja')\nuse(other)",
     "without a Board": "%%on node1\ncrm node standby node1",
 }
-LEAVING = {
+CAPTIONS = {
     "one command": "fail count 1 of 3",
     "several clicks": "migration threshold of 3",
     "the session alone": "node2 lost power",
@@ -41,9 +41,9 @@ LEAVING = {
 def notebook() -> nbformat.NotebookNode:
     """A notebook in which all cells have been executed."""
     cells = [f"{BOARD}board = Board(session, autosave=False)\nboard", *CELLS.values()]
-    made = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
-    nbclient.NotebookClient(made, timeout=120, kernel_name="python3").execute()
-    return made
+    result = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
+    nbclient.NotebookClient(result, timeout=120, kernel_name="python3").execute()
+    return result
 
 
 def find_results(cell: nbformat.NotebookNode) -> list[str]:
@@ -52,23 +52,23 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
 
 
 def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -> None:
-    left = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
-    assert {name: len(found) for name, found in left.items()} == {name: int(name in LEAVING) for name in CELLS}
-    films = []
-    for name, words in LEAVING.items():
-        root = ElementTree.fromstring(left[name][0])
-        films.append(root.get("data-hasim-animation"))
+    results = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
+    assert {name: len(found) for name, found in results.items()} == {name: int(name in CAPTIONS) for name in CELLS}
+    animations = []
+    for name, words in CAPTIONS.items():
+        root = ElementTree.fromstring(results[name][0])
+        animations.append(root.get("data-hasim-animation"))
         assert words in "".join(root[0].itertext())
         assert name == "own plot" or root[1].get("alt")
         outputs = notebook.cells[1 + list(CELLS).index(name)].outputs
         (image,) = (output for output in outputs if "image/png" in output.get("data", {}))
         assert "httpd" in image.metadata["image/png"]["alt"]
-    assert len(set(films)) == len(films)
-    assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in films[:3])
+    assert len(set(animations)) == len(animations)
+    assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in animations[:3])
 
 
 def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
-    assert page.count('class="hasim-result"') == len(LEAVING)
+    assert page.count('class="hasim-result"') == len(CAPTIONS)
     # The plot that a cell draws itself is the exception.
-    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(LEAVING) - 1
+    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1

@@ -26,7 +26,7 @@ def shell(session: Session, monkeypatch: pytest.MonkeyPatch) -> InteractiveShell
     return shell  # type: ignore[no-any-return]
 
 
-def offers(shell: Any, cell: str) -> list[str]:
+def complete(shell: Any, cell: str) -> list[str]:
     """Return the completions at the cursor position, which is marked with "|"."""
     cursor = cell.index("|")
     text = cell.replace("|", "", 1)
@@ -35,22 +35,22 @@ def offers(shell: Any, cell: str) -> list[str]:
 
 
 def test_commands_options_names_and_paths_are_completed(shell: InteractiveShell) -> None:
-    assert offers(shell, "%%on node1\ncrm_mo|") == ["crm_mon"]
-    assert "--show-node-attributes" in offers(shell, "%%on node1\ncrm_mon -1 --show|")
-    assert offers(shell, "%%on node1\ncrm_resource --move --node no|") == ["node1", "node2"]
-    assert offers(shell, "%%on node1\ncrm_resource -r ht| -W") == ["httpd"]
-    assert offers(shell, "%%on node1\ncrm resource mov|") == ["move"]
-    assert offers(shell, "%%on node1\ncrm node standby no|") == ["node1", "node2"]
-    assert offers(shell, "%%on node1\ncat /etc/coros|") == ["/etc/corosync/"]
+    assert complete(shell, "%%on node1\ncrm_mo|") == ["crm_mon"]
+    assert "--show-node-attributes" in complete(shell, "%%on node1\ncrm_mon -1 --show|")
+    assert complete(shell, "%%on node1\ncrm_resource --move --node no|") == ["node1", "node2"]
+    assert complete(shell, "%%on node1\ncrm_resource -r ht| -W") == ["httpd"]
+    assert complete(shell, "%%on node1\ncrm resource mov|") == ["move"]
+    assert complete(shell, "%%on node1\ncrm node standby no|") == ["node1", "node2"]
+    assert complete(shell, "%%on node1\ncat /etc/coros|") == ["/etc/corosync/"]
 
 
 def test_magic_line_completes_node_names(shell: InteractiveShell) -> None:
-    assert offers(shell, "%%on no|\ncrm_mon -1") == ["node1", "node2"]
+    assert complete(shell, "%%on no|\ncrm_mon -1") == ["node1", "node2"]
 
 
 def test_python_completion_is_unaffected(shell: InteractiveShell) -> None:
-    assert "print" in offers(shell, "prin|")
-    assert "httpd" not in offers(shell, "ht|")
+    assert "print" in complete(shell, "prin|")
+    assert "httpd" not in complete(shell, "ht|")
 
 
 def test_help_describes_word_at_cursor(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -73,9 +73,9 @@ def test_inspect_shows_command_help_or_falls_back_to_kernel(session: Session, mo
     monkeypatch.setattr(current.CURRENT, "session", session)
     kernel: Any = Kernel()
     completion._patch_inspect(kernel)
-    said = kernel.do_inspect("%%on node1\ncrm_mon", 13, 0)
-    assert said["found"]
-    assert "crm_mon" in said["data"]["text/plain"]
+    reply = kernel.do_inspect("%%on node1\ncrm_mon", 13, 0)
+    assert reply["found"]
+    assert "crm_mon" in reply["data"]["text/plain"]
     assert kernel.do_inspect("print", 2)["asked"] == "print"
 
 

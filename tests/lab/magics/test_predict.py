@@ -92,7 +92,7 @@ DELAY_TIMERS = """() => {
 def test_shift_enter_is_blocked_until_prediction_is_answered(lab_page: Any) -> None:
     page, press = lab_page.page, lab_page.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.lesson("01-failover.ipynb", "en")
+    lab_page.open_lesson("01-failover.ipynb", "en")
     explained = page.get_by_text("This is called a failover")
     explained.wait_for(state="hidden")
     page.click(".jp-Notebook .jp-MarkdownCell")
@@ -128,7 +128,7 @@ def test_shift_enter_is_blocked_until_prediction_is_answered(lab_page: Any) -> N
 def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     page = lab_page.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
-    lab_page.lesson("09-quorum.ipynb", "en")
+    lab_page.open_lesson("09-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
     question = page.locator(".hasim-unanswered")
     source = ""

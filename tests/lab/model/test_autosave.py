@@ -15,7 +15,7 @@ from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab import notebook as output
-from hasim.lab.model import autosave as autosave_place
+from hasim.lab.model import autosave as autosave_module
 from hasim.lab.model.autosave import Autosave, _autosaves_by_path, build_saved_state, choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.session import Session
@@ -23,21 +23,21 @@ from hasim.session import Session
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})
+    monkeypatch.setattr(autosave_module, "_boards_per_cell", {})
     return str(tmp_path)
 
 
-def make(folder: str, scenario: str = "bare", lang: str = "en") -> Board:
+def create_board(folder: str, scenario: str = "bare", lang: str = "en") -> Board:
     """Create a Board as if in a new kernel."""
-    autosave_place._boards_per_cell.clear()
+    autosave_module._boards_per_cell.clear()
     return Board(Session(scenario, lang=lang), autosave=folder)
 
 
-def files(folder: str) -> list[str]:
+def list_files(folder: str) -> list[str]:
     return sorted(path.name for path in Path(folder).iterdir())
 
 
-def bar(board: Board) -> str:
+def get_status_text(board: Board) -> str:
     assert board.view._autosave_bar is not None
     return str(board.view._autosave_bar._text.value)
 
@@ -47,10 +47,10 @@ def test_autosave_is_off_by_default_outside_notebook(folder: str) -> None:
 
 
 def test_each_input_is_saved_immediately(folder: str) -> None:
-    board = make(folder)
-    assert files(folder) == []
+    board = create_board(folder)
+    assert list_files(folder) == []
     board.session.run("node1", "hostname")
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     assert Session.load(f"{folder}/{name}").dumps() == board.session.dumps()
     board.power("node1", False)
     assert Session.load(f"{folder}/{name}").dumps() == board.session.dumps()
@@ -60,25 +60,25 @@ def test_each_input_is_saved_immediately(folder: str) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_new_board_offers_to_resume(folder: str, lang: str) -> None:
-    board = make(folder, lang=lang)
+    board = create_board(folder, lang=lang)
     board.session.wait(1)
     board.session.wait(2)
     board.undo()
-    again = make(folder, lang=lang)
+    again = create_board(folder, lang=lang)
     assert again.session.history == ()
-    assert {"en": "(2 steps)", "ja": "操作 2 件"}[lang] in bar(again)
+    assert {"en": "(2 steps)", "ja": "操作 2 件"}[lang] in get_status_text(again)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert bar(again) == ""
+    assert get_status_text(again) == ""
     assert (len(again.session.history), len(again.session.redo_stack)) == (1, 1)
     assert again.session.dumps() == board.session.dumps()
     again.session.wait(3)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
 def test_resume_restores_all_branches(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
     board.controller.seek(1)
@@ -86,7 +86,7 @@ def test_resume_restores_all_branches(folder: str) -> None:
     board.session.wait(9)
     board.controller.seek(1)
     board.controller.switch_branch("main")
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert again.controller.branches.names == ("main", "other")
@@ -96,19 +96,19 @@ def test_resume_restores_all_branches(folder: str) -> None:
         assert again.session.dumps() == board.session.dumps()
         assert [step.input for step in again.session.redo_stack] == [step.input for step in board.session.redo_stack]
     again.session.wait(5)
-    third = make(folder)
+    third = create_board(folder)
     assert third.controller.autosave is not None
     assert third.controller.autosave.resumable is not None
     assert third.controller.autosave.resumable.current_name == "other"
 
 
 def test_resume_restores_predictions(folder: str) -> None:
-    board = make(folder, "tutorial")
+    board = create_board(folder, "tutorial")
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.session.wait(1)
     board.controller.prediction_log.reveal(board.session)
     board.controller.prediction_log.add(Prediction(ClusterQuestion("fail_count", "httpd", "node1"), "3", 1.0))
-    again = make(folder, "tutorial")
+    again = create_board(folder, "tutorial")
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert again.controller.prediction_log.graded == board.controller.prediction_log.graded != []
@@ -118,74 +118,74 @@ def test_resume_restores_predictions(folder: str) -> None:
 
 
 def test_invalid_saved_predictions_are_ignored() -> None:
-    ledger = PredictionLog()
-    ledger.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
-    ledger.load_json("x")
-    assert [each.question.resource for each in ledger.pending] == ["a"]
+    log = PredictionLog()
+    log.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
+    log.load_json("x")
+    assert [each.question.resource for each in log.pending] == ["a"]
 
 
 def test_declining_resume_backs_up_previous_session(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._decline()
     again.session.wait(7)
-    first, second = files(folder)
+    first, second = list_files(folder)
     assert "earlier-1" in second or "earlier-1" in first
-    kept = {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
-    assert kept == {board.session.dumps(), again.session.dumps()}
-    assert "earlier-1" in bar(again)
+    saved = {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)}
+    assert saved == {board.session.dumps(), again.session.dumps()}
+    assert "earlier-1" in get_status_text(again)
 
 
 def test_ignoring_resume_offer_backs_up_previous_session(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
-    again = make(folder)
+    again = create_board(folder)
     again.session.wait(2)
-    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)} == {
         board.session.dumps(),
         again.session.dumps(),
     }
 
 
 def test_rerunning_same_inputs_creates_no_backup(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     for seconds in (1, 2):
         board.session.wait(seconds)
-    again = make(folder)
+    again = create_board(folder)
     again.session.wait(1)
     assert again.controller.autosave is not None
     assert again.controller.autosave.resumable is not None
     again.session.wait(2)
     again.controller.refresh()
-    assert bar(again) == ""
+    assert get_status_text(again) == ""
     again.session.wait(3)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
 def test_session_with_different_setup_is_offered_and_backed_up(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
-    board = make(folder)
+    monkeypatch.setattr(autosave_module, "_identify_cell", lambda head: ("cell", "run"))
+    board = create_board(folder)
     board.session.wait(1)
-    other = make(folder, "two-servers")
-    assert "different initial setup" in bar(other)
+    other = create_board(folder, "two-servers")
+    assert "different initial setup" in get_status_text(other)
     other.session.wait(2)
     other.controller.refresh()
-    assert "earlier-1" in bar(other)
-    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {
+    assert "earlier-1" in get_status_text(other)
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)} == {
         board.session.dumps(),
         other.session.dumps(),
     }
 
 
 def test_resume_restores_nodes_of_different_setup(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
-    board = make(folder)
+    monkeypatch.setattr(autosave_module, "_identify_cell", lambda head: ("cell", "run"))
+    board = create_board(folder)
     board.open(Session("two-servers", nodes=["a", "b", "c"]))
     board.power("b", False)
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert again.session.nodes == ("a", "b", "c")
@@ -195,60 +195,60 @@ def test_resume_restores_nodes_of_different_setup(folder: str, monkeypatch: pyte
 
 
 def test_opening_session_backs_up_current_session(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
     before = board.session.dumps()
     other = Session("two-servers")
     other.wait(5)
     board.open(other)
-    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {before, other.dumps()}
-    assert "earlier-1" in bar(board)
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)} == {before, other.dumps()}
+    assert "earlier-1" in get_status_text(board)
 
 
 @pytest.mark.parametrize("damage", ["nonsense\n", '{"hasim": 1, "scenario": "bare"}\n{"wait": "x"\n{"wait": 1}\n'])
 def test_unreadable_file_is_backed_up(folder: str, damage: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     Path(folder, name).write_text(damage, encoding="utf-8")
-    again = make(folder)
-    assert "could not be read" in bar(again)
+    again = create_board(folder)
+    assert "could not be read" in get_status_text(again)
     again.session.wait(2)
-    assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
+    assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)}
 
 
 def test_file_with_invalid_inputs_is_backed_up(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     text = '{"hasim": 1, "scenario": "bare", "lang": "en"}\n{"at": "nobody", "run": "ls"}\n'
     Path(folder, name).write_text(text, encoding="utf-8")
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert "nobody" in bar(again)
+    assert "nobody" in get_status_text(again)
     assert again.session.history == ()
     again.session.wait(2)
-    assert text in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
+    assert text in {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)}
 
 
 def test_truncated_last_line_is_skipped_and_reported(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     with Path(folder, name).open("a") as file:
         file.write('{"at": "node1", "ru')
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert "stopped before it finished" in bar(again)
+    assert "stopped before it finished" in get_status_text(again)
     assert again.session.dumps() == board.session.dumps()
 
 
 def test_unwritable_folder_disables_autosave_with_message(folder: str) -> None:
-    board = make(f"{folder}/missing")
+    board = create_board(f"{folder}/missing")
     board.power("node1", False)
-    assert "Autosave is off" in bar(board)
+    assert "Autosave is off" in get_status_text(board)
     assert len(board.session.history) == 2
 
 
@@ -258,91 +258,91 @@ def test_concurrent_kernels_do_not_overwrite_each_other(steps: list[tuple[int, s
     """For any interleaving of actions, each kernel's session is saved completely in some file."""
     with TemporaryDirectory() as folder:
         path = f"{folder}/notebook.cell.hasim.jsonl"
-        kernels = [kernel(path) for _ in range(3)]
+        kernels = [start_kernel(path) for _ in range(3)]
         for number, what in steps:
-            verbs, autosave = kernels[number]
+            controller, autosave = kernels[number]
             match what:
                 case "run":
-                    verbs.session.run(f"node{number % 2 + 1}", "true")
+                    controller.session.run(f"node{number % 2 + 1}", "true")
                 case "wait":
-                    verbs.session.wait(number + 1)
+                    controller.session.wait(number + 1)
                 case "undo":
-                    verbs.undo()
+                    controller.undo()
                 case "fork":
-                    verbs.fork_branch(f"{number} {len(verbs.branches.names)}")
+                    controller.fork_branch(f"{number} {len(controller.branches.names)}")
                     autosave.watch_branches()
                 case "resume":
                     autosave.resume(lambda done, of: None)
                     autosave.watch_branches()
                 case "afresh":
                     autosave.decline_resume()
-        for verbs, autosave in kernels:
-            now = build_saved_state(verbs.branches, verbs.session.header)
+        for controller, autosave in kernels:
+            now = build_saved_state(controller.branches, controller.session.header)
             if autosave.resumable is None and now.current.done:
                 assert autosave.error == ""
                 assert now.dumps() in [each.read_text(encoding="utf-8") for each in Path(folder).iterdir()]
 
 
-def kernel(path: str) -> tuple[BoardController, Autosave]:
+def start_kernel(path: str) -> tuple[BoardController, Autosave]:
     """Create a controller and its autosave as if in a separate kernel."""
     _autosaves_by_path.clear()
-    verbs = BoardController(Session("bare"), "en")
-    return verbs, Autosave(verbs, path, PredictionLog())
+    controller = BoardController(Session("bare"), "en")
+    return controller, Autosave(controller, path, PredictionLog())
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_file_conflict_with_other_kernel_is_reported(folder: str, lang: str) -> None:
-    board = make(folder, lang=lang)
+    board = create_board(folder, lang=lang)
     _autosaves_by_path.clear()
-    other = make(folder, lang=lang)
+    other = create_board(folder, lang=lang)
     board.session.wait(1)
     other.session.wait(2)
     other.controller.refresh()
     (name,) = {Path(str(other.controller.autosave and other.controller.autosave.journal.path)).name} - {
-        files(folder)[0]
+        list_files(folder)[0]
     }
     assert name.endswith(".other-1.hasim.jsonl")
-    assert name in bar(other)
-    assert bar(board) == ""
+    assert name in get_status_text(other)
+    assert get_status_text(board) == ""
 
 
 def test_resume_stops_at_invalid_step_and_reports_it(folder: str) -> None:
     """The steps before the invalid one are replayed, and the original file is preserved."""
-    board = make(folder)
+    board = create_board(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     file = Path(folder, name)
     file.write_text(file.read_text(encoding="utf-8").replace('"wait": 2', '"wait": "two"'), encoding="utf-8")
     text = file.read_text(encoding="utf-8")
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert [step.input.to_json() for step in again.session.history] == [{"wait": 1}]
-    assert "up to step 1" in bar(again)
-    assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
+    assert "up to step 1" in get_status_text(again)
+    assert text in [Path(folder, each).read_text(encoding="utf-8") for each in list_files(folder)]
 
 
 def test_diverging_replay_is_reported(folder: str) -> None:
-    board = make(folder)
+    board = create_board(folder)
     board.session.wait(1)
     board.session.wait(2)
-    (name,) = files(folder)
+    (name,) = list_files(folder)
     file = Path(folder, name)
     first, second, third = file.read_text(encoding="utf-8").splitlines()
     file.write_text("\n".join([first, second, third.replace(third[-10:-2], "00000000"), ""]), encoding="utf-8")
-    again = make(folder)
+    again = create_board(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert "Starting at step 2" in bar(again)
+    assert "Starting at step 2" in get_status_text(again)
 
 
 def test_each_board_has_separate_file(folder: str) -> None:
-    first = make(folder)
+    first = create_board(folder)
     second = Board(Session("bare"), autosave=folder)
     first.session.wait(1)
     second.session.wait(2)
-    assert len(files(folder)) == 2
+    assert len(list_files(folder)) == 2
 
 
 class Shell:
@@ -361,8 +361,10 @@ class Shell:
 HEAD = {"hasim": 1, "scenario": "bare"}
 
 
-def where(monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str | None, run: str) -> str | None:
-    for module in (autosave_place, output):
+def get_autosave_path(
+    monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str | None, run: str
+) -> str | None:
+    for module in (autosave_module, output):
         monkeypatch.setattr(module, "get_ipython", lambda: Shell(cell, run, folder))
     monkeypatch.setenv("JPY_SESSION_NAME", notebook)
     return choose_autosave_path(None, HEAD)
@@ -370,33 +372,37 @@ def where(monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str
 
 def test_autosave_path_depends_on_notebook_and_cell(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
-    first = where(monkeypatch, folder, "en/01-failover.ipynb", "a", "1")
+    first = get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "1")
     assert first is not None
     assert Path(first).parent == Path(folder) / ".hasim"
     assert Path(first).name.startswith("01-failover.")
-    assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2") == first  # The same cell is run again.
+    assert (
+        get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "2") == first
+    )  # The same cell is run again.
     others = [
-        where(monkeypatch, folder, "en/01-failover.ipynb", "a", "2"),  # A second Board in the same cell.
-        where(monkeypatch, folder, "en/01-failover.ipynb", "b", "3"),
-        where(monkeypatch, folder, "en/02-quorum.ipynb", "a", "4"),
+        get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "2"),  # A second Board in the same cell.
+        get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "b", "3"),
+        get_autosave_path(monkeypatch, folder, "en/02-quorum.ipynb", "a", "4"),
     ]
     assert len({first, *others}) == 4
-    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})  # Simulate a kernel restart.
-    assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "9") == first
+    monkeypatch.setattr(autosave_module, "_boards_per_cell", {})  # Simulate a kernel restart.
+    assert get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "9") == first
 
 
 def test_renamed_notebook_finds_its_autosave(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     for name in ("mine", "yours"):
         Path(folder, f"{name}.ipynb").touch()
-        Path(str(where(monkeypatch, folder, f"{name}.ipynb", "a", name))).write_text(name, encoding="utf-8")
+        Path(str(get_autosave_path(monkeypatch, folder, f"{name}.ipynb", "a", name))).write_text(name, encoding="utf-8")
     Path(folder, "mine.ipynb").rename(Path(folder, "ours.ipynb"))
-    assert Path(str(where(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text(encoding="utf-8") == "mine"
+    assert (
+        Path(str(get_autosave_path(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text(encoding="utf-8") == "mine"
+    )
 
 
 def test_same_named_notebooks_do_not_collide_in_shared_folder(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", folder)
-    paths = {where(monkeypatch, f"/somewhere/{lang}", f"{lang}/01.ipynb", "a", lang) for lang in LANGUAGES}
+    paths = {get_autosave_path(monkeypatch, f"/somewhere/{lang}", f"{lang}/01.ipynb", "a", lang) for lang in LANGUAGES}
     assert len(paths) == 2
     assert {Path(str(path)).parent for path in paths} == {Path(folder)}
 
@@ -404,7 +410,7 @@ def test_same_named_notebooks_do_not_collide_in_shared_folder(folder: str, monke
 @pytest.mark.parametrize("setting", ["off", "0", "No"])
 def test_environment_variable_disables_autosave(folder: str, monkeypatch: pytest.MonkeyPatch, setting: str) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", setting)
-    assert where(monkeypatch, folder, "a.ipynb", "a", "1") is None
+    assert get_autosave_path(monkeypatch, folder, "a.ipynb", "a", "1") is None
     assert choose_autosave_path(False, HEAD) is None
     assert choose_autosave_path(True, HEAD) is not None
 
@@ -412,6 +418,6 @@ def test_environment_variable_disables_autosave(folder: str, monkeypatch: pytest
 def test_autosave_is_off_by_default_in_voila(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     monkeypatch.setenv("SERVER_SOFTWARE", "voila/0.5")
-    assert where(monkeypatch, folder, "a.ipynb", "a", "1") is None
+    assert get_autosave_path(monkeypatch, folder, "a.ipynb", "a", "1") is None
     monkeypatch.setenv("HASIM_AUTOSAVE", "on")
-    assert where(monkeypatch, folder, "a.ipynb", "a", "1") is not None
+    assert get_autosave_path(monkeypatch, folder, "a.ipynb", "a", "1") is not None

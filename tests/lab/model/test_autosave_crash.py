@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model import autosave as autosave_place
+from hasim.lab.model import autosave as autosave_module
 from hasim.lab.model.autosave import is_prefix_of
 from hasim.replay import autosave_journal
 from hasim.session import Session
@@ -30,74 +30,74 @@ State = tuple[tuple[Any, ...], tuple[Any, ...]]
 """The inputs in the history and on the redo stack."""
 
 
-def interventions(seed: int) -> list[tuple[str, int]]:
+def generate_actions(seed: int) -> list[tuple[str, int]]:
     """Return a seeded random sequence of actions and their arguments."""
-    chance = random.Random(seed)
+    rng = random.Random(seed)
     words = ["run", "write", "wait", "wait", "undo", "redo", "travel"]
-    return [(chance.choice(words), chance.randrange(1, 30)) for _ in range(400)]
+    return [(rng.choice(words), rng.randrange(1, 30)) for _ in range(400)]
 
 
-def do(session: Session, intervention: str, number: int) -> None:
-    if intervention == "run":
+def apply_action(session: Session, action: str, number: int) -> None:
+    if action == "run":
         session.run("node1", f"echo {'あ' * number}")
-    elif intervention == "write":
+    elif action == "write":
         session.write("node2", "/root/notes", "a line\n" * number * 40)
-    elif intervention == "wait":
+    elif action == "wait":
         session.wait(number)
-    elif intervention == "travel":
+    elif action == "travel":
         session.seek(number)
     else:
-        getattr(session, intervention)()
+        getattr(session, action)()
 
 
-def state(session: Session) -> State:
+def get_state(session: Session) -> State:
     done, undone = ([step.input.to_json() for step in steps] for steps in (session.history, session.redo_stack))
     return tuple(done), tuple(undone)
 
 
-def live(start: Session, folder: str, seed: int, said: int) -> None:
+def run_child(start: Session, folder: str, seed: int, progress: int) -> None:
     """Run actions in the child process, and write one byte to a pipe after each has completed."""
-    autosave_place._boards_per_cell.clear()
+    autosave_module._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
-    for intervention, number in interventions(seed):
-        do(board.session, intervention, number)
-        os.write(said, b".")
+    for action, number in generate_actions(seed):
+        apply_action(board.session, action, number)
+        os.write(progress, b".")
     time.sleep(60)
 
 
 @pytest.mark.exhaustive
 def test_killed_process_loses_no_completed_input(tmp_path: Path) -> None:
     print(f"seed {SEED}")
-    chance = random.Random(SEED)
+    rng = random.Random(SEED)
     start = Session("bare")
-    torn = 0
+    truncated = 0
     for number in range(KILLS):
         folder = tmp_path / str(number)
         folder.mkdir()
-        seed = chance.randrange(2**32)
-        finished = _killed(start, str(folder), seed, chance.uniform(0.0, 0.25))
-        before = _after(start, seed, finished)
-        next_one = _after(start, seed, finished + 1)
-        found = _kept(folder)
-        torn += found is not None and found.is_truncated
+        seed = rng.randrange(2**32)
+        finished = _run_and_kill(start, str(folder), seed, rng.uniform(0.0, 0.25))
+        before = _compute_state(start, seed, finished)
+        next_one = _compute_state(start, seed, finished + 1)
+        found = _read_journal(folder)
+        truncated += found is not None and found.is_truncated
         done = ((), ()) if found is None else found.branches[found.current_name]
         assert done in (before, next_one), f"kill {number}, seed {seed}: {finished} interventions were finished"
         if number % 20 == 0 and found is not None:
-            _resumes(start, str(folder), done)
-    print(f"{torn} of {KILLS} files ended in a piece of a line")
+            _check_resume(start, str(folder), done)
+    print(f"{truncated} of {KILLS} files ended in a piece of a line")
 
 
-def _killed(start: Session, folder: str, seed: int, after: float) -> int:
+def _run_and_kill(start: Session, folder: str, seed: int, after: float) -> int:
     """Start a child process, kill it after a delay, and return the number of actions that it completed."""
-    listen, said = os.pipe()
+    listen, progress = os.pipe()
     child = os.fork()
     if child == 0:
         try:
             os.close(listen)
-            live(start, folder, seed, said)
+            run_child(start, folder, seed, progress)
         finally:
             os._exit(1)
-    os.close(said)
+    os.close(progress)
     time.sleep(after)
     os.kill(child, signal.SIGKILL)
     os.waitpid(child, 0)
@@ -105,28 +105,28 @@ def _killed(start: Session, folder: str, seed: int, after: float) -> int:
         return len(pipe.read())
 
 
-def _after(start: Session, seed: int, count: int) -> State:
+def _compute_state(start: Session, seed: int, count: int) -> State:
     session = start.fork("")
-    for intervention, number in interventions(seed)[:count]:
-        do(session, intervention, number)
-    return state(session)
+    for action, number in generate_actions(seed)[:count]:
+        apply_action(session, action, number)
+    return get_state(session)
 
 
-def _kept(folder: Path) -> autosave_journal.JournalContents | None:
+def _read_journal(folder: Path) -> autosave_journal.JournalContents | None:
     files = list(folder.rglob("*.hasim.jsonl"))
     assert len(files) <= 1
     return autosave_journal.parse_journal(files[0].read_text(encoding="utf-8")) if files else None
 
 
-def _resumes(start: Session, folder: str, expected: State) -> None:
+def _check_resume(start: Session, folder: str, expected: State) -> None:
     """Check that a new Board resumes to the expected state."""
-    autosave_place._boards_per_cell.clear()
+    autosave_module._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
     if expected == ((), ()):
         return
     assert board.view._autosave_bar is not None
     board.view._autosave_bar._resume()
-    assert state(board.session) == expected
+    assert get_state(board.session) == expected
 
 
 PREPARE = """
@@ -136,14 +136,14 @@ from hasim.session import Session
 
 board = Board(Session("bare"))
 """
-GO_ON = """
-said = os.open({said!r}, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+RUN_ACTIONS = """
+progress = os.open({progress!r}, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 for number in range(1, 10_000):
     if number % 7 == 0:
         board.undo()
     else:
         board.session.run("node1", f"echo {{number}}")
-    os.write(said, b".")
+    os.write(progress, b".")
 """
 RESUME = """
 offer = board.controller.autosave.resumable
@@ -158,11 +158,11 @@ print(json.dumps([[step.input.to_json() for step in steps] for steps in stacks])
 def test_killed_kernel_loses_no_completed_input(tmp_path: Path) -> None:
     manager_module = pytest.importorskip("jupyter_client.manager")
     print(f"seed {SEED}")
-    chance = random.Random(SEED)
+    rng = random.Random(SEED)
     for number in range(KERNEL_KILLS):
         folder = tmp_path / str(number)
         folder.mkdir()
-        said = folder / "said"
+        progress = folder / "progress"
         manager = manager_module.KernelManager(kernel_name="python3")
         environment = os.environ | {"JPY_SESSION_NAME": "lesson.ipynb", "PYTHONPATH": os.pathsep.join(sys.path)}
         environment.pop("HASIM_AUTOSAVE", None)
@@ -171,13 +171,13 @@ def test_killed_kernel_loses_no_completed_input(tmp_path: Path) -> None:
         client.start_channels()
         client.wait_for_ready(timeout=120)
         _execute(client, PREPARE)
-        client.execute(GO_ON.format(said=str(said)))
-        _wait_for(said)
-        time.sleep(chance.uniform(0.0, 0.6))
+        client.execute(RUN_ACTIONS.format(progress=str(progress)))
+        _wait_for(progress)
+        time.sleep(rng.uniform(0.0, 0.6))
         manager.signal_kernel(signal.SIGKILL)
         manager.restart_kernel(now=True, cwd=str(folder), env=environment)
         client.wait_for_ready(timeout=120)
-        finished = said.stat().st_size
+        finished = progress.stat().st_size
         _execute(client, PREPARE)
         answer = json.loads(_execute(client, RESUME))
         client.stop_channels()
@@ -209,11 +209,11 @@ def _execute(client: Any, code: str) -> str:
     """Run code in the kernel and return what it printed."""
     printed: list[str] = []
 
-    def hear(message: dict[str, Any]) -> None:
+    def collect_output(message: dict[str, Any]) -> None:
         if message["msg_type"] == "stream":
             printed.append(message["content"]["text"])
 
-    reply = client.execute_interactive(code, output_hook=hear, timeout=120)
+    reply = client.execute_interactive(code, output_hook=collect_output, timeout=120)
     assert reply["content"]["status"] == "ok", reply["content"]
     return "".join(printed)
 
@@ -221,7 +221,7 @@ def _execute(client: Any, code: str) -> str:
 def test_crash_comparison_distinguishes_states() -> None:
     """Successive actions produce different states, so the crash tests above can fail."""
     start = Session("bare")
-    states = [_after(start, 1, count) for count in range(12)]
+    states = [_compute_state(start, 1, count) for count in range(12)]
     assert len({json.dumps(each) for each in states}) > 6
     assert not is_prefix_of(
         autosave_journal.SavedState({}, autosave_journal.BranchLog("")),

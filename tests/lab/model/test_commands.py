@@ -16,7 +16,7 @@ CHOSEN = {"node": "node1", "value": "3", "name": "priority-fencing-delay", "oper
 TARGETS = {"node": "node2", "resource": "one", "cluster": ""}
 KINDS = {kind: VERBS[kind] for kind in TARGETS}
 CASES = [(kind, command) for kind, table in KINDS.items() for command in table]
-SAME_AS_NOTHING = (
+DEFAULT_VALUES = (
     ("standby", "off"),
     ("maintenance", "off"),
     ("maintenance", "false"),
@@ -61,21 +61,21 @@ def test_verb_has_same_effect_with_every_tool(session: Session, kind: str, comma
         if command.key not in NEEDS_A_STOPPED_NODE:
             assert result.exit == 0, (line, result)
         branch.settle()
-        after[tool] = state(branch)
+        after[tool] = get_state(branch)
     if command.key not in NEEDS_A_STOPPED_NODE:
         assert len({str(each) for each in after.values()}) == 1, after
 
 
-def state(session: Session) -> object:
+def get_state(session: Session) -> object:
     """Return the placement, roles, and configuration values, ignoring nvpair IDs and legacy role names."""
     view, cib = session.view("node1"), session.cib("node1")
     assert view is not None
     assert cib is not None
-    elder = {"Master": "Promoted", "Slave": "Unpromoted", "off": "false", "on": "true"}
+    aliases = {"Master": "Promoted", "Slave": "Unpromoted", "off": "false", "on": "true"}
     pairs = sorted(
-        (each.get("name") or "", elder.get(each.get("value") or "", each.get("value") or ""))
+        (each.get("name") or "", aliases.get(each.get("value") or "", each.get("value") or ""))
         for each in cib.configuration.walk()
-        if each.tag == "nvpair" and (each.get("name"), each.get("value")) not in SAME_AS_NOTHING
+        if each.tag == "nvpair" and (each.get("name"), each.get("value")) not in DEFAULT_VALUES
         if each.get("name") != "last-lrm-refresh"  # This timestamp depends on the startup time of the tool.
     )
     constraints = [each.id for each in cib.constraints.children]
@@ -98,7 +98,7 @@ def test_optional_arguments_are_omitted_and_others_quoted(words: dict[str, str],
     assert move.format(LOW, words, "2.1") == line
 
 
-BY_ANOTHER_NAME = {
+PCS_ALTERNATIVES = {
     "ready": "pcs node attribute",
     "clearstate": "pcs stonith confirm",
 }
@@ -120,8 +120,8 @@ def test_pcs_template_matches_translated_command(kind: str, command: Verb) -> No
         assert before is not None
         assert after is not None
         known = translate_change(before, after)
-    said = [each.line for each in known[CommandLanguage.PCS] if each.native]
-    if said and command.key not in BY_ANOTHER_NAME:
-        assert lines[PCS] == " && ".join(said)
-    elif said:
-        assert said[0].startswith(BY_ANOTHER_NAME[command.key])
+    translated = [each.line for each in known[CommandLanguage.PCS] if each.native]
+    if translated and command.key not in PCS_ALTERNATIVES:
+        assert lines[PCS] == " && ".join(translated)
+    elif translated:
+        assert translated[0].startswith(PCS_ALTERNATIVES[command.key])

@@ -10,8 +10,8 @@ from hasim.views.cluster import Selection
 from tests.lab.board_inspection import get_selectable
 
 
-def keys(board: Board, pick: str) -> list[str]:
-    return [offer.key for offer in list_menu_items(board.controller, Selection.parse(pick))]
+def keys(board: Board, selection: str) -> list[str]:
+    return [item.key for item in list_menu_items(board.controller, Selection.parse(selection))]
 
 
 def test_node_menu_depends_on_node_state(board: Board) -> None:
@@ -42,29 +42,29 @@ def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
 
 
 def test_link_and_host_faults_can_be_injected_and_repaired(board: Board) -> None:
-    for pick, broken, mended in (
+    for selection, broken, repair in (
         ("link:node1|node2", "cut", "heal"),
         ("link:node1|192.168.0.1", "unreachable:node1", "reachable:node1"),
         ("host:192.168.0.1", "host-down", "host-up"),
     ):
         before = board.session.world.network
-        board.view.run_menu_item(pick, broken)
-        assert board.session.world.network != before, pick
-        board.view.run_menu_item(pick, mended)
-        assert board.session.world.network.cuts == before.cuts, pick
-        assert board.session.world.network.unreachable == before.unreachable, pick
-        assert board.session.world.network.down == before.down, pick
+        board.view.run_menu_item(selection, broken)
+        assert board.session.world.network != before, selection
+        board.view.run_menu_item(selection, repair)
+        assert board.session.world.network.cuts == before.cuts, selection
+        assert board.session.world.network.unreachable == before.unreachable, selection
+        assert board.session.world.network.down == before.down, selection
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     found = get_selectable(board)
-    assert {Selection.parse(pick).kind for pick in found} == {"node", "resource", "host"}
-    for pick in (*found, "link:node1|node2"):
-        for key in keys(board, pick):
-            board.view.run_menu_item(pick, key)
-            assert board.controller.outcome.error == "", (pick, key)
+    assert {Selection.parse(selection).kind for selection in found} == {"node", "resource", "host"}
+    for selection in (*found, "link:node1|node2"):
+        for key in keys(board, selection):
+            board.view.run_menu_item(selection, key)
+            assert board.controller.outcome.error == "", (selection, key)
             board.controller.reset()
 
 

@@ -8,7 +8,7 @@ from hasim.session import Session
 
 
 @pytest.mark.parametrize(
-    ("line", "said"),
+    ("line", "expected"),
     [
         (
             "crm node standby node1",
@@ -29,11 +29,11 @@ from hasim.session import Session
         ("kill -9 $(pidof httpd)", (("shell", "kill -9 $(pidof httpd)"),)),
     ],
 )
-def test_command_is_translated_to_all_tools(start: Session, line: str, said: tuple[tuple[str, str], ...]) -> None:
+def test_command_is_translated_to_all_tools(start: Session, line: str, expected: tuple[tuple[str, str], ...]) -> None:
     session = start.fork("")
     session.run("node1", line)
     session.settle()
-    assert find_last_equivalents(session) == said
+    assert find_last_equivalents(session) == expected
 
 
 def test_fault_has_python_equivalent_and_write_has_none(start: Session) -> None:

@@ -143,17 +143,17 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
     board.controller.lecture.next_scene()
     assert board.hidden
     assert board.view.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
-    kept = board.view.cluster_widget.view_data
-    assert (kept["frames"], board.view.plots.plot.revision) == (seen["frames"][-1:], plot_revision)
-    assert (kept["summary"], kept["translation"], kept["moved"]) == ("", "", {})
+    hidden_view = board.view.cluster_widget.view_data
+    assert (hidden_view["frames"], board.view.plots.plot.revision) == (seen["frames"][-1:], plot_revision)
+    assert (hidden_view["summary"], hidden_view["translation"], hidden_view["moved"]) == ("", "", {})
     for key in PANELS:
         board.view.panels.open(key)
     board.view.panels.open("events")
     assert "results are hidden" in board.view.panels._pages["events"].children[0].value
-    told_since = "\n".join(each for each in get_widget_states(board) - before if '"frames"' not in each)
-    assert "It dies." in told_since
+    new_states = "\n".join(each for each in get_widget_states(board) - before if '"frames"' not in each)
+    assert "It dies." in new_states
     for secret in ("httpd@", "fail", "monitor", "noticed", "isitors", "Full List of Resources"):
-        assert secret not in told_since, secret
+        assert secret not in new_states, secret
     board.view._lecture_bar._reveal.click()
     assert not board.hidden
     assert "fail count of httpd" in board.view.panels.open("events")._table.html
@@ -165,7 +165,7 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
 
 def test_hidden_result_disables_menus_and_commands_panel(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     opened: list[str] = []
-    monkeypatch.setattr(board.view._listener, "show_menu", lambda pick, *_: opened.append(pick))
+    monkeypatch.setattr(board.view._listener, "show_menu", lambda selection, *_: opened.append(selection))
     board.hidden = True
     board.view.open_menu("node:node1")
     assert opened == ["node:node1"]  # The state has not changed since it was last visible.

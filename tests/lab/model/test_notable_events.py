@@ -9,16 +9,16 @@ from hasim.session import Session
 
 @pytest.fixture
 def board(start: Session) -> Board:
-    made = Board(start.fork(""))
+    board = Board(start.fork(""))
     for _ in range(3):
-        made.session.wait(20)
-        made.kill("httpd", "node1")
-    return made
+        board.session.wait(20)
+        board.kill("httpd", "node1")
+    return board
 
 
-def jumps(board: Board, forth: bool, kind: str = "") -> list[int]:
+def seek_all(board: Board, forward: bool, kind: str = "") -> list[int]:
     found = []
-    while (moment := NotableEventIndex("en").find_nearest(board.session, forth, kind)) is not None:
+    while (moment := NotableEventIndex("en").find_nearest(board.session, forward, kind)) is not None:
         board.controller.seek(moment)
         found.append(moment)
     return found
@@ -26,26 +26,26 @@ def jumps(board: Board, forth: bool, kind: str = "") -> list[int]:
 
 def test_seek_stops_only_at_notable_steps(board: Board) -> None:
     board.controller.seek(0)
-    forth = jumps(board, forth=True)
+    forward = seek_all(board, forward=True)
     for moment, step in enumerate(board.session.history, 1):
         before = board.session.history[moment - 2].world if moment > 1 else board.session.initial_world
         quiet = not list(describe_moves(before, step.world, "en")) and not any(
             record.kind in kinds for record in step.records for kinds in NOTABLE_KINDS.values()
         )
-        assert quiet == (moment not in forth), moment
+        assert quiet == (moment not in forward), moment
     board.controller.seek(len(board.session.history))
-    assert [*jumps(board, forth=False)][::-1] == [each for each in forth if each < 9]
+    assert [*seek_all(board, forward=False)][::-1] == [each for each in forward if each < 9]
 
 
 def test_seek_can_filter_by_event_kind(board: Board) -> None:
     board.controller.seek(0)
-    counts = jumps(board, forth=True, kind="fail-count")
+    counts = seek_all(board, forward=True, kind="fail-count")
     worlds = [step.world for step in board.session.history]
     assert len(counts) == 3
     for moment in counts:
         assert any(record.kind == "fail-count" for record in worlds[moment - 1].records)
     board.controller.seek(0)
-    assert jumps(board, forth=True, kind="fencing") == []
+    assert seek_all(board, forward=True, kind="fencing") == []
 
 
 def test_seek_logs_found_event(board: Board) -> None:

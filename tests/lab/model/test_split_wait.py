@@ -13,7 +13,7 @@ from hasim.lab.model.history import can_split_wait, split_wait
 from hasim.session import Session
 
 KILL = {"at": "node1", "run": "kill -9 $(cat /var/run/httpd/httpd.pid)"}
-DEEDS: list[dict[str, Any]] = [
+INTERVENTIONS: list[dict[str, Any]] = [
     KILL,
     {"at": "node2", "run": "crm node standby node1"},
     {"fault": "power-off", "node": "node1"},
@@ -22,17 +22,19 @@ DEEDS: list[dict[str, Any]] = [
     {"fault": "heal", "between": ["node1", "node2"]},
     {"wait": 7.5},
 ]
-UNSEEN = {"records", "agenda", "dormant", "number", "stacks"}
+IGNORED_FIELDS = {"records", "agenda", "dormant", "number", "stacks"}
 """World fields that depend on the input boundaries, such as event numbers and dormant monitors."""
 
 
-def seen(session: Session) -> dict[str, Any]:
+def get_observable_state(session: Session) -> dict[str, Any]:
     world = session.world
-    return {each.name: getattr(world, each.name) for each in fields(world) if each.name not in UNSEEN}
+    return {each.name: getattr(world, each.name) for each in fields(world) if each.name not in IGNORED_FIELDS}
 
 
 @settings(deadline=None, max_examples=15)
-@given(st.lists(st.sampled_from(DEEDS), min_size=1, max_size=3), st.sampled_from([{"settle": True}, {"wait": 45}]))
+@given(
+    st.lists(st.sampled_from(INTERVENTIONS), min_size=1, max_size=3), st.sampled_from([{"settle": True}, {"wait": 45}])
+)
 def test_split_wait_preserves_records_and_state(interventions: list[dict[str, Any]], last: dict[str, Any]) -> None:
     session = Session("tutorial")
     for intervention in (*interventions, last):
@@ -46,31 +48,31 @@ def test_split_wait_preserves_records_and_state(interventions: list[dict[str, An
     assert len(times) <= len(branch.redo_stack) <= len(times) + 1
     branch.seek(moment + len(branch.redo_stack))
     assert branch.records() == session.records()
-    assert seen(branch) == seen(session)
+    assert get_observable_state(branch) == get_observable_state(session)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_split_creates_branch_and_leaves_original_unchanged(lang: str) -> None:
-    verbs = BoardController(Session("tutorial", lang=lang), lang)
-    verbs.kill("httpd", "node1")
-    main, moment = verbs.session, len(verbs.session.history)
-    verbs.split_last_wait()
-    assert verbs.session is not main
-    assert len(verbs.session.history) == moment - 1
-    assert len(verbs.session.redo_stack) > 2
+    controller = BoardController(Session("tutorial", lang=lang), lang)
+    controller.kill("httpd", "node1")
+    main, moment = controller.session, len(controller.session.history)
+    controller.split_last_wait()
+    assert controller.session is not main
+    assert len(controller.session.history) == moment - 1
+    assert len(controller.session.redo_stack) > 2
     assert len(main.history) == moment
-    assert verbs.branches.name in "\n".join(verbs.outcome.lines)
-    name = verbs.branches.name
-    verbs.seek_by(1)
-    verbs.switch_branch(verbs.branches.names[0])
-    verbs.split_last_wait()
-    assert name in verbs.outcome.error  # The branch already exists.
+    assert controller.branches.name in "\n".join(controller.outcome.lines)
+    name = controller.branches.name
+    controller.seek_by(1)
+    controller.switch_branch(controller.branches.names[0])
+    controller.split_last_wait()
+    assert name in controller.outcome.error  # The branch already exists.
 
 
 def test_split_without_elapsed_time_creates_no_branch() -> None:
-    verbs = BoardController(Session("tutorial"), "en")
-    verbs.split_last_wait()
-    verbs.session.apply(KILL)
-    verbs.split_last_wait()
-    assert len(verbs.branches.names) == 1
-    assert verbs.outcome.lines == ["The last step has no events to replay."]
+    controller = BoardController(Session("tutorial"), "en")
+    controller.split_last_wait()
+    controller.session.apply(KILL)
+    controller.split_last_wait()
+    assert len(controller.branches.names) == 1
+    assert controller.outcome.lines == ["The last step has no events to replay."]

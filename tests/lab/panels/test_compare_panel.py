@@ -12,7 +12,7 @@ from hasim.lab.model.session_diff import collect_statements, diff_sessions
 from hasim.plotting.placement import plot_placement
 from hasim.session import Session
 
-DEEDS = (
+INTERVENTIONS = (
     ("placement", [{"at": "node1", "run": "crm node standby node1"}, {"settle": True}]),
     ("fail-count", [{"at": "node1", "run": "kill -9 $(cat /var/run/httpd/httpd.pid)"}, {"settle": True}]),
     ("network", [{"fault": "unreachable", "node": "node1", "host": "192.168.0.1"}]),
@@ -27,7 +27,7 @@ def test_identical_sessions_have_no_differences(start: Session) -> None:
     assert diff_sessions(start, start.fork("twin"), "en") == []
 
 
-@pytest.mark.parametrize(("kind", "interventions"), DEEDS, ids=[kind for kind, _ in DEEDS])
+@pytest.mark.parametrize(("kind", "interventions"), INTERVENTIONS, ids=[kind for kind, _ in INTERVENTIONS])
 def test_change_is_detected_symmetrically(start: Session, kind: str, interventions: list[dict[str, object]]) -> None:
     other = start.fork("other")
     for intervention in interventions:

@@ -8,7 +8,7 @@ from hasim.lab.panels.configuration import ConfigurationPanel
 from hasim.session import Session
 
 
-def opened(board: Board) -> ConfigurationPanel:
+def open_panel(board: Board) -> ConfigurationPanel:
     panel: ConfigurationPanel = board.view.panels.open("configuration")
     return panel
 
@@ -19,7 +19,7 @@ def edit(panel: ConfigurationPanel, old: str, new: str) -> None:
 
 
 def test_edit_is_stored_only_after_preview_and_apply(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     assert panel._apply.disabled
     panel._preview.click()
@@ -34,7 +34,7 @@ def test_edit_is_stored_only_after_preview_and_apply(board: Board) -> None:
 
 
 def test_apply_is_recorded_as_single_undo_step(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     edit(panel, "group web vip httpd", "group web vip httpd meta target-role=Stopped")
     panel._preview.click()
     panel._apply.click()
@@ -51,7 +51,7 @@ def test_apply_is_recorded_as_single_undo_step(board: Board) -> None:
 
 
 def test_invalid_edit_disables_apply_and_keeps_text(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     edit(panel, "group web", "grupe web")
     panel._preview.click()
     assert panel._apply.disabled
@@ -63,7 +63,7 @@ def test_invalid_edit_disables_apply_and_keeps_text(board: Board) -> None:
 
 
 def test_edit_after_preview_disables_apply(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     panel._preview.click()
     edit(panel, "migration-threshold=2", "migration-threshold=1")
@@ -71,7 +71,7 @@ def test_edit_after_preview_disables_apply(board: Board) -> None:
 
 
 def test_unsaved_edit_survives_cluster_changes(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     board.kill("httpd", "node1")
     assert "migration-threshold=2" in panel._text.value
@@ -86,7 +86,7 @@ def test_unsaved_edit_survives_cluster_changes(board: Board) -> None:
 
 
 def test_xml_can_be_edited_and_applied(board: Board) -> None:
-    panel = opened(board)
+    panel = open_panel(board)
     panel._form.value = "xml"
     edit(panel, 'name="migration-threshold" value="3"', 'name="migration-threshold" value="2"')
     panel._preview.click()
@@ -97,7 +97,7 @@ def test_xml_can_be_edited_and_applied(board: Board) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_editing_is_disabled_without_cluster(lang: str) -> None:
     board = Board(Session("bare", dialect="1.1"), lang=lang)
-    panel = opened(board)
+    panel = open_panel(board)
     assert panel._text.value == ""
     assert panel._preview.disabled
     assert translate("panel.configure.no_cluster", lang) in panel._note.value

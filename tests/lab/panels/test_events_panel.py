@@ -23,7 +23,7 @@ def panel(board: Board) -> EventsPanel:
     return found
 
 
-def shown(panel: EventsPanel) -> int:
+def count_rows(panel: EventsPanel) -> int:
     """Return the number of displayed rows."""
     return int(panel._table.html.count("data-value"))
 
@@ -52,7 +52,7 @@ def test_filters_select_matching_events(
         chosen = [r for r in records if (r.kind, r.node, r.details.get("resource")) == ("operation", "node2", "httpd")]
     else:
         chosen = [record for record in records if passes(record)]  # type: ignore[operator]
-    assert shown(panel) == len(chosen)
+    assert count_rows(panel) == len(chosen)
     assert f"{len(chosen)} of {len(records)} events" in panel._table.html
 
 
@@ -64,7 +64,7 @@ def test_event_click_seeks_and_marks_later_events_undone(board: Board, panel: Ev
     view = board.session.view()
     assert view is not None
     assert view.failcounts == {"httpd": {"node1": 1}}
-    assert shown(panel) == len(every)
+    assert count_rows(panel) == len(every)
     assert "(undone)" in panel._table.html
     panel._table.handle_message({"value": str(every[-1].moment)})
     assert "(undone)" not in panel._table.html

@@ -32,13 +32,13 @@ def failed_over(start: Session) -> Session:
     return session
 
 
-def plain(html: str) -> str:
+def strip_tags(html: str) -> str:
     return unescape(re.sub(r"<[^>]+>", "\n", html))
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_breakdown_shows_failure_and_source_statement(failed_over: Session, lang: str) -> None:
-    text = plain(render_answer(failed_over, "vip", lang))
+    text = strip_tags(render_answer(failed_over, "vip", lang))
     assert describe_fact(CauseDetail.of("threshold", count=3, threshold=3), lang) in text
     assert "rsc_defaults rsc-options: resource-stickiness=INFINITY migration-threshold=3" in text
     assert "node2" in text.splitlines()[2]
@@ -79,7 +79,7 @@ def test_refresh_error_is_shown_until_next_success(start: Session) -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "said", "statement"),
+    ("line", "cause", "statement"),
     [
         ("crm resource stop vip", "vip is disabled", "meta target-role=Stopped"),
         (
@@ -89,13 +89,13 @@ def test_refresh_error_is_shown_until_next_success(start: Session) -> None:
         ),
     ],
 )
-def test_stopped_resource_shows_cause_and_statement(start: Session, line: str, said: str, statement: str) -> None:
+def test_stopped_resource_shows_cause_and_statement(start: Session, line: str, cause: str, statement: str) -> None:
     session = start.fork("test")
     session.run("node1", line)
     session.settle()
-    text = plain(render_answer(session, "vip", "en"))
+    text = strip_tags(render_answer(session, "vip", "en"))
     first, _, shown = text.partition("Evidence:")
-    assert said in first
+    assert cause in first
     assert statement in shown.partition("Possible fixes:")[0]
 
 
@@ -104,7 +104,7 @@ def test_lost_gateway_shows_location_rule(start: Session) -> None:
     session.fault("host-down", host="192.168.0.1")
     session.settle()
     assert session.running()["vip"] == []
-    text = plain(render_answer(session, "httpd", "en")).partition("Evidence:")[2]
+    text = strip_tags(render_answer(session, "httpd", "en")).partition("Evidence:")[2]
     assert "location web_location web rule -inf: not_defined default_ping_set" in text
 
 
@@ -170,7 +170,7 @@ def test_remedy_powers_on_target_node(start: Session) -> None:
     view._node.value = "node2"
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
-    assert "httpd is already running or about to start on node2" in plain(view._page.value)
+    assert "httpd is already running or about to start on node2" in strip_tags(view._page.value)
 
 
 def test_japanese_explanations_contain_no_english() -> None:
@@ -181,7 +181,7 @@ def test_japanese_explanations_contain_no_english() -> None:
             answer = explain_resource(cib, NOW, resource, lang="ja")
             texts = [answer.cause, *answer.notes, *(str(each) for each in answer.remedies)]
             texts += [each.describe("ja") for each in found.actions]
-            texts += [line for receipt in found.breakdowns for line in receipt.format_lines("ja")]
+            texts += [line for breakdown in found.breakdowns for line in breakdown.format_lines("ja")]
             for text in texts:
                 assert find_english(re.sub("［.*?］", "", text)) == [], (name, text)
 
@@ -204,7 +204,7 @@ def test_remedies_use_configured_tool(start: Session, tools: str, line: str, mon
     board.why("httpd")
     typed = [
         each
-        for each in plain(board.view.panels.open("why")._answer.value).splitlines()
+        for each in strip_tags(board.view.panels.open("why")._answer.value).splitlines()
         if each.startswith(("crm ", "pcs "))
     ]
     assert typed
@@ -214,12 +214,12 @@ def test_remedies_use_configured_tool(start: Session, tools: str, line: str, mon
 def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
     panel = board.view.panels.open("why")
-    assert "httpd reached its migration threshold on node1" in plain(panel._answer.value)
+    assert "httpd reached its migration threshold on node1" in strip_tags(panel._answer.value)
     board.standby("node1")
     board.why("node1")
-    assert "standby" in plain(panel._answer.value)
+    assert "standby" in strip_tags(panel._answer.value)
     assert "hasim-score-breakdown" not in panel._answer.value
     board.controller.selected = "web"
-    assert "vip on node2" in plain(panel._answer.value)  # The scores of the group's first member.
+    assert "vip on node2" in strip_tags(panel._answer.value)  # The scores of the group's first member.
     with pytest.raises(ValueError, match="wbe"):
         board.why("wbe")

@@ -96,7 +96,7 @@ def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
         board.standby("node1")
         board.undo()
 
-    def grown(key: str) -> int:
+    def count_new_widgets(key: str) -> int:
         """Return the number of widgets created by repeating an action and reopening the panel."""
         board.view.panels.open(key)
         click()
@@ -106,4 +106,4 @@ def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
         board.view.panels.open(key)
         return len(widget._instances) - before
 
-    assert dict.fromkeys(PANELS, 0) == {key: grown(key) for key in PANELS}
+    assert dict.fromkeys(PANELS, 0) == {key: count_new_widgets(key) for key in PANELS}

@@ -15,7 +15,7 @@ from hasim.i18n import LANGUAGES
 from hasim.lab import Board, import_cluster, kernel
 from hasim.session import Session
 from tests.lab.board_inspection import get_items
-from tests.lab.sample_cibs import OWN, STATIC
+from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
 from tests.support.cib_xml import cib
 
 
@@ -24,29 +24,29 @@ def board(request: pytest.FixtureRequest) -> Board:
     return Board(Session("tutorial", lang=request.param))
 
 
-def content(html: str) -> tuple[str, str]:
+def read_download(html: str) -> tuple[str, str]:
     """Return the name and content of the file in a download link."""
     found = re.search(r'href="data:[^"]*;base64,([^"]*)" download="([^"]*)"', html)
     assert found is not None
     return found[2], b64decode(found[1]).decode()
 
 
-def opened(board: Board, key: str) -> Any:
+def open_panel(board: Board, key: str) -> Any:
     return board.view.panels.open(key)
 
 
 def test_download_contains_current_session(board: Board) -> None:
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     board.power("node1", False)
-    assert content(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
+    assert read_download(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
 
 
 def test_link_restores_session_on_another_board(board: Board) -> None:
     board.power("node1", False)
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._make_link()
     other = Board(Session("bare", lang=board.lang))
-    box = opened(other, "save")
+    box = open_panel(other, "save")
     box._paste.value = f"https://example.org/#{panel._link.value}"
     box._open_pasted()
     assert other.session.world == board.session.world
@@ -60,7 +60,7 @@ def test_oversized_link_shows_error(board: Board) -> None:
     for number in range(30):
         board.session.write("node1", "/root/x", str([hash((number, each)) for each in range(60)]))
     board.controller.refresh()
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._make_link()
     assert "8000" in panel._hint.value
     assert 'role="alert"' in panel._hint.value
@@ -70,9 +70,9 @@ def test_report_includes_predictions(board: Board) -> None:
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
     board.controller.prediction_log.reveal(board.session)
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._make_report()
-    name, page = content(panel._report.value)
+    name, page = read_download(panel._report.value)
     assert name == "tutorial.html"
     assert f'<html lang="{board.lang}">' in page
     assert {"en": "1 of 1 correct", "ja": "1 問中 1 問正解"}[board.lang] in page
@@ -81,7 +81,7 @@ def test_report_includes_predictions(board: Board) -> None:
 def test_opened_file_replaces_nodes(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._uploaded({"new": ({"content": memoryview(session.dumps().encode())},)})
     assert board.session.nodes == ("x", "y", "z")
     board.power("y", True)
@@ -101,7 +101,7 @@ def test_opened_file_replaces_nodes(board: Board) -> None:
 )
 def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None:
     session = board.session
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._paste.value = text
     panel._open_pasted()
     assert 'role="alert"' in panel._note.value
@@ -109,18 +109,18 @@ def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None
 
 
 def test_binary_upload_shows_error(board: Board) -> None:
-    panel = opened(board, "save")
+    panel = open_panel(board, "save")
     panel._uploaded({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
     assert 'role="alert"' in panel._note.value
 
 
 def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
-    panel = opened(board, "import")
-    panel.box._text.value = OWN
+    panel = open_panel(board, "import")
+    panel.box._text.value = LIVE_CIB
     panel.box._on_paste()
     assert board.session.nodes == ("alpha", "beta")
-    told = board.view.panels.open("import").box._told.value
-    assert "ocf:heartbeat:SAPInstance" in told
+    notes = board.view.panels.open("import").box._told.value
+    assert "ocf:heartbeat:SAPInstance" in notes
     (node,) = board.session.running()["sap"]
     board.power(node, False)
     assert board.session.running()["sap"] == [({"alpha", "beta"} - {node}).pop()]
@@ -132,8 +132,8 @@ def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
 
 def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
     session = board.session
-    panel = opened(board, "import")
-    panel.box.load(STATIC)
+    panel = open_panel(board, "import")
+    panel.box.load(STATIC_CIB)
     assert board.session is session
     assert panel.box._ask.layout.display is None
     assert panel.box._node.value == "alpha"
@@ -147,31 +147,31 @@ def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
     assert "<code>" not in panel.box._answer.value
 
 
-@pytest.mark.parametrize(("text", "said"), [("totem {\n}\n", "corosync.conf"), ("<cib", "XML"), (" ", "")])
-def test_invalid_configuration_shows_error(board: Board, text: str, said: str) -> None:
-    panel = opened(board, "import")
+@pytest.mark.parametrize(("text", "message"), [("totem {\n}\n", "corosync.conf"), ("<cib", "XML"), (" ", "")])
+def test_invalid_configuration_shows_error(board: Board, text: str, message: str) -> None:
+    panel = open_panel(board, "import")
     panel.box._text.value = text
     panel.box._on_paste()
     assert 'role="alert"' in panel.box._told.value
-    assert said in panel.box._told.value
+    assert message in panel.box._told.value
 
 
 def test_import_cluster_shows_board_below_form(tmp_path: Path) -> None:
     file = tmp_path / "my.xml"
-    file.write_text(OWN, encoding="utf-8")
-    for source in (file, str(file), OWN):
-        made = import_cluster(source, lang="ja")
-        assert made.board is not None
-        assert made.board.session.nodes == ("alpha", "beta")
-        assert made.widget.children == (made.box.widget, made.board.view.widget)
-        assert list(get_items(made.board)) == ["alpha", "beta"]
-    made.box.load(cib("", ["one"]))
-    assert made.board is not None
-    assert made.board.session.nodes == ("one",)
+    file.write_text(LIVE_CIB, encoding="utf-8")
+    for source in (file, str(file), LIVE_CIB):
+        form = import_cluster(source, lang="ja")
+        assert form.board is not None
+        assert form.board.session.nodes == ("alpha", "beta")
+        assert form.widget.children == (form.box.widget, form.board.view.widget)
+        assert list(get_items(form.board)) == ["alpha", "beta"]
+    form.box.load(cib("", ["one"]))
+    assert form.board is not None
+    assert form.board.session.nodes == ("one",)
 
 
 def test_import_cluster_has_no_board_without_live_configuration(tmp_path: Path) -> None:
     assert import_cluster(lang="en").board is None
-    assert import_cluster(STATIC, lang="en").board is None
+    assert import_cluster(STATIC_CIB, lang="en").board is None
     with pytest.raises(OSError, match="missing"):
         import_cluster(tmp_path / "missing.xml", lang="en")

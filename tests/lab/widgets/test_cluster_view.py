@@ -52,8 +52,8 @@ def test_first_frame_is_sent_before_animation_is_complete(board: Board) -> None:
 
     board.view.cluster_widget.observe(follow, "view_data")
     board.kill("httpd", "node1")
-    (number, begun, text), (again, more, same) = seen
-    assert (begun, more) == (True, False)
+    (number, is_partial, text), (again, more, same) = seen
+    assert (is_partial, more) == (True, False)
     assert number == again
     assert text == same != ""
 
@@ -64,8 +64,8 @@ def test_animation_error_is_shown_and_step_still_completes(start: Session, monke
     def broken(*_: object) -> None:
         raise RuntimeError("the film is torn")
 
-    with monkeypatch.context() as torn:
-        torn.setattr(cluster_view, "build_animation", broken)
+    with monkeypatch.context() as patch:
+        patch.setattr(cluster_view, "build_animation", broken)
         board.standby("node1")
         assert "the film is torn" in board.view.cluster_widget.view_data["placeholder"]
         assert board.session.running()["httpd"] == ["node2"]
@@ -80,15 +80,15 @@ def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    said = describe_outage(board.view.animator.animation.frames[-1].view, lang)
+    outage = describe_outage(board.view.animator.animation.frames[-1].view, lang)
     board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
     shown = board.view.cluster_widget.view_data
-    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", said)
+    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", outage)
     board.cleanup("httpd")
     board.undo()
     assert (board.view.cluster_widget.view_data["summary"], board.view.cluster_widget.view_data["labels"]["hint"]) == (
         "",
-        said,
+        outage,
     )
 
 

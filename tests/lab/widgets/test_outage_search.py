@@ -13,34 +13,34 @@ from hasim.lab import Board
 from hasim.session import Session
 
 
-async def until(true: Callable[[], object]) -> None:
+async def wait_until(condition: Callable[[], object]) -> None:
     """Wait until a condition is true. The timeout only prevents the test from hanging."""
     async with asyncio.timeout(600):
-        while not true():
+        while not condition():
             await asyncio.sleep(0)
 
 
-def searched(board: Board, enough: int) -> None:
+def run_search(board: Board, count: int) -> None:
     """Start the search, and stop it after the given number of findings."""
 
     async def search() -> None:
         board.view._handle_input({"key": "x"})
         assert board.view.outage_search.search is not None
         assert board.view.outage_search.search.analysis is None  # The handler returns before the search starts.
-        await until(lambda: len(rows(board)) >= enough)
+        await wait_until(lambda: len(get_findings(board)) >= count)
         board.view.outage_search.toggle()
         assert not board.view.outage_search.search.is_running
 
     asyncio.run(search())
 
 
-def rows(board: Board) -> list[Any]:
+def get_findings(board: Board) -> list[Any]:
     """Return the text and the button of each displayed finding."""
     box = board.view.outage_search._box
     return [each.children for each in box._found.children] if box is not None else []
 
 
-def stands(board: Board) -> str:
+def get_status_text(board: Board) -> str:
     assert board.view.outage_search._box is not None
     return str(board.view.outage_search._box._state.value)
 
@@ -48,9 +48,9 @@ def stands(board: Board) -> str:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_findings_include_cause_and_leave_session_unchanged(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    searched(board, 1)
+    run_search(board, 1)
     assert board.session.world is start.world
-    text = rows(board)[0][0].value
+    text = get_findings(board)[0][0].value
     assert translate("check.event.cut", lang, node="node1", other="node2") in text
     names = format_list(["node1", "node2"], lang)
     assert translate("check.end.twice.address", lang, nodes=names) in text
@@ -58,9 +58,9 @@ def test_findings_include_cause_and_leave_session_unchanged(start: Session, lang
 
 
 def test_finding_is_replayed_on_temporary_branch(board: Board) -> None:
-    searched(board, 1)
+    run_search(board, 1)
     before = board.session
-    rows(board)[0][1].click()
+    get_findings(board)[0][1].click()
     assert board.session is not before
     assert [["node1", "node2"]] * 2 == [board.session.running()[name] for name in ("vip", "httpd")]
     assert "node1" in board.view.animator.animation.summary
@@ -73,31 +73,33 @@ def test_finding_is_replayed_on_temporary_branch(board: Board) -> None:
 
 
 def test_finding_is_replayed_from_state_at_search_time(board: Board) -> None:
-    searched(board, 1)
+    run_search(board, 1)
     board.standby("node1")
-    assert "09:00:00" in stands(board)
-    rows(board)[0][1].click()
+    assert "09:00:00" in get_status_text(board)
+    get_findings(board)[0][1].click()
     assert ["node1", "node2"] == board.session.running()["httpd"]
 
 
 def test_stopped_search_can_be_resumed(board: Board) -> None:
-    searched(board, 1)
-    hunt = board.view.outage_search.search
-    assert hunt is not None
-    assert hunt.analysis is not None
-    done = hunt.analysis.failover_table
+    run_search(board, 1)
+    background = board.view.outage_search.search
+    assert background is not None
+    assert background.analysis is not None
+    done = background.analysis.failover_table
 
     async def on() -> None:
-        hunt.resume()
-        await until(lambda: hunt.analysis is not None and len(hunt.analysis.failover_table) > len(done))
-        hunt.stop()
+        background.resume()
+        await wait_until(
+            lambda: background.analysis is not None and len(background.analysis.failover_table) > len(done)
+        )
+        background.stop()
 
     asyncio.run(on())
-    assert done == hunt.analysis.failover_table[: len(done)]
+    assert done == background.analysis.failover_table[: len(done)]
 
 
 def test_failover_table_can_be_shown(board: Board) -> None:
-    searched(board, 1)
+    run_search(board, 1)
     box = board.view.outage_search._box
     assert box is not None
     box._table.value = True
@@ -105,7 +107,7 @@ def test_failover_table_can_be_shown(board: Board) -> None:
 
 
 def test_search_is_unavailable_while_result_is_hidden(board: Board) -> None:
-    searched(board, 1)
+    run_search(board, 1)
     page = board.view.panels._pages["outages"]
     board.view.panels.open("outages")
     assert board.view.outage_search.widget in page.children
@@ -124,11 +126,13 @@ def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.Monke
 
     async def search() -> None:
         board.view.outage_search.toggle()
-        await until(lambda: board.view.outage_search.search is not None and board.view.outage_search.search.is_finished)
+        await wait_until(
+            lambda: board.view.outage_search.search is not None and board.view.outage_search.search.is_finished
+        )
         await asyncio.sleep(0)
 
     asyncio.run(search())
-    assert "RuntimeError: the search stumbled" in stands(board)
+    assert "RuntimeError: the search stumbled" in get_status_text(board)
 
 
 def test_search_without_services_is_inconclusive() -> None:
@@ -136,13 +140,13 @@ def test_search_without_services_is_inconclusive() -> None:
 
     async def search() -> None:
         board.view.outage_search.toggle()
-        await until(
+        await wait_until(
             lambda: board.view.outage_search.search is not None and not board.view.outage_search.search.is_running
         )
 
     asyncio.run(search())
-    assert translate("check.gap.idle", "en") in stands(board)
-    assert "INCONCLUSIVE" in stands(board)
+    assert translate("check.gap.idle", "en") in get_status_text(board)
+    assert "INCONCLUSIVE" in get_status_text(board)
 
 
 def test_cluster_without_single_point_of_failure_passes() -> None:
@@ -150,10 +154,10 @@ def test_cluster_without_single_point_of_failure_passes() -> None:
 
     async def search() -> None:
         board.view.outage_search.toggle()
-        hunt = board.view.outage_search.search
-        assert hunt is not None
-        await until(lambda: hunt.analysis is not None and hunt.analysis.trace_search.injection_count)
+        background = board.view.outage_search.search
+        assert background is not None
+        await wait_until(lambda: background.analysis is not None and background.analysis.trace_search.injection_count)
         board.view.outage_search.toggle()
 
     asyncio.run(search())
-    assert translate("check.verdict.pass", "en") in stands(board)
+    assert translate("check.verdict.pass", "en") in get_status_text(board)
