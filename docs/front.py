@@ -15,8 +15,8 @@ from hasim.course.lessons import LESSONS
 from hasim.i18n import translate
 
 HERE = Path(__file__).resolve().parent
-FRONT = {"en": "index.md", "ja": "index-ja.md"}
-FIRST = "01-failover"
+FRONT_PAGES = {"en": "index.md", "ja": "index-ja.md"}
+FIRST_LESSON = "01-failover"
 PLAY = {"en": "Start the lesson", "ja": "レッスンを始める"}
 HINT = {
     "en": "The lesson runs in your browser. You do not need to install anything or sign in.",
@@ -32,13 +32,13 @@ DESCRIPTION = {
 """The summary that search engines show."""
 
 
-def button(lang: str, lesson: str, root: str) -> str:
+def render_button(lang: str, lesson: str, root: str) -> str:
     """Return a button that opens a lesson in JupyterLite. `root` is the relative URL of the site's root."""
     address = f"{root}live/lab/index.html?path={lang}/{lesson}.ipynb"
     return f'<p class="hasim-play"><a href="{address}">{PLAY[lang]}</a> <span>{HINT[lang]}</span></p>'
 
 
-def course(lang: str, live: bool) -> str:
+def render_lesson_list(lang: str, live: bool) -> str:
     """Return the list of lessons, with the core path in bold. If `live`, the links open the lessons in JupyterLite."""
     items = []
     for lesson in LESSONS:
@@ -49,37 +49,37 @@ def course(lang: str, live: bool) -> str:
     return f'<ol class="hasim-course">{"".join(items)}</ol>'
 
 
-def figures() -> tuple[int, int]:
+def count_matching_cases() -> tuple[int, int]:
     """Return the number of regression cases that match completely, and the total number of cases."""
     page = (HERE / "reference/coverage.md").read_text(encoding="utf-8")
     rows = [(int(right), int(of)) for right, of in re.findall(r"(?m)^\| [^|]+ \| (\d+) \| (\d+) \|$", page)]
     return min(rows)
 
 
-def finding(lang: str) -> str:
+def render_finding(lang: str) -> str:
     """Return the first finding of `hasim check` for the tutorial's cluster."""
     from hasim.analysis.check_command import CheckOptions, run_check
     from hasim.importers import parse_config
 
-    taken = parse_config(Session("tutorial").run("node1", "cibadmin -Q").stdout.encode())
-    chosen = CheckOptions(seconds=0, lang=lang)
-    told = run_check(taken, chosen, None, lambda seconds: lambda: seconds > 0, lambda doing: None).text
-    found = re.search(r"(?ms)^ 1\. .*?(?=^ 2\. |^$)", told)
-    lines = (found[0] if found else told).splitlines()
+    config = parse_config(Session("tutorial").run("node1", "cibadmin -Q").stdout.encode())
+    options = CheckOptions(seconds=0, lang=lang)
+    report = run_check(config, options, None, lambda seconds: lambda: seconds > 0, lambda doing: None).text
+    found = re.search(r"(?ms)^ 1\. .*?(?=^ 2\. |^$)", report)
+    lines = (found[0] if found else report).splitlines()
     return "$ hasim check cib.xml\n" + "\n".join(lines)
 
 
-def fill(text: str, lang: str, live: bool) -> str:
+def fill_page(text: str, lang: str, live: bool) -> str:
     """Return a front page with the generated parts in place of their comments."""
-    right, cases = figures()
+    right, cases = count_matching_cases()
     parts: dict[str, Callable[[], str]] = {
-        "play": lambda: button(lang, FIRST, "") if live else "",
-        "course": lambda: course(lang, live),
-        "finding": lambda: f'<pre class="hasim-finding">{html.escape(finding(lang))}</pre>',
+        "play": lambda: render_button(lang, FIRST_LESSON, "") if live else "",
+        "course": lambda: render_lesson_list(lang, live),
+        "finding": lambda: f'<pre class="hasim-finding">{html.escape(render_finding(lang))}</pre>',
     }
-    for name, made in parts.items():
+    for name, render in parts.items():
         if f"<!-- {name} -->" in text:
-            part = made()
+            part = render()
             text = text.replace(f"<!-- {name} -->", f"```{{raw}} html\n{part}\n```" if part else "")
     head = f'---\nmyst:\n  html_meta:\n    "description lang={lang}": "{DESCRIPTION[lang]}"\n---\n\n'
     return head + text.replace("<!-- right -->", ACCURACY[lang].format(right=right, cases=cases))
