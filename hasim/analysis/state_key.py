@@ -19,12 +19,13 @@ from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.daemons.daemon_state import NodeDaemonStates
 from hasim.cluster.world import Simulation, World
+from hasim.core.failcount import LAST_FAILURE_PREFIX
 from hasim.linux.machine import Machine
 from hasim.linux.process import ProcessTable
 
 _BOOLEAN_OPTIONS: Final = frozenset({"standby", "maintenance", "maintenance-mode"})
 """Attributes and properties for which false is equivalent to absent."""
-_VOLATILE_PREFIXES: Final = ("last-failure-", "last-lrm-refresh", "probe_complete", "shutdown")
+_VOLATILE_PREFIXES: Final = (LAST_FAILURE_PREFIX, "last-lrm-refresh", "probe_complete", "shutdown")
 _OPERATION: Final = ("operation", "interval", "rc-code", "op-status")
 _STATE: Final = ("uname", "in_ccm", "crmd", "join", "expected")
 

@@ -1,4 +1,7 @@
-"""Fail counts, which record how often and when a resource last failed on a node.
+"""Fail counts: how often a resource has failed on a node, and when it last failed.
+
+Both are stored as transient node attributes, with one pair per operation, such as ``fail-count-web#monitor_10000``.
+When the sum for a resource reaches its ``migration-threshold``, the scheduler bans the resource from the node.
 
 Corresponds to `pe_get_failcount` in Pacemaker.
 """
@@ -8,18 +11,56 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import NamedTuple
 
 from hasim.cib.duration import parse_duration
-from hasim.cib.element import Element
 from hasim.cib.score import add, parse_score
 from hasim.cib.status import HistoryEntry
 from hasim.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 
-PREFIX = "fail-count-"
-LAST_PREFIX = "last-failure-"
+FAIL_COUNT_PREFIX = "fail-count-"
+LAST_FAILURE_PREFIX = "last-failure-"
+FAILURE_PREFIXES = (FAIL_COUNT_PREFIX, LAST_FAILURE_PREFIX)
 _INSTANCE = re.compile(r":[0-9]+$")
+
+
+class FailureAttribute(NamedTuple):
+    """The parts of the name of a failure attribute. `operation` and `interval` (in ms) are "" if it has none."""
+
+    is_count: bool
+    resource: str
+    operation: str
+    interval: str
+
+
+def format_name(resource: str, operation: str = "", interval_ms: int = 0, *, prefix: str = FAIL_COUNT_PREFIX) -> str:
+    """Return the name of the attribute that holds a fail count or, with another `prefix`, the time of a failure.
+
+    >>> format_name("web", "monitor", 10_000)
+    'fail-count-web#monitor_10000'
+    """
+    return f"{prefix}{resource}#{operation}_{interval_ms}" if operation else f"{prefix}{resource}"
+
+
+def parse_name(name: str) -> FailureAttribute | None:
+    """Split the name of a failure attribute into its parts. Return None for any other attribute.
+
+    >>> parse_name("fail-count-web#monitor_10000")
+    FailureAttribute(is_count=True, resource='web', operation='monitor', interval='10000')
+    """
+    if not name.startswith(FAILURE_PREFIXES):
+        return None
+    is_count = name.startswith(FAIL_COUNT_PREFIX)
+    resource, _, key = name.removeprefix(FAIL_COUNT_PREFIX if is_count else LAST_FAILURE_PREFIX).partition("#")
+    operation, _, interval = key.rpartition("_")
+    return FailureAttribute(is_count, resource, operation, interval)
+
+
+def is_fail_count(name: str) -> bool:
+    """Return whether an attribute holds a fail count."""
+    return name.startswith(FAIL_COUNT_PREFIX)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,13 +74,13 @@ class FailCount:
 _NONE = FailCount()
 
 
-def attribute_name(resource: Resource) -> str:
+def get_failure_name(resource: Resource) -> str:
     """Return the resource name used in fail count attributes. Anonymous clone instances share one name."""
     name = resource.attribute_name
     return name if resource.unique else _INSTANCE.sub("", name)
 
 
-def fail_count(
+def get_fail_count(
     resource: Primitive, node: Node, *, effective: bool = True, entry: HistoryEntry | None = None
 ) -> FailCount:
     """Return the fail count of `resource` on `node`. If `effective` is true, expired failures are excluded.
@@ -47,18 +88,18 @@ def fail_count(
     If an operation with on-fail=block has failed, the resource's failure_timeout is set to 0 so that failures never
     expire. Only `entry` is checked for such a failure if it is given. Otherwise, the whole history is checked.
     """
-    if not any(name.startswith((PREFIX, LAST_PREFIX)) for name in node.attributes):
+    if not any(name.startswith(FAILURE_PREFIXES) for name in node.attributes):
         return _NONE
     with_operation = resource.cluster.policy.failures_name_operation
-    pattern = _pattern(attribute_name(resource), resource.unique, with_operation)
+    pattern = _compile_name_pattern(get_failure_name(resource), resource.unique, with_operation)
     count = last = 0
     for name, value in node.attributes.items():
-        if name.startswith(PREFIX):
-            if pattern.fullmatch(name, len(PREFIX)):
+        if is_fail_count(name):
+            if pattern.fullmatch(name, len(FAIL_COUNT_PREFIX)):
                 count = add(count, parse_score(value))
-        elif name.startswith(LAST_PREFIX) and pattern.fullmatch(name, len(LAST_PREFIX)):
+        elif name.startswith(LAST_FAILURE_PREFIX) and pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
             last = max(last, parse_integer(value) or 0)
-    if count > 0 and resource.failure_timeout > 0 and _is_held(resource, node, entry):
+    if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
         resource.failure_timeout = 0
     timeout = resource.failure_timeout
     if effective and timeout > 0 and last > 0:
@@ -71,25 +112,25 @@ def fail_count(
 
 
 @lru_cache(maxsize=4096)
-def _pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
+def _compile_name_pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
     """Return a pattern for a fail count attribute name without its prefix. A dot in `name` matches any character."""
     text = ".".join(re.escape(part) for part in name.split("."))
     return re.compile(text + ("" if unique else "(:[0-9]+)?") + ("#.+_[0-9]+" if with_operation else ""))
 
 
-def _is_held(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
+def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
     name = _INSTANCE.sub("", resource.id)  # As a result, the histories of unique clone instances are not checked.
-    entries = [entry] if entry is not None else _entries(resource, node, name) if blocking else []
-    return any(_failed(entry, name, op.get("name") or "", _interval(op)) for op in blocking for entry in entries)
+    entries = [entry] if entry is not None else _list_history(resource, node, name) if blocking else []
+    return any(
+        _is_failure_of(entry, name, op.get("name") or "", parse_duration(op.get("interval")))
+        for op in blocking
+        for entry in entries
+    )
 
 
-def _interval(op: Element) -> int:
-    return parse_duration(op.get("interval"))
-
-
-def _entries(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
+def _list_history(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
     state = next((element for element in resource.cluster.node_states if element.get("uname") == node.name), None)
     lists = state.find("lrm", "lrm_resources") if state is not None else None
     for history in lists.all("lrm_resource") if lists is not None else ():
@@ -98,7 +139,7 @@ def _entries(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
     return []
 
 
-def _failed(entry: HistoryEntry, name: str, operation: str, interval: int) -> bool:
+def _is_failure_of(entry: HistoryEntry, name: str, operation: str, interval: int) -> bool:
     if (entry.operation, entry.interval_ms) != (operation, interval):
         return False
     if entry.id == f"{name}_last_failure_0":

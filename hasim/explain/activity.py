@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 from enum import IntEnum
 
 from hasim.cib.score import format_score
-from hasim.core.failcount import PREFIX, attribute_name, fail_count
+from hasim.core.failcount import get_fail_count, get_failure_name, is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
@@ -55,10 +55,10 @@ def describe_operations(
         for failure in failures
         if (failure.operation.id, failure.node.name) not in mentioned
     ]
-    explained = {(attribute_name(failure.resource), failure.node) for failure in failures}
+    explained = {(get_failure_name(failure.resource), failure.node) for failure in failures}
     for node in cluster.nodes:
-        for leaf in leaves if any(name.startswith(PREFIX) for name in node.attributes) else ():
-            if (attribute_name(leaf), node) not in explained and (count := fail_count(leaf, node).count):
+        for leaf in leaves if any(is_fail_count(name) for name in node.attributes) else ():
+            if (get_failure_name(leaf), node) not in explained and (count := get_fail_count(leaf, node).count):
                 value = format_score(count)
                 lines.append(translate("answer.fail-count", lang, resource=leaf.name, node=node.name, value=value))
     for history in cluster.histories:
@@ -69,7 +69,7 @@ def describe_operations(
                 for operation in history.operations
                 if operation.status == ExecutionStatus.PENDING
                 # A recurring operation whose first run failed keeps its pending entry.
-                and not (operation.interval_ms and (attribute_name(history.resource), history.node) in explained)
+                and not (operation.interval_ms and (get_failure_name(history.resource), history.node) in explained)
             ]
     return list(dict.fromkeys(lines))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.cib import Cib, CibError, Element, parse_xml
-from hasim.core.failcount import LAST_PREFIX, PREFIX
+from hasim.core.failcount import parse_name
 from hasim.importers.errors import ConfigImportError
 from hasim.tools.common.working_set import has_legacy_failures
 
@@ -54,10 +54,9 @@ def upgrade_failcounts(cib: Cib) -> Cib:
 
         def rename(element: Element, failures: dict[str, Element] = failures) -> Element:
             name = element.get("name") or ""
-            prefix = next((candidate for candidate in (PREFIX, LAST_PREFIX) if name.startswith(candidate)), "")
-            if element.tag != "nvpair" or not prefix:
+            if element.tag != "nvpair" or (attribute := parse_name(name)) is None:
                 return element.with_children(rename(child) for child in element.children)
-            last = failures.get(f"{name.removeprefix(prefix)}_last_failure_0")
+            last = failures.get(f"{attribute.resource}_last_failure_0")
             task, interval = (last.get("operation"), last.get("interval")) if last is not None else ("monitor", "0")
             return element.with_attributes({"name": f"{name}#{task}_{interval or 0}"})
 

@@ -25,7 +25,7 @@ from hasim.cluster.status.records import (
     TransitionEndRecord,
     TransitionRecord,
 )
-from hasim.core.failcount import LAST_PREFIX, PREFIX
+from hasim.core.failcount import FAILURE_PREFIXES
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.engine import EventRecord
@@ -387,6 +387,6 @@ def _iter_attribute_changes(before: WorkingSet, after: WorkingSet) -> Iterator[t
     for node in after.nodes:
         old = previous.transient if (previous := before.node(node.name)) is not None else {}
         for name in sorted({*old, *node.transient}):
-            is_internal = name.startswith((PREFIX, LAST_PREFIX, "#feature-set")) or name in ("shutdown", "terminate")
+            is_internal = name.startswith((*FAILURE_PREFIXES, "#feature-set")) or name in ("shutdown", "terminate")
             if not is_internal and old.get(name) != node.transient.get(name):
                 yield node.id, name, old.get(name)

@@ -15,6 +15,7 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.remote.daemon import PORT
 from hasim.cluster.support.settings import find_unsimulated_settings, group_setting_uses
 from hasim.cluster.support.unsupported import find_unsupported_features
+from hasim.core.failcount import is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host
 from hasim.core.scheduler.resource_attributes import parameters
@@ -191,7 +192,7 @@ def iter_status_notes(cib: Cib, *, live: bool) -> Iterator[ImportNote]:
     """Yield a note on how the status section is used."""
     entries = sum(1 for element in cib.status.walk() if element.tag == "lrm_rsc_op")
     pairs = [element for element in cib.status.walk() if element.tag == "nvpair"]
-    counts = sum(1 for element in pairs if (element.get("name") or "").startswith("fail-count-"))
+    counts = sum(1 for element in pairs if is_fail_count(element.get("name") or ""))
     if not cib.status.all("node_state"):
         yield ImportNote("status.none", "status")
     elif cib.status.children:

@@ -14,7 +14,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.http_client import find_floating_address, request_page
-from hasim.core.failcount import fail_count
+from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -72,7 +72,7 @@ def read_conditions(source: SchedulerInput) -> ClusterConditions:
     expiries = {}
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.failure_timeout > 0 else ():
-            failures = fail_count(leaf, node, effective=False)
+            failures = get_fail_count(leaf, node, effective=False)
             if failures.count > 0 and failures.last > 0 and leaf.failure_timeout > 0:
                 expiries[leaf.configured_id, node.name] = failures.last + leaf.failure_timeout
     return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes}, expiries)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.core.failcount import FailCount, fail_count
+from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
@@ -18,7 +18,7 @@ def compute_fail_count(
     cluster = unpack_cluster(document, NOW, policy=policy)
     found = cluster.by_id[name]
     assert isinstance(found, Primitive)
-    return fail_count(found, cluster.nodes[0])
+    return get_fail_count(found, cluster.nodes[0])
 
 
 @pytest.mark.parametrize(

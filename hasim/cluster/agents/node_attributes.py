@@ -13,6 +13,7 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.primitive_lookup import list_primitives, read_parameters
+from hasim.core.failcount import FAIL_COUNT_PREFIX
 
 PING_AGENTS: Final = ("ping", "pingd", "healthLNET")
 """Agents that publish the number of reachable hosts times ``multiplier``."""
@@ -92,7 +93,9 @@ def find_external_attributes(cib: Cib) -> frozenset[str]:
     }
     known |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
     tested = iter_tested_attributes(cib.configuration)
-    return frozenset(name for name in tested if name not in known and not name.startswith(("master-", "fail-count-")))
+    return frozenset(
+        name for name in tested if name not in known and not name.startswith(("master-", FAIL_COUNT_PREFIX))
+    )
 
 
 def list_resource_stubs(stub_agents: Iterable[str]) -> list[str]:

@@ -1,8 +1,4 @@
-"""Counts the votes of a partition and decides whether it has quorum, as votequorum(5) describes it.
-
-The functions are pure: they take a `CorosyncState` and return a changed one or a
-fact about it.
-"""
+"""Corosync's quorum service, which applies the rules of `hasim.core.quorum` to the state of a daemon."""
 
 from __future__ import annotations
 
@@ -10,6 +6,7 @@ from collections.abc import Sequence
 
 from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.daemons.daemon_state import CorosyncState
+from hasim.core.quorum import calculate_quorum, has_tie_breaker_node
 from hasim.util.fast_replace import replace
 
 
@@ -37,21 +34,24 @@ def recalculate_quorum(
     expected = max(corosync.expected or conf.votes, total)
     if conf.allow_downscale and orderly and corosync.quorate and len(members) < len(corosync.members):
         expected = max(total, expected - (corosync.total - total))
-    quorum = 1 if conf.two_node and len(members) <= 2 else max(expected // 2 + 1, (total + 2) // 2)
-    waiting = corosync.waiting and total != expected
-    by_votes = total >= quorum and not waiting
-    quorate = by_votes or (has_tie_breaker(conf) and not waiting and _wins_tie(corosync, ids, total, expected))
+    quorum = calculate_quorum(
+        total,
+        expected,
+        two_node=conf.two_node and len(members) <= 2,
+        waiting=corosync.waiting,
+        tie_breaker=has_tie_breaker(conf) and has_tie_breaker_node(ids, corosync.majority, conf.auto_tie_breaker_node),
+    )
     return replace(
         corosync,
         members=members,
         total=total,
         expected=expected,
         highest=expected,
-        quorum=quorum,
+        quorum=quorum.threshold,
         two_node=conf.two_node,
-        waiting=conf.wait_for_all and not quorate,
-        quorate=quorate,
-        majority=tuple(ids) if by_votes else corosync.majority,
+        waiting=conf.wait_for_all and not quorum.is_quorate,
+        quorate=quorum.is_quorate,
+        majority=tuple(ids) if quorum.is_quorate and not quorum.is_tie else corosync.majority,
     )
 
 
@@ -72,23 +72,6 @@ def has_tie_breaker(conf: CorosyncConf) -> bool:
     return conf.auto_tie_breaker and (conf.wait_for_all or conf.votes % 2 == 0)
 
 
-def _wins_tie(corosync: CorosyncState, ids: Sequence[int], total: int, expected: int) -> bool:
-    """Return whether the partition has exactly half of the votes and contains the node that breaks the tie.
-
-    That node is chosen among those that last had quorum together: the lowest or highest id, or the first of a
-    configured list.
-    """
-    if 2 * total != expected or not corosync.majority:
-        return False
-    wanted = corosync.conf.auto_tie_breaker_node
-    if wanted == "highest":
-        return max(corosync.majority) in ids
-    if wanted == "lowest":
-        return min(corosync.majority) in ids
-    listed = (int(node_id) for node_id in wanted.split() if node_id.isdecimal())
-    return next((node_id for node_id in listed if node_id in corosync.majority), 0) in ids
-
-
 def can_lower_expected_votes(corosync: CorosyncState) -> bool:
     """Return whether last_man_standing may lower the expected votes to the present ones.
 
@@ -106,14 +89,6 @@ def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
     ids = [corosync.seen[name].node_id for name in corosync.members]
     lowered = replace(corosync, expected=corosync.total, highest=corosync.total, majority=tuple(ids))
     return recalculate_quorum(lowered, corosync.members, ids)
-
-
-def can_set_expected_votes(corosync: CorosyncState, votes: int) -> bool:
-    """Return whether an administrator may set the expected votes to this number.
-
-    It must not be lower than the current votes, nor so high that the partition would lose its quorum.
-    """
-    return votes >= corosync.total >= votes // 2 + 1
 
 
 def list_flags(corosync: CorosyncState) -> list[str]:

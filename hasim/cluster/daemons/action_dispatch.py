@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from hasim.cluster.corosync.totem import get_delivery_delay
 from hasim.cluster.daemons import attributes, events, executor, operation_history
-from hasim.cluster.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.cluster.daemons.backlog import is_frozen, requires
 from hasim.cluster.daemons.blocked_requests import wait_for_executor
 from hasim.cluster.daemons.cibstore import update_status
@@ -22,6 +21,7 @@ from hasim.cluster.daemons.transition_engine import abort, confirm
 from hasim.cluster.remote.router_node import find_router_node, is_linked
 from hasim.cluster.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.cluster.world import Simulation
+from hasim.core.failcount import parse_name
 from hasim.core.scheduler.transition import GraphAction
 from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
@@ -200,9 +200,9 @@ def clear_fail_counts(
     """
     daemon = sim.stacks[node].attributes
     for name in list(daemon.attributes) if daemon else []:
-        for prefix in (FAIL_COUNT, LAST_FAILURE):
-            owner, _, task = name.removeprefix(prefix).partition("#")
-            if name.startswith(prefix) and resource in (None, owner) and operation in ("", task):
+        failure = parse_name(name)
+        if failure and resource in (None, failure.resource):
+            if operation in ("", f"{failure.operation}_{failure.interval}"):
                 attributes.update(sim, node, host, name, None, cause=cause)
 
 

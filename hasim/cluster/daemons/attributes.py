@@ -22,11 +22,9 @@ from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.remote.router_node import find_router_node, is_remote
 from hasim.cluster.status.records import AttributeRecord, FailCountRecord
 from hasim.cluster.world import Simulation
+from hasim.core.failcount import parse_name
 from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
-
-FAIL_COUNT = "fail-count-"
-LAST_FAILURE = "last-failure-"
 
 
 def list_attrd_nodes(sim: Simulation, node: str) -> list[str]:
@@ -207,18 +205,18 @@ def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
 
 
 def _record(sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
-    if name.startswith(FAIL_COUNT):
+    attribute = parse_name(name)
+    if attribute and attribute.is_count:
         for host, text in changes.items():
-            record_fail_count(sim, node, host, name, "failure" if text is not None else cause)
-    elif not name.startswith(LAST_FAILURE):
+            record_fail_count(sim, node, host, attribute.resource, "failure" if text is not None else cause)
+    elif attribute is None:
         for host, text in changes.items():
             message = f"attribute {name} of {host} " + ("was deleted" if text is None else f"is now {text}")
             sim.record(AttributeRecord(sim.time, host, message, name=name, value=text))
 
 
-def record_fail_count(sim: Simulation, node: str, host: str, name: str, cause: str) -> None:
-    """Record a resource's new total fail count on a host, after the attribute ``name`` was written or deleted."""
-    resource = name.removeprefix(FAIL_COUNT).partition("#")[0]
+def record_fail_count(sim: Simulation, node: str, host: str, resource: str, cause: str) -> None:
+    """Record a resource's new total fail count on a host, after one of its attributes was written or deleted."""
     cib = sim.stacks[node].cib
     total = sum_fail_counts(cib, host, resource) if cib else 0
     text = f"fail count of {resource} on {host} is now {'INFINITY' if total >= INFINITY else total}"
@@ -231,8 +229,8 @@ def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
     for state in cib.status.all("node_state"):
         pairs = state.find("transient_attributes", "instance_attributes") if state.get("uname") == host else None
         for pair in pairs.children if pairs is not None else ():
-            name = pair.get("name") or ""
-            if name.partition("#")[0] == FAIL_COUNT + resource:
+            attribute = parse_name(pair.get("name") or "")
+            if attribute and attribute.is_count and attribute.resource == resource:
                 text = pair.get("value") or "0"
                 total += INFINITY if text == "INFINITY" else int(text) if text.isdecimal() else 0
     return min(total, INFINITY)

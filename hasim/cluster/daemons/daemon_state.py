@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from hasim.cluster.sbd.state import SbdDaemon
     from hasim.cluster.world import Simulation
     from hasim.engine import ScheduledEvent
-    from hasim.linux.mutable_world import Handler
+    from hasim.engine.event_loop import Handler
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.cluster.daemons import cibstore, events, status_edits
-from hasim.cluster.daemons.attributes import FAIL_COUNT, merge, write_all
+from hasim.cluster.daemons.attributes import merge, write_all
 from hasim.cluster.daemons.backlog import requires
 from hasim.cluster.daemons.controller import (
     add_nodes,
@@ -28,6 +28,7 @@ from hasim.cluster.daemons.transition_engine import abort, fail_actions_on
 from hasim.cluster.remote.router_node import is_remote
 from hasim.cluster.status.records import DcElectionRecord, FailCountRecord, JoinRecord, NodeLossRecord, QuorumRecord
 from hasim.cluster.world import Simulation
+from hasim.core.failcount import parse_name
 from hasim.engine import ScheduledEvent, on
 
 ELECTION_DELAY_MS = 30
@@ -376,8 +377,7 @@ def _record_lost_counts(sim: Simulation, state: Element) -> None:
     pairs = state.find("transient_attributes", "instance_attributes")
     host = state.get("uname") or ""
     names = [pair.get("name") or "" for pair in pairs.children] if pairs is not None else []
-    counts = [name.removeprefix(FAIL_COUNT) for name in names if name.startswith(FAIL_COUNT)]
-    for resource in dict.fromkeys(count.partition("#")[0] for count in counts):
+    for resource in dict.fromkeys(name.resource for name in map(parse_name, names) if name and name.is_count):
         text = f"fail count of {resource} on {host} was discarded"
         sim.record(FailCountRecord(sim.time, host, text, resource=resource, value=0, cause="lost", forgotten=True))
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.daemons import attributes, events
-from hasim.cluster.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.cluster.daemons.backlog import defer, is_frozen, requires
 from hasim.cluster.daemons.blocked_requests import wait_for_attrd
 from hasim.cluster.daemons.controller import find_dc, get_cluster_option, is_dc, list_event_dc, log
@@ -15,6 +14,7 @@ from hasim.cluster.daemons.transition_engine import abort, confirm, schedule_rec
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
+from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
 from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import ProcessEnded
 from hasim.linux.process import KILL
@@ -80,10 +80,10 @@ def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest
     change = _change(sim, dc, request)
     if not change:
         return
-    suffix = f"{request.resource}#{request.operation}_{request.interval}"
-    attributes.update(sim, dc, node, LAST_FAILURE + suffix, str(int(sim.now)))
+    key = request.resource, request.operation, request.interval
+    attributes.update(sim, dc, node, format_name(*key, prefix=LAST_FAILURE_PREFIX), str(int(sim.now)))
     if not noted_only:
-        attributes.update(sim, dc, node, FAIL_COUNT + suffix, change, cause="failure")
+        attributes.update(sim, dc, node, format_name(*key), change, cause="failure")
 
 
 def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:

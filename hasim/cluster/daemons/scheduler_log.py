@@ -14,7 +14,7 @@ from hasim.cluster.daemons.operation_history import describe_rc
 from hasim.cluster.daemons.pacemakerd import daemon_name, get_child_pid
 from hasim.cluster.daemons.unclean_log import format_fencing_reason, format_unclean_nodes
 from hasim.cluster.world import Simulation
-from hasim.core.failcount import fail_count
+from hasim.core.failcount import get_fail_count
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision
 from hasim.core.scheduler.diagnostics import (
@@ -150,7 +150,7 @@ def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
     """Return the log lines about resources that have reached their migration threshold on a node."""
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
-            count = fail_count(leaf, node).count
+            count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 why = "due to reaching migration threshold (clean up resource to allow again)"
                 end = f"failures={count} migration-threshold={leaf.migration_threshold}"

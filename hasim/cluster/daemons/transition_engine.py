@@ -29,7 +29,7 @@ from hasim.cluster.daemons.daemon_state import (
 from hasim.cluster.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
 from hasim.cluster.status.records import BanRecord, TransitionEndRecord, TransitionRecord
 from hasim.cluster.world import Simulation
-from hasim.core.failcount import fail_count
+from hasim.core.failcount import get_fail_count
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule
 from hasim.core.scheduler.summary import ResourceRow
@@ -193,7 +193,7 @@ def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     bans = {}
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
-            count = fail_count(leaf, node).count
+            count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 bans[leaf.name, node.name] = count
     controller = get_controller(sim, dc)

@@ -12,11 +12,11 @@ from functools import lru_cache
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.score import format_score
 from hasim.cluster.agents import find_agent, is_running
-from hasim.cluster.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.cluster.daemons.daemon_state import list_internal_resources
 from hasim.cluster.primitive_lookup import list_instance_parameters, list_primitives
 from hasim.cluster.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
 from hasim.cluster.world import Simulation, World
+from hasim.core.failcount import parse_name
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -182,13 +182,14 @@ def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, in
         node = state.get("uname") or ""
         for pair in _list_nvpairs(state):
             name, value = pair.get("name") or "", pair.get("value") or ""
-            if name.startswith(FAIL_COUNT):
-                resource = name.removeprefix(FAIL_COUNT).partition("#")[0].partition(":")[0]
+            failure = parse_name(name)
+            if failure and failure.is_count:
+                resource = failure.resource.partition(":")[0]
                 number = INFINITY if value == "INFINITY" else int(value) if value.isdecimal() else 0
                 if number:
                     by_node = counts.setdefault(resource, {})
                     by_node[node] = min(INFINITY, by_node.get(node, 0) + number)
-            elif not name.startswith(LAST_FAILURE):
+            elif failure is None:
                 attributes.setdefault(node, {})[name] = value
     return attributes, counts
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.cib import Cib, Element
+from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.transition import PrimitiveReference
@@ -114,12 +115,12 @@ class NodeStateBuilder:
         """Increase a fail count as the attribute daemon would; return the changes as (attribute, value, node id)."""
         if spec.rc == 0 or (spec.task == "monitor" and spec.interval_ms == 0 and spec.rc == 7):
             return ()
-        suffix = f"{name}#{spec.task}_{spec.interval_ms}"
-        count = f"fail-count-{suffix}"
+        count = format_name(name, spec.task, spec.interval_ms)
+        last = format_name(name, spec.task, spec.interval_ms, prefix=LAST_FAILURE_PREFIX)
         fatal = spec.task == "stop" or (spec.task == "start" and fatal_starts)
         value = "INFINITY" if fatal else _increment(self.attribute(count))
         written = []
-        for attribute, text in ((count, value), (f"last-failure-{suffix}", str(now))):
+        for attribute, text in ((count, value), (last, str(now))):
             self.set_attribute(attribute, text)
             written.append((attribute, text, self.attributes["id"]))
         return tuple(written)

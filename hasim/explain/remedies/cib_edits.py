@@ -8,8 +8,8 @@ from itertools import chain, count
 
 from hasim.cib import Cib, Element
 from hasim.cluster.agents.node_attributes import iter_published_attributes
+from hasim.core.failcount import FAILURE_PREFIXES
 
-FAILURE_PREFIXES = ("fail-count-", "last-failure-")
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
 _NODE_SPECIFIC_PREFIXES = ("shutdown", "standby", "maintenance", "terminate", *FAILURE_PREFIXES)
 """The name prefixes of transient attributes that are specific to one node."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
-from hasim.core.failcount import PREFIX
+from hasim.core.failcount import is_fail_count
 from hasim.core.scheduler.history.result_codes import RECORDED_TASKS
 from hasim.core.scheduler.model import WorkingSet
 from hasim.core.scheduler.unpack.cib import unpack_cluster
@@ -22,7 +22,7 @@ _OPERATIONS_NAMED_SINCE = (3, 0, 13)
 def has_legacy_failures(cib: Cib) -> bool:
     """Return whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
     names = (element.get("name") or "" for element in cib.status.walk() if element.tag == "nvpair")
-    counts = [name for name in names if name.startswith(PREFIX)]
+    counts = [name for name in names if is_fail_count(name)]
     return cib.feature_set < _OPERATIONS_NAMED_SINCE and bool(counts) and not any("#" in name for name in counts)
 
 

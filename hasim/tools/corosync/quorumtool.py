@@ -7,9 +7,10 @@ from getopt import GetoptError, getopt
 from hasim.cib import Dialect, Unsupported
 from hasim.cluster.corosync.qdevice import is_registered
 from hasim.cluster.corosync.totem import set_expected_votes
-from hasim.cluster.corosync.votequorum import can_set_expected_votes, count_votes, list_flags
+from hasim.cluster.corosync.votequorum import count_votes, list_flags
 from hasim.cluster.daemons.backlog import reject_hanging_command
 from hasim.cluster.daemons.daemon_state import CorosyncState
+from hasim.core.quorum import can_set_expected_votes
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.runtime.live_access import NodeContext, require_node_context
@@ -96,7 +97,7 @@ def _show(context: NodeContext, corosync: CorosyncState, options: dict[str, str]
 
 def _set_expected_votes(context: NodeContext, corosync: CorosyncState, votes: int) -> int:
     """Set the expected votes on all members without modifying corosync.conf."""
-    if not can_set_expected_votes(corosync, votes):
+    if not can_set_expected_votes(corosync.total, votes):
         return context.fail("Unable to set expected votes: CS_ERR_INVALID_PARAM")
     set_expected_votes(context.sim, corosync.members, votes)
     return 0

@@ -8,6 +8,7 @@ from hasim.cib import INFINITY, Cib
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add, parse_score
+from hasim.core.failcount import format_name
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.common.options import Option, OptionArity, ParsedArgs
@@ -58,7 +59,7 @@ def _report_usage_error(parsed: ParsedArgs, node: str, delete: bool) -> str:
 
 def _query(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
     resource, operation = parsed.get("resource"), parsed.get("operation")
-    ending = f"#{operation}_{parse_duration(parsed.get('interval') or '0')}" if operation else ""
+    name = format_name(resource, operation, parse_duration(parsed.get("interval") or "0") if operation else 0)
     try:
         cib = context.cluster.query()
     except NotConnectedError as error:
@@ -66,20 +67,20 @@ def _query(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
     id = find_node_id(cib, node)
     if id is None:
         context.err(f"crm_attribute: Could not map name={node} to a UUID\n")
-        context.out(f"scope=status  name=fail-count-{resource}{ending} value=\n")
+        context.out(f"scope=status  name={name} value=\n")
         return 0
     exact = operation or any(
         node_state.id == id and node_state.get("uname") == node for node_state in cib.status.all("node_state")
     )
-    total = _sum_failcounts(cib, id, resource, ending) if exact else 0
+    total = _sum_failcounts(cib, id, name) if exact else 0
     value = "INFINITY" if total >= INFINITY else str(total)
     quiet = "quiet" in parsed or "quieter" in parsed
-    context.out(f"{value}\n" if quiet else f"scope=status  name=fail-count-{resource}{ending} value={value}\n")
+    context.out(f"{value}\n" if quiet else f"scope=status  name={name} value={value}\n")
     return 0
 
 
-def _sum_failcounts(cib: Cib, id: str, resource: str, ending: str) -> int:
-    pattern = re.compile(re.escape(f"fail-count-{resource}") + (re.escape(ending) if ending else "(#.+)?"))
+def _sum_failcounts(cib: Cib, id: str, name: str) -> int:
+    pattern = re.compile(re.escape(name) + ("" if "#" in name else "(#.+)?"))
     total = 0
     for match in AttributeLocation("status", id).find_pairs(cib):
         if pattern.fullmatch(match.pair.get("name") or ""):

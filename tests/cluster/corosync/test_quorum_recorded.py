@@ -10,12 +10,12 @@ from hasim.cluster.corosync.conf import ConfError
 from hasim.cluster.corosync.votequorum import (
     adopt_expected_votes,
     can_lower_expected_votes,
-    can_set_expected_votes,
     list_flags,
     lower_expected_votes,
     recalculate_quorum,
 )
 from hasim.cluster.daemons.daemon_state import CorosyncState
+from hasim.core.quorum import can_set_expected_votes
 from tests.cluster.corosync.daemons import create_daemon, with_members
 
 Counts = tuple[int, int, int, bool]
@@ -112,7 +112,7 @@ def test_joining_node_adopts_expected_votes_of_quorate_partition() -> None:
 
 @pytest.mark.parametrize(("votes", "accepted"), [(1, False), (2, True), (3, True), (4, False), (9, False)])
 def test_new_expected_votes_are_validated_against_membership(votes: int, accepted: bool) -> None:
-    assert can_set_expected_votes(with_members(create_daemon("", 4), 1, 2), votes) is accepted
+    assert can_set_expected_votes(with_members(create_daemon("", 4), 1, 2).total, votes) is accepted
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING
 
 from hasim.cib.value_parsing import parse_boolean
-from hasim.core.failcount import fail_count
+from hasim.core.failcount import get_fail_count
 from hasim.core.resource import Clone, Primitive
 from hasim.core.scheduler.actions.action import operation_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
@@ -106,7 +106,7 @@ def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operat
 
 
 def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
-    if _react_to_change(plan, resource, node, operation) and fail_count(resource, node).count:
+    if _react_to_change(plan, resource, node, operation) and get_fail_count(resource, node).count:
         clear_failcount(plan, resource, node)
 
 
@@ -235,6 +235,6 @@ def clear_removed_failcounts(plan: ActionPlan) -> None:
         if not resource.removed or not isinstance(resource, Primitive):
             continue
         for node in plan.cluster.nodes:
-            if node.online and fail_count(resource, node).count:
+            if node.online and get_fail_count(resource, node).count:
                 action = clear_failcount(plan, resource, node)
                 plan.order(resource, action, resource, operation_key(resource.id, "stop"), ORDERED)

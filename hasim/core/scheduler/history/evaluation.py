@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from hasim.cib.status import HistoryEntry
-from hasim.core.failcount import fail_count
+from hasim.core.failcount import get_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Role
@@ -104,8 +104,8 @@ def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
     expired = _outlived(resource, operation) and not _must_be_remembered(resource, operation)
     kind: ReasonKind | None = None
     if expired:
-        if fail_count(resource, node, effective=False, entry=operation).count:
-            if fail_count(resource, node, entry=operation).count:
+        if get_fail_count(resource, node, effective=False, entry=operation).count:
+            if get_fail_count(resource, node, entry=operation).count:
                 expired = False
             else:
                 kind = ReasonKind.EXPIRED

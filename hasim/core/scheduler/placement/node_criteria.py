@@ -7,7 +7,7 @@ in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.score import INFINITY, format_score
-from hasim.core.failcount import PREFIX, fail_count
+from hasim.core.failcount import get_fail_count, is_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.ban_scores import ban
@@ -29,7 +29,7 @@ def check_thresholds(cluster: WorkingSet) -> None:
     """Ban resources from nodes where they reached migration-threshold, or that exclusive discovery does not include."""
     exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
     for node in cluster.nodes:
-        failures = any(name.startswith(PREFIX) for name in node.attributes)
+        failures = any(is_fail_count(name) for name in node.attributes)
         if not failures and not exclusive:
             continue
         for resource in cluster.resources:
@@ -64,9 +64,9 @@ def threshold_reached(leaf: Primitive, node: Node) -> bool:
 def failures(leaf: Primitive, node: Node) -> int:
     """Return the fail count of `leaf` on `node`, plus those of the resources that it launches."""
     if not leaf.launched or leaf.bundle is not None:
-        return fail_count(leaf, node).count
+        return get_fail_count(leaf, node).count
     launched = (child for child in leaf.launched if isinstance(child, Primitive))
-    return fail_count(leaf, node).count + sum(fail_count(child, node).count for child in launched)
+    return get_fail_count(leaf, node).count + sum(get_fail_count(child, node).count for child in launched)
 
 
 def _check_discovery(resource: Resource, node: Node) -> None:

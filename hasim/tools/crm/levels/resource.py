@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
+from hasim.core.failcount import format_name
 from hasim.tools.crm.arguments import (
     find_usage_error,
     get_node_id,
@@ -309,7 +310,7 @@ def _set_failcount(shell: CrmShell, resource: str, node: str, values: list[str])
     if cib is None or not values:
         return False
     state = next((node_state for node_state in cib.status.all("node_state") if node_state.get("uname") == node), None)
-    pattern = re.compile(rf"fail-count-{re.escape(resource)}#(.*)_([0-9]+)")
+    pattern = re.compile(rf"{re.escape(format_name(resource))}#(.*)_([0-9]+)")
     pairs = (
         (element.get("name") or "" for element in state.walk() if element.tag == "nvpair") if state is not None else ()
     )

@@ -8,7 +8,7 @@ from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import parse_integer
 from hasim.cib.xml import escape_like_pacemaker
-from hasim.core.failcount import FailCount, fail_count
+from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.scheduler.model import FailedOperation, Node, Primitive
 from hasim.tools.common.xml_output import format_boolean
 from hasim.tools.pacemaker.crm_mon.status_report import StatusReport, get_unique_value, has_no_dc
@@ -153,7 +153,7 @@ def _build_history(report: StatusReport) -> Element | None:
 def _build_resource_histories(node: Node, report: StatusReport) -> Iterator[Element]:
     operations = report.screen.has_section("operations")
     for name, resource, history in list_resource_histories(node, report.cluster, report.style):
-        counted = fail_count(resource, node, effective=False) if isinstance(resource, Primitive) else FailCount()
+        counted = get_fail_count(resource, node, effective=False) if isinstance(resource, Primitive) else FailCount()
         listed = list_operations(history) if operations else []
         if not listed if operations else not counted.count:
             continue

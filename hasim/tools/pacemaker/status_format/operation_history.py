@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from hasim.cib import Element, HistoryEntry
 from hasim.cib.value_parsing import parse_integer
-from hasim.core.failcount import FailCount, fail_count
+from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.scheduler.history.sorting import compare_age, merge_sort
 from hasim.core.scheduler.model import Group, Node, Primitive, Resource, ResourceHistory, WorkingSet
 from hasim.tools.pacemaker.status_format.collectives import is_selected
@@ -67,7 +67,7 @@ def build_migration_summary(cluster: WorkingSet, style: DisplayOptions, calendar
 
 
 def _build_failure_entries(resource: Resource, node: Node) -> FailCount:
-    return fail_count(resource, node, effective=False) if isinstance(resource, Primitive) else FailCount()
+    return get_fail_count(resource, node, effective=False) if isinstance(resource, Primitive) else FailCount()
 
 
 def _format_summary(name: str, resource: Resource, node: Node, style: DisplayOptions, calendar: Clock) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
@@ -10,6 +9,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.value_parsing import is_true
+from hasim.core.failcount import parse_name
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.cib_edits import get_value, set_values_in_first_set
@@ -25,8 +25,6 @@ from hasim.tools.pcs.lookup import (
 )
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
-
-_NAME = re.compile(r"fail-count-(.+)#(.+)_(\d+)$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,11 +42,11 @@ def _iter_failcounts(cib: Cib) -> Iterator[FailCount]:
     """Yield all fail counts in the status section."""
     for state in cib.status.all("node_state"):
         for pair in (element for part in state.all("transient_attributes") for element in part.walk()):
-            match = _NAME.match(pair.get("name") or "") if pair.tag == "nvpair" else None
-            if match is not None:
-                resource = match[1].split(":")[0]
+            name = parse_name(pair.get("name") or "") if pair.tag == "nvpair" else None
+            if name and name.is_count and name.operation and name.interval.isdecimal():
+                resource = name.resource.split(":")[0]
                 node = state.get("uname") or ""
-                yield FailCount(resource, node, match[2], int(match[3]), parse_score(pair.get("value"), 1))
+                yield FailCount(resource, node, name.operation, int(name.interval), parse_score(pair.get("value"), 1))
 
 
 def format_failcounts(cib: Cib, resource: str, given: Mapping[str, str], *, full: bool) -> list[str]:
