@@ -78,12 +78,14 @@ def render_import_notes() -> Iterator[str]:
     with PO_FILES["en"].open("rb") as file:
         keys = [message.id[0] if message.pluralizable else message.id for message in read_po(file)]
     for key in keys:
-        if re.fullmatch(r"own\..*\.done", key) and key != "own.column.done":
-            done, means = (get_template(key.removesuffix("done") + part, "en", count=2) for part in ("done", "means"))
-            for name in re.findall(r"\{(\w+)\}", done):
-                if has_message(f"own.count.{name}"):
-                    done = done.replace(f"{{{name}}}", get_template(f"own.count.{name}", "en", count=2))
-            yield re.sub(r"\{\w+\}", "…", f"| {done} | {means} |")
+        if re.fullmatch(r"import\..*\.handling", key) and key != "import.column.handling":
+            handling, consequence = (
+                get_template(key.removesuffix("handling") + part, "en", count=2) for part in ("handling", "consequence")
+            )
+            for name in re.findall(r"\{(\w+)\}", handling):
+                if has_message(f"import.count.{name}"):
+                    handling = handling.replace(f"{{{name}}}", get_template(f"import.count.{name}", "en", count=2))
+            yield re.sub(r"\{\w+\}", "…", f"| {handling} | {consequence} |")
 
 
 def render_tool_counts() -> Iterator[str]:

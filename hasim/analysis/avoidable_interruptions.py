@@ -52,11 +52,11 @@ class AvoidableInterruption:
             "seconds": max(1, round(self.seconds)),
         }
         events = translate("check.then", lang).join(event.describe(lang) for event in self.trace.events)
-        events = events or translate("check.bite.at-rest", lang)
+        events = events or translate("check.advisory.no-fault", lang)
         last = self.trace.outcomes[-1]
         values |= {"resource": self.trace.events[-1].other if self.trace.events else ""}
         values |= {"last": last.service, "there": format_list(list(last.nodes), lang)}
-        return translate(f"check.bite.{self.kind}", lang, events=events, **values)
+        return translate(f"check.advisory.{self.kind}", lang, events=events, **values)
 
     @property
     def key(self) -> str:

@@ -92,7 +92,7 @@ def _search_outages(
 ) -> OutageReport:
     lang = options.lang
     try:
-        status(translate("check.doing.start", lang))
+        status(translate("check.progress.start", lang))
         search = OutageSearch(config.create_session(lang), executor)
     except KeyboardInterrupt:
         return OutageReport(config.nodes, (), (), (), CheckResult(gaps=(translate("check.gap.start", lang),)))
@@ -100,9 +100,13 @@ def _search_outages(
 
     def report_progress() -> None:
         if trace_search.injection_count:
-            status(translate("check.doing.series", lang, tried=trace_search.injection_count, length=trace_search.depth))
+            status(
+                translate(
+                    "check.progress.sequences", lang, tried=trace_search.injection_count, length=trace_search.depth
+                )
+            )
         else:
-            status(translate("check.doing.faults", lang, done=len(search.failover_table), count=search.fault_count))
+            status(translate("check.progress.faults", lang, done=len(search.failover_table), count=search.fault_count))
 
     trace_search.runner.on_wait = report_progress
     with suppress(KeyboardInterrupt):

@@ -206,19 +206,21 @@ class TraceDiagnoser:
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             initial, services = self._worlds[0], [item for item in self._services if item.name == outcome.service]
             if any(state.twice for state in ServiceMonitor(services).assess(initial.machines, initial.network)):
-                return translate("check.why.twice.already", lang, nodes=format_list(list(outcome.nodes), lang))
+                return translate(
+                    "check.cause.multiple-active.already", lang, nodes=format_list(list(outcome.nodes), lang)
+                )
             return _explain_multiple_active(outcome, world, lang)
         if self._fenced_repeatedly:
-            return translate("check.why.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))
+            return translate("check.cause.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))
         if self._unmonitored_resource:
-            key = "check.why.unwatched.promoted" if self._was_promoted else "check.why.unwatched"
+            key = "check.cause.unmonitored.promoted" if self._was_promoted else "check.cause.unmonitored"
             return translate(key, lang, resource=self._unmonitored_resource)
         if self._explanation is None:
-            return translate("check.why.nobody", lang)
+            return translate("check.cause.no-nodes", lang)
         if self._explanation.is_problem:
             return _explain_missing_constraint(self._explanation, world, lang) or self._explanation.cause
         if outcome.verdict is ServiceVerdict.FLAPPING:
-            return translate("check.why.restart-loop", lang, resource=outcome.service)
+            return translate("check.cause.restart-loop", lang, resource=outcome.service)
         return _explain_unnoticed(self._explanation, world, lang)
 
     @property
@@ -313,7 +315,7 @@ class TraceDiagnoser:
             services = [outcome.service for outcome in self._trace.outcomes]
             yield translate("check.prevent.ping", self._lang), partial(add_ping_constraints, services=services)
         if self._trace.events[-1].kind == "broken" and has_fencing(self._worlds[-2]):
-            yield translate("check.prevent.outside", self._lang), add_fencing
+            yield translate("check.prevent.independent-fencing", self._lang), add_fencing
         if self._unmonitored_resource:
             line = build_monitor_command(self._worlds[-2], self._unmonitored_resource, promoted=self._was_promoted)
             description = translate(
@@ -321,7 +323,8 @@ class TraceDiagnoser:
             )
             yield description, partial(run_commands, lines=[("", force_command(line))])
         if any(not status.quorate for status in read_statuses(self._worlds[-1]).values()):
-            key = "check.prevent.quorum-device" + (".sbd" if _has_fast_watchdog(self._worlds[-2]) else "")
+            has_watchdog = _has_fast_watchdog(self._worlds[-2])
+            key = "check.prevent.quorum-device.sbd" if has_watchdog else "check.prevent.quorum-device"
             seconds = QDEVICE_WATCHDOG_SECONDS
             yield translate(key, self._lang, watchdog=seconds, timeout=2 * seconds), add_quorum_device
         for description, lines in (
@@ -355,7 +358,7 @@ def _explain_missing_constraint(explanation: Explanation, world: World, lang: st
         for prerequisite in prerequisites.get(failure.resource.configured_id, ())
         if failure.operation.exit_reason == prerequisite.missing.reason
     }
-    for tag, key in (("rsc_order", "check.why.no-order"), ("rsc_colocation", "check.why.no-colocation")):
+    for tag, key in (("rsc_order", "check.cause.no-order"), ("rsc_colocation", "check.cause.no-colocation")):
         for resource, storage in iter_unconstrained(cluster, tag):
             if resource in failed:
                 return translate(key, lang, cause=explanation.cause, resource=resource, storage=storage)
@@ -365,10 +368,10 @@ def _explain_missing_constraint(explanation: Explanation, world: World, lang: st
 def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
     """Explain an outage that the cluster does not detect, for which it would otherwise report a placement score."""
     resource = explanation.subject
-    if not explanation.situation.startswith("here"):
-        return translate("check.why.pending", lang, resource=resource)
+    if not explanation.situation.startswith("running"):
+        return translate("check.cause.pending", lang, resource=resource)
     unplugged = [node for node in explanation.nodes if node in world.network.unplugged]
-    key = "check.why.unreachable" if unplugged else "check.why.unnoticed"
+    key = "check.cause.unreachable" if unplugged else "check.cause.undetected"
     return translate(key, lang, resource=resource, nodes=format_list(unplugged or list(explanation.nodes), lang))
 
 
@@ -382,11 +385,15 @@ def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -
         if node in statuses and statuses[node].nodes.get(peer) not in ("online", "standby", "maintenance")
     ]
     if not isolated:
-        return translate("check.why.twice" if has_fencing(world) else "check.why.twice.unfenced", lang, nodes=names)
-    key = "check.why.unfenced" if not has_fencing(world) else "check.why.blind"
+        return translate(
+            "check.cause.multiple-active" if has_fencing(world) else "check.cause.multiple-active.unfenced",
+            lang,
+            nodes=names,
+        )
+    key = "check.cause.unfenced" if not has_fencing(world) else "check.cause.partition"
     cib = get_current_cib(world)
     if cib is not None and not has_fencing(world) and all(world.stacks[node].sbd is not None for node in isolated):
         options = unpack_cluster(cib, int(world.now)).options
         if options.fencing_enabled and options.no_quorum_policy == "ignore":
-            key = "check.why.sbd-ignore"
+            key = "check.cause.sbd-ignore"
     return translate(key, lang, nodes=names, blind=format_list(list(dict.fromkeys(isolated)), lang))

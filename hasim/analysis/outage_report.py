@@ -77,13 +77,13 @@ class OutageReport:
     def describe_limits(self, lang: str) -> list[str]:
         """Describe what the search did not cover."""
         if self.unexpanded < 0:
-            return [translate("check.left.static", lang)]
+            return [translate("check.limit.static", lang)]
         limits = []
         if self.unexpanded:
-            limits.append(translate("check.left.series", lang, count=self.injection_count, length=self.depth))
+            limits.append(translate("check.limit.sequences", lang, count=self.injection_count, length=self.depth))
         if self.unexplained:
-            limits.append(translate("check.left.causes", lang, count=self.unexplained))
-        return [*limits, translate("check.left.always", lang, count=self.max_depth)]
+            limits.append(translate("check.limit.causes", lang, count=self.unexplained))
+        return [*limits, translate("check.limit.always", lang, count=self.max_depth)]
 
 
 def _build_row_key(row: FailoverRow) -> str:
@@ -172,7 +172,7 @@ def build_report(
             yield
 
     def go_on() -> None:
-        status(translate("check.doing.causes", lang, done=done, count=count))
+        status(translate("check.progress.causes", lang, done=done, count=count))
         if not should_continue():
             raise TimeoutError
 

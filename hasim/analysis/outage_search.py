@@ -235,7 +235,7 @@ class OutageSearch:
         if differences := self._unexplained_differences:
             example, reason = differences[0].describe(lang), differences[0].describe_reason(lang)
             gaps.append(translate("check.gap.forecast", lang, count=len(differences), example=example, reason=reason))
-        return [*gaps, translate("check.gap.busy", lang)] if self._is_busy else gaps
+        return [*gaps, translate("check.gap.unsettled", lang)] if self._is_busy else gaps
 
     @cached_property
     def _unexplained_differences(self) -> list[ForecastDifference]:
@@ -251,7 +251,7 @@ class OutageSearch:
         if not self.services:
             yield translate("check.gap.idle", lang)
         elif untried := self.fault_count - len(self._single_faults) - len(self._failed_faults):
-            yield translate("check.gap.untried", lang, count=untried)
+            yield translate("check.gap.untested", lang, count=untried)
         if failed := sorted(self._failed_faults):
             examples = format_list([event.describe(lang) for event in failed[:MAX_NAMED_FAULTS]], lang)
             yield translate("check.gap.failed", lang, count=len(failed), faults=examples)

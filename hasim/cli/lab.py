@@ -62,7 +62,7 @@ def run(args: Namespace) -> ExitStatus:
             raise CommandError(message, ExitStatus.NO_INPUT) from error
         except ConfigImportError as error:
             raise CommandError(f"{source}: {error.describe(lang)}", ExitStatus.INVALID_DATA) from error
-    print(translate("launch.made" if copied else "launch.kept", lang, folder=folder))
+    print(translate("launch.copied" if copied else "launch.existing", lang, folder=folder))
     open_lab(folder, notebook)
     return ExitStatus.OK
 

@@ -45,9 +45,9 @@ def run(args: Namespace) -> ExitStatus:
         raise CommandError(str(error), ExitStatus.USAGE) from error
     for service, url in links._asdict().items():
         if url:
-            print(f"{translate(f'ways.{service}', lang)}: {url}")
+            print(f"{translate(f'link.{service}', lang)}: {url}")
     if PLACEHOLDER == (owner, name):
-        print_error(translate("ways.placeholder", lang))
+        print_error(translate("link.placeholder", lang))
     return ExitStatus.OK
 
 

@@ -196,12 +196,12 @@ class QuizExercise:
         before = self.setup.create_session(lang)
         after = self.apply_inputs(before)
         truth = self.question.solve(after, before)
-        feedback = translate("exercise.said", lang, answer=self.format_choice(answer, lang))
+        feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
             return ExerciseResult(True, ((feedback, True),))
         for distractor in self.distractors:
             if distractor.answer(before, after) == answer:
                 return ExerciseResult(False, ((feedback, False),), distractor.name, distractor.hint.render(lang))
         if self.question.is_tied(answer, after, before.time):
-            return ExerciseResult(True, ((translate("exercise.as_good", lang, answer=answer, node=truth), True),))
+            return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
         return ExerciseResult(False, ((feedback, False),))

@@ -45,7 +45,7 @@ def describe_operations(
     failures = [failure for failure in cluster.failures if failure.resource in leaves]
     lines = [
         translate(
-            "answer.failed",
+            "explanation.failed",
             lang,
             operation=failure.operation.operation,
             resource=failure.resource.name,
@@ -60,12 +60,12 @@ def describe_operations(
         for leaf in leaves if any(is_fail_count(name) for name in node.attributes) else ():
             if (get_failure_name(leaf), node) not in explained and (count := get_fail_count(leaf, node).count):
                 value = format_score(count)
-                lines.append(translate("answer.fail-count", lang, resource=leaf.name, node=node.name, value=value))
+                lines.append(translate("explanation.fail-count", lang, resource=leaf.name, node=node.name, value=value))
     for history in cluster.histories:
         if history.resource is not None and history.resource in leaves:
             fields = {"resource": history.resource.name, "node": history.node.name}
             lines += [
-                translate("answer.pending", lang, operation=operation.operation, **fields)
+                translate("explanation.pending", lang, operation=operation.operation, **fields)
                 for operation in history.operations
                 if operation.status == ExecutionStatus.PENDING
                 # A recurring operation whose first run failed keeps its pending entry.
@@ -88,4 +88,4 @@ def describe_other_actions(decision: Decision, lang: str) -> Iterator[str]:
         if action.kind != "pseudo_event"
     ]
     if actions:
-        yield translate("answer.actions", lang, actions=format_names(actions, lang))
+        yield translate("explanation.actions", lang, actions=format_names(actions, lang))

@@ -24,7 +24,7 @@ class CauseDepth(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class ResourceDependency:
-    """A dependency through which one resource's problem affects another. Its message is ``link.<key>``."""
+    """A dependency through which one resource's problem affects another. Its message is ``dependency.<key>``."""
 
     key: str
     resource: str
@@ -34,12 +34,12 @@ class ResourceDependency:
 
     def describe(self, lang: str) -> str:
         """Return the link as a clause."""
-        return translate(f"link.{self.key}", lang, resource=self.resource, other=self.other)
+        return translate(f"dependency.{self.key}", lang, resource=self.resource, other=self.other)
 
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """A fact that affects a resource. Its message is ``because.<key>``, formatted with `fields`.
+    """A fact that affects a resource. Its message is ``explain.<key>``, formatted with `fields`.
 
     `nodes` is empty if it applies to all nodes. `edit` removes it from a CIB, whereas `remedies` are changes that
     a user can make. `links` lead from the explained resource to the affected one, and `elements` are the ids and
@@ -68,7 +68,7 @@ class Cause:
     def describe(self, lang: str) -> str:
         """Return the fact as a clause."""
         fields = {"count": len(self.nodes), **self.fields}
-        return translate(f"because.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
+        return translate(f"explain.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with a link prepended."""
@@ -78,7 +78,7 @@ class Cause:
 def format_names(names: Sequence[str], lang: str) -> str:
     """Join names, abbreviating lists that are longer than `MAX_NAMES`."""
     shown = list(names) if len(names) <= MAX_NAMES else list(names[: MAX_NAMES - 1])
-    more = [translate("answer.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
+    more = [translate("explanation.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
     return format_list([*shown, *more], lang)
 
 

@@ -14,7 +14,7 @@ from hasim.i18n.display import display_text, truncate
 MAX_HEADLINE_LENGTH = 240
 """The maximum number of characters that the causes take up in the first line."""
 EXPECTED_SITUATIONS = (
-    *("here", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
+    *("running", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
     *("instance.leaves", "node-", "removed"),
 )
 """The prefixes of the situations that are not problems."""
@@ -29,7 +29,7 @@ class Explanation:
     subject : str
         Name of the resource or node.
     situation : str
-        Identifier of the state, such as "here", "moves", "nowhere", or "blocked".
+        Identifier of the state, such as "running", "moves", "stopped", or "blocked".
     fields : mapping of str to str
         Values for the message ``situation.<situation>``.
     causes : tuple of Cause
@@ -97,7 +97,7 @@ class Explanation:
         -------
         Explanation
         """
-        key = "truth.fenced" if reason else "truth.fenced.unsaid"
+        key = "actual_state.fenced" if reason else "actual_state.fenced.no_reason"
         return replace(self, actual_state=translate(key, self.lang, subject=self.subject, when=when, reason=reason))
 
     def with_history(self, when: str, then: Explanation) -> Explanation:
@@ -124,7 +124,7 @@ class Explanation:
         if not earlier:
             return self
         causes = translate("why.separator", self.lang).join(earlier[:2])
-        reason = translate("here.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
+        reason = translate("placement_reason.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
         return replace(self, fields={**self.fields, "reason": reason})
 
     def with_actual_nodes(self, nodes: Sequence[str]) -> Explanation:
@@ -139,9 +139,9 @@ class Explanation:
         -------
         Explanation
         """
-        if set(nodes) == set(self.nodes) or self.situation not in ("here", "unmanaged"):
+        if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged"):
             return self
-        key = "truth.elsewhere" if nodes else "truth.nowhere"
+        key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
         return replace(self, actual_state=sentence)
 
@@ -153,7 +153,7 @@ class Explanation:
     @property
     def cause(self) -> str:
         """The cause in one sentence."""
-        if self.warnings and self.situation.startswith("here") and not self.actual_state:
+        if self.warnings and self.situation.startswith("running") and not self.actual_state:
             return self.warnings[0]
         return self._describe_situation()
 
@@ -168,7 +168,7 @@ class Explanation:
         more = len(self.causes) - len(parts)
         if sum(map(len, parts)) < MAX_HEADLINE_LENGTH:
             parts += describe_links(self.causes[: len(parts)], lang)
-        parts += [translate("answer.more-causes", lang, count=more)] if more else []
+        parts += [translate("explanation.more-causes", lang, count=more)] if more else []
         causes = translate("why.separator", lang).join(parts)
         sentence = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
         return join_sentences([sentence, self.actual_state], lang)
@@ -185,11 +185,11 @@ class Explanation:
             self.lang,
             list(dict.fromkeys([self.cause, self._describe_situation(), *self.warnings, *self.notes])),
         )
-        lines += [] if self.is_proven else [translate("answer.unproven", lang)]
+        lines += [] if self.is_proven else [translate("explanation.unproven", lang)]
         if self.evidence:
-            lines += ["", translate("answer.evidence", lang), *(f"  {line}" for line in self.evidence)]
+            lines += ["", translate("explanation.evidence", lang), *(f"  {line}" for line in self.evidence)]
         if self.remedies:
-            lines += ["", translate("answer.remedies", lang)]
+            lines += ["", translate("explanation.remedies", lang)]
             lines += [f"  {line}" for remedy in self.remedies for line in remedy.format_lines(lang)]
         return lines
 

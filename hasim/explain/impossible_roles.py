@@ -33,7 +33,7 @@ class ImpossibleRole:
     @property
     def message(self) -> str:
         """The key of the message that describes the mistake."""
-        return "answer.impossible-role.ignored" if self.is_ignored else "answer.impossible-role"
+        return "explanation.impossible-role.ignored" if self.is_ignored else "explanation.impossible-role"
 
     def describe(self, lang: str) -> str:
         """Describe the mistake, its effect and the correction."""

@@ -121,11 +121,11 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
         notes = (*explanation.notes, *_describe_firewalls(world, name, lang))
         return _add_fencing(replace(explanation, notes=notes), world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
-    if explanation.situation == "here" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
+    if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
         return unnoticed
     actual = find_running(world).get(explanation.primitive)
     explanation = explanation.with_actual_nodes(actual) if actual is not None else explanation
-    return _add_history(explanation, world, records) if explanation.situation == "here" else explanation
+    return _add_history(explanation, world, records) if explanation.situation == "running" else explanation
 
 
 def explain_problems(world: World, records: Sequence[EventRecord], lang: str) -> list[Explanation]:
@@ -160,7 +160,7 @@ def _describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
             )
         ]
         if blocked:
-            yield translate("answer.firewall", lang, node=owner, services=format_list(blocked, lang))
+            yield translate("explanation.firewall", lang, node=owner, services=format_list(blocked, lang))
 
 
 def _add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:

@@ -49,4 +49,4 @@ def describe_reason(reason: Reason, lang: str) -> str:
     if not key:
         return str(reason)
     text = translate(key, lang, resource=reason.resource, what=reason.what)
-    return text if text == str(reason) else translate("reason.both", lang, words=text, reason=reason)
+    return text if text == str(reason) else translate("reason.with_original", lang, words=text, reason=reason)

@@ -35,20 +35,20 @@ from hasim.i18n import format_list, translate
 
 SITUATIONS = (
     "blocked",
-    "stuck",
-    "nowhere",
+    "stop-blocked",
+    "stopped",
     "stopping",
     "waiting",
     "unpromoted",
     "unmanaged",
     "instance",
-    "here",
+    "running",
     "removed",
 )
 """All situations of a resource, most serious first."""
-HEALTHY_SITUATIONS = ("instance", "here", "removed")
+HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
-FAILURE_CAUSES = ("restarted", "recovers", "recovers-again")
+FAILURE_CAUSES = ("restarted", "recovers", "recovers-repeatedly")
 """The causes for which a running resource has remedies."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
@@ -124,9 +124,9 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
     if not state.managed and state.current:
         return PrimitiveSituation(leaf, state, "unmanaged", lambda other: other.managed)
     if not state.planned and any(node.unclean for node in leaf.active_on):
-        return PrimitiveSituation(leaf, state, "stuck", lambda other: not other.current)
+        return PrimitiveSituation(leaf, state, "stop-blocked", lambda other: not other.current)
     if not state.planned:
-        situation = "stopping" if state.current else "nowhere"
+        situation = "stopping" if state.current else "stopped"
         return PrimitiveSituation(leaf, state, situation, lambda other: bool(other.planned))
     if state.awaited_fencing:
         return PrimitiveSituation(
@@ -136,7 +136,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
         return PrimitiveSituation(leaf, state, "unpromoted", lambda other: other.promoted)
     if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
         return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
-    return PrimitiveSituation(leaf, state, "here", lambda other: other.planned != state.planned)
+    return PrimitiveSituation(leaf, state, "running", lambda other: other.planned != state.planned)
 
 
 def find_problem_resources(
@@ -204,7 +204,7 @@ class ResourceExplainer:
             statuses,
             key=lambda status: (
                 SITUATIONS.index(status.situation),
-                ranks.get(status.leaf.configured_id, Activity.NONE) if status.situation == "here" else Activity.NONE,
+                ranks.get(status.leaf.configured_id, Activity.NONE) if status.situation == "running" else Activity.NONE,
             ),
         )
 
@@ -217,13 +217,13 @@ class ResourceExplainer:
         leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
         notes = describe_operations(self._decision, leaves, lang, explanation.causes)
         related = set(self._ids)
-        if self._status.situation in ("stuck", "waiting"):
+        if self._status.situation in ("stop-blocked", "waiting"):
             related.update(device for problem in self._facts.fencing.values() for device in problem.devices)
         notes += [notice.describe(lang) for name, notice in self._facts.notices.items() if name in related]
         if self._facts.is_status_assumed:
-            notes.append(translate("answer.no-status", lang))
-            if explanation.situation == "here":
-                explanation = replace(explanation, situation="here.assumed")
+            notes.append(translate("explanation.no-status", lang))
+            if explanation.situation == "running":
+                explanation = replace(explanation, situation="running.assumed")
         return replace(
             explanation,
             primitive=leaf.configured_id,
@@ -237,7 +237,7 @@ class ResourceExplainer:
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
-        if status.situation == "here":
+        if status.situation == "running":
             situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
             reasons = tuple(causes)
             return Explanation(
@@ -289,7 +289,7 @@ class ResourceExplainer:
         """
         suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         first = suspects
-        if self._status.situation == "stuck":  # The failed stop and the lost node form a single cause.
+        if self._status.situation == "stop-blocked":  # The failed stop and the lost node form a single cause.
             state = self._runner.predict_without(suspects)
             return suspects, state is not None and self._status.is_resolved(state)
         for _ in range(MAX_SEARCH_ROUNDS):
@@ -309,7 +309,7 @@ class ResourceExplainer:
 
     def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
         status = self._status
-        if status.situation == "stuck":
+        if status.situation == "stop-blocked":
             yield from search.find_stop_blockers(status.leaf)
             return
         if status.situation == "waiting":
@@ -376,7 +376,7 @@ class ResourceExplainer:
     @property
     def has_problem(self) -> bool:
         """Whether the resource is not running as configured."""
-        return self._status.situation != "here"
+        return self._status.situation != "running"
 
 
 def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:

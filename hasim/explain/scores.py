@@ -65,13 +65,13 @@ class ScoreBreakdown:
         if self.score is None:
             return [translate("breakdown.not_considered", lang, resource=self.resource, node=self.node)]
         heading = translate(
-            "breakdown.head", lang, resource=self.resource, node=self.node, score=format_score(self.score)
+            "breakdown.heading", lang, resource=self.resource, node=self.node, score=format_score(self.score)
         )
         terms = [
             f"{'  ' * depth}{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
             for depth, cause in self.flatten()
         ]
-        return [heading, *(terms or ["  " + translate("breakdown.nothing", lang)])]
+        return [heading, *(terms or ["  " + translate("breakdown.empty", lang)])]
 
     def flatten(self) -> list[tuple[int, ScoreCause]]:
         """List all terms depth-first.
@@ -119,7 +119,7 @@ def describe_score_cause(cause: ScoreCause, lang: str = "en") -> str:
     'stickiness on the current node'
     """
     if cause.detail is not None and cause.detail.key == "apart":
-        return translate("cause.apart", lang, id=cause.id, resource=cause.resource)
+        return translate("cause.anti-colocation", lang, id=cause.id, resource=cause.resource)
     indirect = f"cause.{cause.kind}.of"
     key = indirect if cause.resource and has_message(indirect) else f"cause.{cause.kind}"
     text = translate(key, lang, id=cause.id, resource=cause.resource)

@@ -24,7 +24,7 @@ from hasim.views.timeline_series import describe_failcounts, describe_history
 
 MAX_OUTPUT_LENGTH: Final = 20_000
 """The output of a step is truncated to this many characters."""
-_PREDICTION_COLUMNS: Final = ("said", "revealed", "about", "answer", "truth", "hit")
+_PREDICTION_COLUMNS: Final = ("predicted_at", "checked_at", "question", "answer", "actual", "outcome")
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,8 +124,8 @@ def _summarize(session: Session, lang: str) -> dict[str, object]:
         "scenario": session.scenario,
         "dialect": session.dialect,
         "nodes": ", ".join(session.nodes),
-        "begin": f"{to_local_time(world.now, world.timezone):%Y-%m-%d %H:%M:%S} ({world.timezone})",
-        "length": translate("report.seconds", lang, seconds=f"{session.time:,.0f}"),
+        "start_time": f"{to_local_time(world.now, world.timezone):%Y-%m-%d %H:%M:%S} ({world.timezone})",
+        "duration": translate("report.seconds", lang, seconds=f"{session.time:,.0f}"),
         "inputs": len(session.history),
         "events": len(session.records()),
     }
@@ -193,7 +193,7 @@ def _format_output(step: Step, lang: str) -> str:
     output += step.result.stdout + step.result.stderr
     lines = [output[:MAX_OUTPUT_LENGTH].rstrip("\n")]
     if len(output) > MAX_OUTPUT_LENGTH:
-        lines.append(translate("report.clipped", lang, count=len(output) - MAX_OUTPUT_LENGTH))
+        lines.append(translate("report.truncated", lang, count=len(output) - MAX_OUTPUT_LENGTH))
     if step.result.exit:
         lines.append("# " + translate("report.exit", lang, status=step.result.exit))
     return "\n".join(filter(None, lines))
@@ -202,5 +202,5 @@ def _format_output(step: Step, lang: str) -> str:
 def _format_prediction(row: PredictionRow, lang: str) -> tuple[str, ...]:
     name = translate("predict.subject" if row.resource else "predict.service", lang, resource=row.resource)
     subject = translate(f"report.{row.kind}", lang, resource=row.resource, node=row.node, subject=name)
-    verdict = translate("report.yes" if row.hit else "report.no", lang)
+    verdict = translate("report.correct" if row.hit else "report.incorrect", lang)
     return f"{row.predicted_at:.0f}", f"{row.revealed_at:.0f}", subject, row.answer, row.truth, verdict

@@ -35,7 +35,7 @@ def translate(key: str, lang: str, **fields: object) -> str:
 
     Examples
     --------
-    >>> translate("film.names.nodes", "en", count=3)
+    >>> translate("caption.names.nodes", "en", count=3)
     '3 nodes'
     """
     count = str(fields.get("count", 1))

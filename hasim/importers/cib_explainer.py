@@ -53,9 +53,11 @@ class CibExplainer:
             return self.why(name).format_lines()
         lines = list(dict.fromkeys(self._iter_findings()))
         if self._facts.is_status_assumed:
-            return [*lines, translate("answer.no-status" if lines else "answer.no-status.only", self._lang)]
+            return [*lines, translate("explanation.no-status" if lines else "explanation.no-status.only", self._lang)]
         return (
-            lines or [*describe_other_actions(self._decision, self._lang)] or [translate("answer.all_well", self._lang)]
+            lines
+            or [*describe_other_actions(self._decision, self._lang)]
+            or [translate("explanation.healthy", self._lang)]
         )
 
     def _iter_findings(self) -> Iterator[str]:
@@ -67,7 +69,7 @@ class CibExplainer:
         explanations = [self.why(name) for name in names[:limit]]
         yield from (explanation.cause for explanation in explanations)
         if names[limit:]:
-            yield translate("answer.unexplained", lang, names=", ".join(names[limit:]))
+            yield translate("explanation.unexplained", lang, names=", ".join(names[limit:]))
         for node in cluster.nodes:
             if not node.available:
                 yield explain_scheduled_node(decision, node.name, lang, self._facts, self._zone).cause
@@ -75,4 +77,4 @@ class CibExplainer:
         causes = [cause for explanation in explanations for cause in explanation.causes]
         yield from describe_operations(decision, dict.fromkeys(cluster.leaves()), lang, causes)
         if not cluster.quorate and not any("no-quorum" in cause.key for cause in causes):
-            yield translate("answer.no-quorum", lang, policy=cluster.options.no_quorum_policy)
+            yield translate("explanation.no-quorum", lang, policy=cluster.options.no_quorum_policy)

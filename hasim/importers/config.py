@@ -322,24 +322,24 @@ def parse_config(
     if detected.format is ConfigFormat.CRM:
         cib, guessed = crmsh.parse_statements(detected.text)
         if detected.dropped:
-            notes.append(_note_skipped_lines("dropped", "line", detected.dropped))
+            notes.append(_note_skipped_lines("skipped", "line", detected.dropped))
     elif detected.format is ConfigFormat.SCRIPT:
         names = nodes or (listed if pcs_commands.find_nodes(detected.text) == crmsh.DEFAULT_NODES else ())
         (cib, failed), guessed = pcs_commands.run_script(detected.text, names, settings), ()
         if failed:
             notes.append(_note_skipped_lines("failed", "command", failed))
         if skipped := pcs_commands.find_skipped_lines(detected.text):
-            notes.append(_note_skipped_lines("dropped", "line", skipped))
+            notes.append(_note_skipped_lines("skipped", "line", skipped))
     elif detected.format is ConfigFormat.PCS:
         cib, unparsed = pcs_config.parse_pcs_config(detected.text, settings)
-        notes.append(ImportNote("shown" if cib.crm_config.children else "part", "pcs config"))
+        notes.append(ImportNote("pcs-config" if cib.crm_config.children else "partial", "pcs config"))
         if unparsed:
-            notes.append(_note_skipped_lines("dropped", "line", unparsed))
+            notes.append(_note_skipped_lines("skipped", "line", unparsed))
         cib, guessed = crmsh.add_guessed_nodes(cib)
     else:
         cib, is_fragment = cib_xml.parse_cib(detected.text)
         if is_fragment:
-            notes.append(ImportNote("part", cib.root.tag))
+            notes.append(ImportNote("partial", cib.root.tag))
         cib, from_status = cib_xml.add_status_nodes(cib)
         if from_status:
             notes.append(ImportNote("nodes.status", "node", from_status))
@@ -435,7 +435,7 @@ def _validate_config(config_format: ConfigFormat, cib: Cib, notes: list[ImportNo
         cib = _ensure_schedulable(cib)
     else:
         if unread := strip_cib(cib.with_section(cib.status.with_children(())))[1]:
-            notes.append(ImportNote("unread", "id", unread))
+            notes.append(ImportNote("unused-values", "id", unread))
         mode_notes = list(iter_live_notes(cib))
     return ImportedConfig(config_format, mode, cib, dialect, (*mode_notes, *iter_common_notes(cib), *notes), sanitized)
 
@@ -450,7 +450,9 @@ def _check_limits(cib: Cib) -> list[ImportNote]:
     notes = [ImportNote("static.names", "node", invalid)] if invalid else []
     if len(set(names)) != len(names):
         notes.append(
-            ImportNote("static.twice", "node", tuple(sorted({name for name in names if names.count(name) > 1})))
+            ImportNote(
+                "static.duplicate-nodes", "node", tuple(sorted({name for name in names if names.count(name) > 1}))
+            )
         )
     if len(names) > MAX_NODES or count * len(names) > MAX_LIVE_SIZE:
         fields = {"nodes": len(names), "resources": count, "most": MAX_NODES, "product": MAX_LIVE_SIZE}

@@ -87,7 +87,7 @@ def abbreviate_names(names: list[str], lang: str) -> str:
     """Join the first few distinct names, and count the rest."""
     distinct = list(dict.fromkeys(names))
     listed, more = ", ".join(distinct[:MAX_NAMES]), len(distinct) - MAX_NAMES
-    return f"{listed} {translate('own.more', lang, count=more)}" if more > 0 else listed
+    return f"{listed} {translate('import.more', lang, count=more)}" if more > 0 else listed
 
 
 def _iter_misspelled_attributes(cib: Cib) -> Iterator[tuple[str, str]]:

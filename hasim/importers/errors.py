@@ -19,7 +19,7 @@ class ConfigImportError(ValueError):
     """
 
     def __init__(self, key: str, **fields: object) -> None:
-        self.key, self.fields = f"own.error.{key}", fields
+        self.key, self.fields = f"import.error.{key}", fields
         super().__init__(self.describe("en"))
 
     def describe(self, lang: str) -> str:

@@ -131,15 +131,15 @@ class ForecastDifference:
     def describe(self, lang: str = "en") -> str:
         """Describe both states in the language `lang`."""
         forecast, simulated = (", ".join(state) or "Stopped" for state in (self.forecast, self.simulated))
-        return translate("own.forecast.difference", lang, name=self.name, forecast=forecast, simulated=simulated)
+        return translate("import.forecast.difference", lang, name=self.name, forecast=forecast, simulated=simulated)
 
     def describe_reason(self, lang: str = "en") -> str:
         """Describe the reason in the language `lang`."""
         causes = list(self.causes[:MAX_LISTED])
         if more := len(self.causes) - len(causes):
-            causes.append(translate("own.more", lang, count=more))
+            causes.append(translate("import.more", lang, count=more))
         listed = ", ".join(causes) if more else format_list(causes, lang)
-        return translate(f"own.forecast.{self.reason}", lang, causes=listed)
+        return translate(f"import.forecast.{self.reason}", lang, causes=listed)
 
 
 def format_differences(differences: Iterable[ForecastDifference], lang: str) -> list[str]:
@@ -149,10 +149,10 @@ def format_differences(differences: Iterable[ForecastDifference], lang: str) -> 
         groups.setdefault(difference.describe_reason(lang), []).append(difference)
     lines = []
     for reason, group in groups.items():
-        lines.append(translate("own.forecast.heading", lang, reason=reason))
+        lines.append(translate("import.forecast.heading", lang, reason=reason))
         lines += [f"  {difference.describe(lang)}" for difference in group[:MAX_LISTED]]
         if rest := group[MAX_LISTED:]:
-            lines.append(f"  {translate('own.forecast.others', lang, names=', '.join(item.name for item in rest))}")
+            lines.append(f"  {translate('import.forecast.others', lang, names=', '.join(item.name for item in rest))}")
     return lines
 
 

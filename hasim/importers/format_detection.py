@@ -73,14 +73,14 @@ def _decompress(data: bytes) -> bytes:
     except DecompressionLimitError:
         raise ConfigImportError("large", size=f"> {MAX_BYTES // 2**20}", most=MAX_BYTES // 2**20) from None
     except ValueError:
-        raise ConfigImportError("packed") from None
+        raise ConfigImportError("compression") from None
 
 
 def _decode_bytes(data: bytes) -> str:
     if data.startswith(b"%PDF"):
         raise ConfigImportError("pdf")
     if data.startswith(_ARCHIVE_SIGNATURES):
-        raise ConfigImportError("packed")
+        raise ConfigImportError("compression")
     try:
         return decode_bytes(data)
     except UnknownEncodingError:

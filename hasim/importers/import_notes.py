@@ -36,7 +36,7 @@ MAX_LISTED_IDS: Final = 6
 
 INCOMPLETE_KEYS: Final = (
     "failed",
-    "dropped",
+    "skipped",
     "attribute.unknown",
     "agent.unknown",
     "fencing.unknown",
@@ -45,12 +45,12 @@ INCOMPLETE_KEYS: Final = (
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
-    "part",
+    "partial",
     "nodes.guessed",
     "nodes.status",
-    "shown",
+    "pcs-config",
     "status.down",
-    "stand-in",
+    "stub",
     "units",
     "attribute",
     "settings.minor",
@@ -63,7 +63,7 @@ ASSUMPTION_KEYS: Final = (
     "fencing.confirm",
     "fencing.none",
     "fencing.local",
-    "fencing.loose",
+    "fencing.no-host-list",
     "sbd.disks",
     "sbd.diskless",
     "corosync",
@@ -82,7 +82,7 @@ class ImportNote:
     Attributes
     ----------
     key : str
-        The kind of difference, such as "nodes.guessed", "secrets", or "stand-in" (a stub replaces an agent).
+        The kind of difference, such as "nodes.guessed", "secrets", or "stub" (a stub replaces an agent).
     tag : str
         The XML tag of the affected elements.
     ids : tuple of str
@@ -108,19 +108,21 @@ class ImportNote:
         names = list(self.ids[:MAX_LISTED_IDS])
         more = len(self.ids) - len(names)
         listed = (
-            format_list(names, lang) if not more else ", ".join(names) + " " + translate("own.more", lang, count=more)
+            format_list(names, lang)
+            if not more
+            else ", ".join(names) + " " + translate("import.more", lang, count=more)
         )
         return f"{self.tag}: {listed}" if names else self.tag
 
     def describe_handling(self, lang: str) -> str:
         """Describe in the language `lang` what hasim does about the difference."""
-        counted = [name for name in self.fields if has_message(f"own.count.{name}")]
-        counts = {name: translate(f"own.count.{name}", lang, count=self.fields[name]) for name in counted}
-        return translate(f"own.{self.key}.done", lang, **{**self.fields, **counts})
+        counted = [name for name in self.fields if has_message(f"import.count.{name}")]
+        counts = {name: translate(f"import.count.{name}", lang, count=self.fields[name]) for name in counted}
+        return translate(f"import.{self.key}.handling", lang, **{**self.fields, **counts})
 
     def describe_consequence(self, lang: str) -> str:
         """Describe in the language `lang` what the difference means for the user."""
-        return translate(f"own.{self.key}.means", lang, **self.fields)
+        return translate(f"import.{self.key}.consequence", lang, **self.fields)
 
 
 def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
@@ -128,7 +130,7 @@ def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
     unsupported = list(find_unsupported_features(cib))
     if unsupported:
         yield ImportNote(
-            "static.crowd",
+            "static.node-limit",
             unsupported[0].element,
             tuple(dict.fromkeys(feature.id for feature in unsupported if feature.id)),
         )
@@ -205,7 +207,7 @@ def _iter_agent_notes(needs: HostRequirements) -> Iterator[ImportNote]:
     for agent in sorted(needs.stub_agents):
         if not agent.startswith("stonith:"):
             ids = tuple(primitive.id for primitive in needs.primitives if get_agent_name(primitive) == agent)
-            yield ImportNote("stand-in", "primitive", ids, {"agent": agent})
+            yield ImportNote("stub", "primitive", ids, {"agent": agent})
     units = [*needs.list_service_names("systemd", "service"), *needs.list_service_names("lsb")]
     if units:
         ids = tuple(primitive.id for primitive in needs.primitives if primitive.get("type") in units)
@@ -225,7 +227,7 @@ def _iter_fencing_notes(needs: HostRequirements) -> Iterator[ImportNote]:
     names = ("pcmk_host_list", "pcmk_host_map", *HOST_PARAMETERS)
     loose = tuple(device.id for device in groups.get("fencing", ()) if not any(list_parameter_values(device, *names)))
     if loose:
-        yield ImportNote("fencing.loose", "primitive", loose)
+        yield ImportNote("fencing.no-host-list", "primitive", loose)
 
 
 def _select_fencing_key(agent_class: FenceAgentClass | None) -> str:
@@ -274,9 +276,9 @@ def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportN
 
 _WARNING_KEYS: Final = (
     "failed",
-    "dropped",
-    "part",
-    "shown",
+    "skipped",
+    "partial",
+    "pcs-config",
     "nodes.status",
     "nodes.guessed",
     "agent.unknown",
@@ -294,20 +296,22 @@ def format_warnings(notes: Iterable[ImportNote], lang: str, *, runs: bool) -> li
     keys = (*_WARNING_KEYS, "attribute.unknown") if runs else _WARNING_KEYS
     for note in (candidate for key in keys for candidate in all_notes if candidate.key == key):
         lines.append(
-            translate("own.remark", lang, done=note.describe_handling(lang), means=note.describe_consequence(lang))
+            translate("import.note", lang, done=note.describe_handling(lang), means=note.describe_consequence(lang))
         )
         lines += [f"  {id}" for id in note.ids[:MAX_LISTED_IDS]]
         if len(note.ids) > MAX_LISTED_IDS:
-            lines.append(f"  {translate('own.more', lang, count=len(note.ids) - MAX_LISTED_IDS)}")
+            lines.append(f"  {translate('import.more', lang, count=len(note.ids) - MAX_LISTED_IDS)}")
     agents = [
         str(note.fields.get("agent") or note.fields["agents"])
         for note in all_notes
-        if note.key in ("stand-in", "fencing", "fencing.storage")
+        if note.key in ("stub", "fencing", "fencing.storage")
     ]
     if agents and runs:
-        more = translate("own.more", lang, count=len(agents) - MAX_LISTED_IDS) if len(agents) > MAX_LISTED_IDS else ""
+        more = (
+            translate("import.more", lang, count=len(agents) - MAX_LISTED_IDS) if len(agents) > MAX_LISTED_IDS else ""
+        )
         lines.append(
-            translate("own.stand-ins", lang, agents=" ".join(filter(None, [", ".join(agents[:MAX_LISTED_IDS]), more])))
+            translate("import.stubs", lang, agents=" ".join(filter(None, [", ".join(agents[:MAX_LISTED_IDS]), more])))
         )
     return lines
 
@@ -324,21 +328,19 @@ def format_assumptions(notes: Iterable[ImportNote], lang: str, *, verbose: bool)
     )
     if verbose:
         return [
-            translate("own.remark", lang, done=_describe_assumption(note, lang), means=note.describe_consequence(lang))
+            translate("import.note", lang, done=_describe_assumption(note, lang), means=note.describe_consequence(lang))
             for note in selected
         ]
-    agents = [str(note.fields["agent"]) for note in selected if note.key == "stand-in"]
+    agents = [str(note.fields["agent"]) for note in selected if note.key == "stub"]
     if len(agents) > MAX_LISTED_IDS:
-        agents[MAX_LISTED_IDS:] = [translate("answer.more", lang, count=len(agents) - MAX_LISTED_IDS)]
+        agents[MAX_LISTED_IDS:] = [translate("explanation.more", lang, count=len(agents) - MAX_LISTED_IDS)]
     stubs = translate("check.assumption.stubs", lang, agents=format_list(agents, lang))
-    return list(
-        dict.fromkeys(stubs if note.key == "stand-in" else _describe_assumption(note, lang) for note in selected)
-    )
+    return list(dict.fromkeys(stubs if note.key == "stub" else _describe_assumption(note, lang) for note in selected))
 
 
 def _describe_assumption(note: ImportNote, lang: str) -> str:
     """Describe a note without the table of elements that accompanies it elsewhere."""
-    if note.key not in ("units", "fencing.loose"):
+    if note.key not in ("units", "fencing.no-host-list"):
         return note.describe_handling(lang)
     names = note.fields.get("names")
     listed = abbreviate_names(names if isinstance(names, list) else list(note.ids), lang)

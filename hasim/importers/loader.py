@@ -34,7 +34,7 @@ def import_config(
         error.args = (error.describe(lang),)
         raise
     if skipped := [
-        note for note in config.notes if note.key in ("failed", "dropped", "fencing.unknown", "corosync.unsupported")
+        note for note in config.notes if note.key in ("failed", "skipped", "fencing.unknown", "corosync.unsupported")
     ]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
     return config

@@ -220,7 +220,7 @@ class Board:
     def _ipython_display_(self) -> None:
         view = self.view
         DOCK.add(view)
-        text = translate("live.beside", self.lang)
+        text = translate("board.side_panel", self.lang)
         model = {"version_major": 2, "version_minor": 0, "model_id": view.widget.model_id}
         placeholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
         display_output(

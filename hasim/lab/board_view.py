@@ -66,7 +66,7 @@ class BoardView:
         self._listener.observe(lambda _: self.refresh_if_stale(), "visible")
 
     def _arrange_widgets(self) -> widgets.VBox:
-        splitter = Splitter(label=translate("live.splitter", self.controller.lang)).add_class("hasim-splitter")
+        splitter = Splitter(label=translate("board.splitter", self.controller.lang)).add_class("hasim-splitter")
         split = widgets.VBox([self.cluster_widget, splitter, self.panels.widget]).add_class("hasim-split")
         autosave = [self._autosave_bar.widget] if self._autosave_bar else []
         self._note.add_class("hasim-note-bar")
@@ -87,7 +87,7 @@ class BoardView:
         """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
         controller, lang = self.controller, self.controller.lang
         if pick == OVERFLOW:
-            self._listener.show_menu(pick, translate("live.more", lang), self._list_items(pick), lang)
+            self._listener.show_menu(pick, translate("toolbar.more", lang), self._list_items(pick), lang)
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
             selection = Selection.parse(pick)
             if selection.kind == "resource" and selection.names[0] in list_movable(controller.session):
@@ -147,7 +147,7 @@ class BoardView:
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
-                self.animator.show_question(translate("teach.veil", lang))
+                self.animator.show_question(translate("lecture.placeholder", lang))
             else:
                 self._score_subject.follow_constraints()
                 with self.cluster_widget.hold_sync():

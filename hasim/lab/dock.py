@@ -82,7 +82,7 @@ class BoardDock:
 
     def _get_tab_title(self, view: BoardView) -> str:
         """Return the tab label. Lessons name their variable ``session``, which is shown as "Lesson"."""
-        return translate("live.lesson", view.controller.lang) if view.title == "session" else view.title
+        return translate("board.lesson", view.controller.lang) if view.title == "session" else view.title
 
     def send_state(self) -> None:
         """Send the list of Boards to the page. Does nothing outside a notebook."""

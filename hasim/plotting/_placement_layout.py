@@ -126,7 +126,7 @@ class PlacementLayout:
         elif node.kind:
             yield translate(f"placement.{node.kind}", lang)
         if node.partition:
-            yield translate("placement.side", lang, side=node.partition)
+            yield translate("placement.partition", lang, side=node.partition)
         if node.quorate is False or (node.quorate and node.partition):
             yield translate("placement.quorate" if node.quorate else "placement.inquorate", lang)
         peers = [host for name, host in self.view.unreachable if name == node.name]

@@ -75,7 +75,7 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
     title = translate("constraints.title", lang)
     if not _list_top_level(graph):
-        key = "constraints.none" if graph.graph["available"] else "picture.no_cluster"
+        key = "constraints.none" if graph.graph["available"] else "plot.no_cluster"
         return show_message(ax, title, translate(key, lang))
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, lang))
 
@@ -191,7 +191,7 @@ def _list_members(graph: nx.MultiDiGraph[str], key: str, lang: str) -> Iterator[
         yield BoxLine(f"{position}. {child}" if graph.nodes[key]["kind"] == "group" else child)
         yield from _list_members(graph, child, lang)
     if len(children) > MAX_NAMES:
-        yield BoxLine(translate("picture.more", lang, count=len(children) - MAX_NAMES), "muted")
+        yield BoxLine(translate("plot.more_items", lang, count=len(children) - MAX_NAMES), "muted")
 
 
 def _label_constraint(

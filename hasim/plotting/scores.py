@@ -59,7 +59,7 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
     title = translate("scores.title", lang)
     if matrix is None or not matrix.scores:
-        return show_message(ax, title, translate("scores.none" if matrix else "picture.no_cluster", lang))
+        return show_message(ax, title, translate("scores.none" if matrix else "plot.no_cluster", lang))
     ax.set_axis_off()
     grid = _fit(matrix, _diagram.get_room(ax), lang)
     _draw_labels(ax, matrix, grid, lang)

@@ -71,7 +71,7 @@ def plot_transition(
     status = "startup" if time < 0 else graph.graph["status"]
     title = translate(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))
     if status == "unavailable":
-        return show_message(ax, title, translate("picture.no_cluster", lang))
+        return show_message(ax, title, translate("plot.no_cluster", lang))
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))
 
 

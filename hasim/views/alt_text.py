@@ -12,7 +12,9 @@ def describe_placement(view: ClusterView, lang: str) -> str:
     separator, end = translate("sentence.join", lang), translate("sentence.end", lang)
     if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
         sentences = [
-            translate("placement.sentence.nothing", lang, nodes=format_list([node.name for node in view.nodes], lang))
+            translate(
+                "placement.sentence.no_cluster", lang, nodes=format_list([node.name for node in view.nodes], lang)
+            )
         ]
         sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
         return join_sentences(sentences, lang)
@@ -55,13 +57,13 @@ def _describe_location(resource: ResourceView, lang: str) -> str:
     # Orphans cannot be observed directly, so use the state that the cluster reports.
     nodes = sorted({*resource.running, *(resource.roles.keys() - resource.dead - resource.pending.keys())})
     if not nodes:
-        return translate("placement.sentence.nowhere", lang, resource=resource.id)
+        return translate("placement.sentence.stopped", lang, resource=resource.id)
     return translate("placement.sentence.runs", lang, resource=resource.id, nodes=format_list(nodes, lang))
 
 
 def _describe_failures(resource: str, node: str, count: int, lang: str) -> str:
     if count >= INFINITY:
-        return translate("placement.sentence.failed_for_good", lang, resource=resource, node=node)
+        return translate("placement.sentence.failed_permanently", lang, resource=resource, node=node)
     return translate("placement.sentence.failed", lang, resource=resource, node=node, count=count)
 
 
@@ -76,7 +78,7 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
         yield translate("placement.sentence.cut", lang, one=first, other=second)
     for side in sorted({node.partition for node in view.nodes if node.partition}):
         names = [node.name for node in view.nodes if node.partition == side]
-        yield translate("placement.sentence.side", lang, side=side, nodes=format_list(names, lang))
+        yield translate("placement.sentence.partition", lang, side=side, nodes=format_list(names, lang))
     for fenced in (node for node in view.nodes if node.fencing):
         yield translate("placement.sentence.fencing", lang, node=fenced.name)
     without = [node.name for node in view.nodes if node.quorate is False]
@@ -87,7 +89,7 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
 def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
     client = view.client
     if client is not None:
-        key = "placement.sentence.client" if client.servers else "placement.sentence.client.nobody"
+        key = "placement.sentence.client" if client.servers else "placement.sentence.client.no_server"
         servers, seen = format_list(list(client.servers), lang), describe_client_result(client.result, lang)
         yield translate(key, lang, address=client.address, seen=seen, servers=servers)
 

@@ -5,23 +5,23 @@ from hasim.i18n import format_list, translate
 from hasim.views.cluster import ABSENT_STATES, CONNECTION, ClientView, ClusterView, InstanceView, NodeView, ResourceView
 
 _STATE_MESSAGES = {
-    "untracked": "film.stray",
-    "duplicate": "film.twice",
-    "blocked": "film.blocked",
-    "failed": "film.failed",
+    "untracked": "caption.untracked",
+    "duplicate": "caption.multiple_active",
+    "blocked": "caption.blocked",
+    "failed": "caption.failed",
 }
 
 
 def list_node_labels(node: NodeView, lang: str) -> list[str]:
     """Return the status labels of a node, the most important one last."""
-    state = translate(f"film.node.{node.state}", lang)
+    state = translate(f"caption.node.{node.state}", lang)
     if node.kind:
-        state = translate("film.node.of_kind", lang, kind=translate(f"placement.{node.kind}", lang), state=state)
+        state = translate("caption.node.with_kind", lang, kind=translate(f"placement.{node.kind}", lang), state=state)
     labels = [state]
     if node.fencing:
-        labels.append(translate("film.node.fencing", lang))
+        labels.append(translate("caption.node.fencing", lang))
     if node.quorate is False:
-        labels.append(translate("film.node.no_quorum", lang))
+        labels.append(translate("caption.node.no_quorum", lang))
     return labels
 
 
@@ -32,7 +32,7 @@ def label_node(node: NodeView, lang: str) -> str:
 
 def label_client(client: ClientView, lang: str) -> str:
     """Return the result of the client's request."""
-    return translate(f"film.client.{client.result}", lang, servers=format_list(list(client.servers), lang))
+    return translate(f"caption.client.{client.result}", lang, servers=format_list(list(client.servers), lang))
 
 
 def label_role(instance: InstanceView) -> str:
@@ -46,14 +46,18 @@ def label_instance(instance: InstanceView, lang: str) -> str:
     if instance.state in _STATE_MESSAGES:
         return translate(_STATE_MESSAGES[instance.state], lang)
     if instance.state == "pending":
-        return translate(f"film.doing.{resource.pending[node.name]}", lang)
+        return translate(f"caption.pending.{resource.pending[node.name]}", lang)
     if instance.state == "dead":
-        return translate("film.dead" if node.state in {*ABSENT_STATES, "unclean"} else "film.dead.unnoticed", lang)
+        return translate(
+            "caption.dead" if node.state in {*ABSENT_STATES, "unclean"} else "caption.dead.undetected", lang
+        )
     if count := resource.fail_counts.get(node.name, 0):
-        return translate("film.fails.once", lang) if count >= INFINITY else _label_failures(resource, count, lang)
+        return (
+            translate("caption.fail_count.past", lang) if count >= INFINITY else _label_failures(resource, count, lang)
+        )
     if not resource.managed:
-        return translate("film.unmanaged", lang)
-    return translate("film.connection", lang) if resource.kind == CONNECTION else ""
+        return translate("caption.unmanaged", lang)
+    return translate("caption.connection", lang) if resource.kind == CONNECTION else ""
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
@@ -64,19 +68,19 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
             continue
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:
-            labels[resource.id] = resource.id, translate("film.threshold.infinity", lang)
+            labels[resource.id] = resource.id, translate("caption.threshold.infinity", lang)
         elif resource.has_reached_threshold(node):
-            labels[resource.id] = resource.id, translate("film.threshold", lang)
+            labels[resource.id] = resource.id, translate("caption.threshold", lang)
         elif count:
             labels[resource.id] = resource.id, _label_failures(resource, count, lang)
         elif constraint := resource.banned.get(node):  # Listed once for a whole group or clone.
             name = resource.parents[0] if resource.parents else resource.id
-            labels[constraint] = name, translate("film.forbidden", lang, constraint=constraint)
+            labels[constraint] = name, translate("caption.banned", lang, constraint=constraint)
     return list(labels.values())
 
 
 def _label_failures(resource: ResourceView, count: int, lang: str) -> str:
-    return translate("film.fails", lang, count=f"{count}/{resource.threshold}" if resource.threshold else count)
+    return translate("caption.fail_count", lang, count=f"{count}/{resource.threshold}" if resource.threshold else count)
 
 
 def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
@@ -84,7 +88,7 @@ def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
     if len(items) <= limit:
         return format_list(items, lang)
     comma = translate("list.separator", lang)
-    return translate("picture.items", lang, items=comma.join(items[:limit]), count=len(items) - limit)
+    return translate("plot.truncated_list", lang, items=comma.join(items[:limit]), count=len(items) - limit)
 
 
 def format_fail_count(count: int) -> str:

@@ -85,7 +85,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
 
 
 def _serialize_votes(votes: VoteCount, lang: str) -> _Json:
-    verdict = translate("diagram.quorum" if votes.quorate else "film.node.no_quorum", lang)
+    verdict = translate("diagram.quorum" if votes.quorate else "caption.node.no_quorum", lang)
     notes = [votes.rule, f"no-quorum-policy={votes.policy}" if votes.policy else ""]
     return {
         "own": votes.total - votes.device,
@@ -143,15 +143,15 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
     fencing = [item for item in mechanisms.fencing if item.target == name]
     for observer, state in mechanisms.beliefs.get(name, {}).items():
         if state == "unclean" and node.state != "unclean":
-            message = "diagram.belief.unclean" if has_wide_cards else "diagram.belief.unclean.short"
+            message = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
             yield _create_fact("belief", "error", translate(message, lang, node=observer, target=name))
         elif state in MEMBER_STATES and node.state in ("off", "booting"):
             yield _create_fact(
-                "belief", "warning", translate("diagram.belief.online", lang, node=observer, target=name)
+                "belief", "warning", translate("diagram.peer_view.online", lang, node=observer, target=name)
             )
         elif state == "offline" and node.state in MEMBER_STATES and not fencing and has_wide_cards:
             yield _create_fact(
-                "belief", "warning", translate("diagram.belief.offline", lang, node=observer, target=name)
+                "belief", "warning", translate("diagram.peer_view.offline", lang, node=observer, target=name)
             )
     for item in fencing:
         key = ".".join(filter(None, ("diagram.fencing", item.phase, item.method)))

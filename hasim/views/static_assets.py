@@ -18,10 +18,8 @@ CLUSTER_VIEW_CSS: Final = _concatenate("cluster_view.css", "caption.css", "diagr
 
 def get_labels(lang: str) -> dict[str, str]:
     """Return the static labels of the cluster view."""
-    keys = {name: name for name in ("region", "network", "hint", "events")}
-    keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again"}
-    labels = {name: translate(f"live.{key}", lang) for name, key in keys.items()}
-    labels |= {name: translate(f"diagram.{name}", lang) for name in ("group", "clone", "cut", "up", "dc")}
+    names = ("region", "network", "hint", "events", "client", "inactive", "replay", "group", "clone", "cut", "up", "dc")
+    labels = {name: translate(f"diagram.{name}", lang) for name in names}
     return labels | {
         "link": translate("diagram.link", lang, number="#"),
         "score_rule": translate("diagram.scores.rule", lang),

@@ -30,13 +30,13 @@ def remove_causes(explanation: Explanation, cib: Cib) -> Cib:
 def is_resolved(situation: str, before: PredictedResourceRoles, after: PredictedResourceRoles) -> bool:
     """Return whether the problem is solved, independently of the implementation under test."""
     match situation:
-        case "nowhere" | "stopping":
+        case "stopped" | "stopping":
             return bool(after.planned)
         case "waiting":
             return bool(after.planned) and not after.awaited_fencing
         case "unpromoted":
             return Role.PROMOTED in after.planned.values()
-        case "stuck":
+        case "stop-blocked":
             return not after.current
         case "blocked":
             return not after.blocked
@@ -76,7 +76,7 @@ class ExplanationVerifier:
 
     def confirm(self, explanation: Explanation, cib: Cib, path: Path) -> None:
         """Verify an explanation with the real program, if it agrees on the initial state."""
-        if explanation.situation not in ("nowhere", "stopping") or not explanation.is_proven:
+        if explanation.situation not in ("stopped", "stopping") or not explanation.is_proven:
             return
         if simulate_placement(cib, path)[explanation.primitive]:
             self.tally["real", "other version"] += 1

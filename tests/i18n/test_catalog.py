@@ -75,6 +75,15 @@ def test_calls_use_known_keys_and_pass_all_fields(english: dict[str, tuple[str, 
     assert [] == [key for key, keywords in calls if None not in keywords and required[key] - keywords]
 
 
+def test_every_key_is_used() -> None:
+    """A key must appear in the source, either in full or as a prefix that is completed at run time."""
+    paths = [*PACKAGE.rglob("*.py"), *PACKAGE.rglob("*.html")]
+    source = "".join(path.read_text(encoding="utf-8") for path in paths)
+    literals = set(re.findall(r"""(?=["']([\w.-]+)["'])""", source))
+    prefixes = tuple(re.findall(r"""["']([\w.-]+\.)(?:\{|" ~)""", source))
+    assert [key for key in read_entries("en") if key not in literals and not key.startswith(prefixes)] == []
+
+
 def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
     assert english.keys() == read_entries("ja").keys()
 
@@ -82,8 +91,14 @@ def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
 def test_japanese_messages_contain_japanese_text() -> None:
     same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join", "sentence.pair"}
     same |= {"fact.clone-max", "fact.clone-node-max", "fact.on-fail", "fact.node", "fact.unmanaged"}
-    same |= {"panel.travel.first", "command.tool.crm", "command.tool.pcs", "command.tool.python"}
-    same |= {"film.clause.continued", "film.ms_per_character", "predict.subject", "check.colon", "here.reason"}
+    same |= {"panel.history.main_branch", "command.tool.crm", "command.tool.pcs", "command.tool.python"}
+    same |= {
+        "caption.clause.continued",
+        "caption.ms_per_character",
+        "predict.subject",
+        "check.colon",
+        "placement_reason.reason",
+    }
     japanese = read_entries("ja")
     assert [] == [key for key in read_entries("en").keys() - same if japanese[key][0].isascii()]
 
@@ -92,15 +107,15 @@ def test_unknown_keys_languages_and_missing_fields_raise() -> None:
     with pytest.raises(KeyError, match="no-such-key"):
         translate("no-such-key", "ja")
     with pytest.raises(KeyError, match="count"):
-        translate("film.names.nodes", "en")
+        translate("caption.names.nodes", "en")
     with pytest.raises(ValueError, match="unknown language 'xx'"):
         translate("list.separator", "xx")
 
 
 def test_count_selects_the_plural_form() -> None:
-    assert "(open a session with 1 step)" == translate("keep.opened", "en", count=1)
-    assert "(open a session with 0 steps)" == translate("keep.opened", "en", count=0)
-    assert ["1 node", "1.5 nodes"] == [translate("own.count.nodes", "en", count=count) for count in ("1", "1.5")]
+    assert "(open a session with 1 step)" == translate("save.opened", "en", count=1)
+    assert "(open a session with 0 steps)" == translate("save.opened", "en", count=0)
+    assert ["1 node", "1.5 nodes"] == [translate("import.count.nodes", "en", count=count) for count in ("1", "1.5")]
 
 
 def test_count_before_a_plural_noun_has_plural_forms() -> None:

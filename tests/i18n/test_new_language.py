@@ -28,7 +28,7 @@ msgid "list.separator"
 msgstr ""
 
 #, fuzzy
-msgid "film.node.online"
+msgid "caption.node.online"
 msgstr "niepewne"
 
 msgid "plot.time"
@@ -40,14 +40,14 @@ msgstr "Krok po kroku"
 msgid "board.undo"
 msgstr "Cofnij"
 
-msgid "film.names.nodes"
-msgid_plural "film.names.nodes"
+msgid "caption.names.nodes"
+msgid_plural "caption.names.nodes"
 msgstr[0] "{count} węzeł"
 msgstr[1] "{count} węzły"
 msgstr[2] "{count} węzłów"
 
-msgid "film.names.resources"
-msgid_plural "film.names.resources"
+msgid "caption.names.resources"
+msgid_plural "caption.names.resources"
 msgstr[0] "{count} zasób"
 msgstr[1] ""
 msgstr[2] ""
@@ -96,13 +96,13 @@ def po_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 def test_missing_empty_and_fuzzy_entries_fall_back_to_english(po_file: Path) -> None:
     assert "a, b i c" == format_list(["a", "b", "c"], "pl")
-    assert "online" == translate("film.node.online", "pl")
-    assert translate("film.back", "en") == translate("film.back", "pl")
-    assert ["1 zasób", "2 resources"] == [translate("film.names.resources", "pl", count=n) for n in (1, 2)]
+    assert "online" == translate("caption.node.online", "pl")
+    assert translate("caption.undetected", "en") == translate("caption.undetected", "pl")
+    assert ["1 zasób", "2 resources"] == [translate("caption.names.resources", "pl", count=n) for n in (1, 2)]
 
 
 def test_plural_rule_comes_from_the_catalog(po_file: Path) -> None:
-    assert ["1 węzeł", "2 węzły", "5 węzłów"] == [translate("film.names.nodes", "pl", count=n) for n in (1, 2, 5)]
+    assert ["1 węzeł", "2 węzły", "5 węzłów"] == [translate("caption.names.nodes", "pl", count=n) for n in (1, 2, 5)]
 
 
 def test_edited_catalog_is_recompiled(po_file: Path) -> None:

@@ -45,7 +45,7 @@ def test_stub_note_names_agent_and_resources() -> None:
     config = parse_config(
         cib(primitive("a", "ocf:heartbeat:SAPInstance") + primitive("b", "ocf:heartbeat:SAPInstance"))
     )
-    note = get_note(config, "stand-in")
+    note = get_note(config, "stub")
     assert note.ids == ("a", "b")
     assert "ocf:heartbeat:SAPInstance" in note.describe_handling("en")
     assert_notes_translate(config)
@@ -102,8 +102,8 @@ def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> Non
 @pytest.mark.parametrize(
     ("resources", "key"),
     [
-        (f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>', "static.crowd"),
-        ('<bundle id="b"><podman image="x" replicas="25"/></bundle>', "static.crowd"),
+        (f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>', "static.node-limit"),
+        ('<bundle id="b"><podman image="x" replicas="25"/></bundle>', "static.node-limit"),
     ],
 )
 def test_too_many_instances_are_static(resources: str, key: str) -> None:
@@ -162,7 +162,7 @@ def test_unset_attribute_note_names_constraint() -> None:
 
 def test_cib_fragment_is_imported() -> None:
     config = parse_config(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
-    assert {"part", "nodes.guessed"} <= collect_keys(config)
+    assert {"partial", "nodes.guessed"} <= collect_keys(config)
     assert config.create_session().nodes == ("node1", "node2")
 
 
@@ -250,10 +250,10 @@ def test_crm_output_matches_cts_configs() -> None:
             refused[path.name] = error.key
             continue
         original = list_recordings("pacemaker-cts/xml", f"{path.stem}.xml")
-        if original and not {"nodes.guessed", "dropped"} & collect_keys(config):
+        if original and not {"nodes.guessed", "skipped"} & collect_keys(config):
             assert config.resource_count == parse_config(original[0].read_bytes()).resource_count, path.name
     assert len(refused) == UNPARSABLE_COUNT
-    assert set(refused.values()) == {"own.error.crm", "own.error.id"}
+    assert set(refused.values()) == {"import.error.crm", "import.error.id"}
 
 
 AGENTS = [

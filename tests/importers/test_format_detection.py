@@ -97,7 +97,7 @@ def test_statements_are_extracted_from_prompts(text: str) -> None:
         ("", "empty"),
         (" \n\t\n", "empty"),
         (b"%PDF-1.7\n\x93\x00", "pdf"),
-        (lzma.compress(XML.encode()), "packed"),
+        (lzma.compress(XML.encode()), "compression"),
         (b"\x00\x01\x02" * 50, "binary"),
         (bytes(range(128, 256)), "encoding"),
         (bytes(range(256)), "binary"),
@@ -130,7 +130,7 @@ def test_statements_are_extracted_from_prompts(text: str) -> None:
 def test_unsupported_formats_are_identified(data: str | bytes, key: str) -> None:
     with pytest.raises(ConfigImportError) as error:
         parse_config(data)
-    assert error.value.key == f"own.error.{key}"
+    assert error.value.key == f"import.error.{key}"
     for lang in LANGUAGES:
         assert error.value.describe(lang)
 
@@ -160,7 +160,7 @@ def test_corrupted_input_does_not_crash(place: int, inserted: str) -> None:
 
 def test_unrelated_line_is_dropped_with_note() -> None:
     config = parse_config("INFO: hello\n" + CRM)
-    assert [note.ids for note in config.notes if note.key == "dropped"] == [("INFO: hello",)]
+    assert [note.ids for note in config.notes if note.key == "skipped"] == [("INFO: hello",)]
 
 
 def test_prose_with_keyword_is_not_a_config() -> None:

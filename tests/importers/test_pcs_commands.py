@@ -192,5 +192,5 @@ def test_sudo_options_are_accepted(options: str) -> None:
 )
 def test_change_without_effect_is_reported(line: str, is_lost: bool) -> None:
     config = parse_config(f"pcs cluster setup c a b\npcs resource create app ocf:pacemaker:Dummy\n{line}\n")
-    assert [note.ids for note in config.notes if note.key == "dropped"] == [(line,)] * is_lost
+    assert [note.ids for note in config.notes if note.key == "skipped"] == [(line,)] * is_lost
     assert bool(config.list_gaps()) == is_lost

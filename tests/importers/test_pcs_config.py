@@ -264,7 +264,7 @@ def test_pasted_output_is_imported(text: str) -> None:
         assert config.nodes == ("a", "b")
         assert config.create_session().nodes == ("a", "b")
         assert "hunter2" not in (config.dump_sanitized() or "")
-        assert "shown" in {note.key for note in config.notes}
+        assert "pcs-config" in {note.key for note in config.notes}
 
 
 def test_wrapped_lines_are_joined() -> None:
@@ -277,7 +277,7 @@ def test_wrapped_lines_are_joined() -> None:
 
 def test_unparsed_line_is_reported() -> None:
     unparsed = next(
-        note for note in parse_config(f"{PCS_0_11_7}\nNovelties:\n  new=1\n").notes if note.key == "dropped"
+        note for note in parse_config(f"{PCS_0_11_7}\nNovelties:\n  new=1\n").notes if note.key == "skipped"
     )
     assert unparsed.ids == ("Novelties:",)
 

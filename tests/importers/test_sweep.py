@@ -126,4 +126,4 @@ def test_why_never_reports_unhealthy_cluster_as_healthy(batch: list[str]) -> Non
             result = run_simulated(["why", str(get_path(name))])
             assert result.exit in (0, 1), name
             assert result.stdout, name
-            assert translate("answer.all_well", "en") not in result.stdout, name
+            assert translate("explanation.healthy", "en") not in result.stdout, name

@@ -58,7 +58,7 @@ def test_plot_supports_styles_resizing_and_vector_formats(plot: Plot) -> None:
 
 @each_plot
 def test_plot_shows_message_without_cluster(plot: Plot) -> None:
-    assert plot(Session("bare", dialect="1.1", lang="ja")).get_label() == translate("picture.no_cluster", "ja")
+    assert plot(Session("bare", dialect="1.1", lang="ja")).get_label() == translate("plot.no_cluster", "ja")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -21,9 +21,18 @@ from hasim.views.animation.sentences import measure_width
 
 MAX_WIDTH = 140
 SENTENCE_END = re.compile(r"\.(?: |$)|。")
-FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、[。 ]| [,.;。、]|1000000|  |^ |^[がをにはで]")
+FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bcaption\.|\.\.|。。|、[。 ]| [,.;。、]|1000000|  |^ |^[がをにはで]")
 """A pattern that matches unformatted fields, message keys, and stray punctuation."""
-RUNNING_KEYS = ("started", "again", "over", "moved", "live", "result.returned", "result.single", "result.single.spread")
+RUNNING_KEYS = (
+    "started",
+    "restarted",
+    "failed_over",
+    "moved",
+    "migrated",
+    "result.returned",
+    "result.single",
+    "result.single.spread",
+)
 
 
 def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
@@ -59,38 +68,38 @@ def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
         return is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)
     logged = {type(record) for step in steps for record in step.records}
     checks = {
-        "result.gone": lambda: not any(places),
+        "result.inactive": lambda: not any(places),
         "result.stopped": lambda: not any(nodes <= place for place in places),
-        "result.unnoticed": lambda: not any(places) and all(believed),
-        "result.waits": lambda: not any(places) and nodes <= unclean,
+        "result.undetected": lambda: not any(places) and all(believed),
+        "result.awaiting_fencing": lambda: not any(places) and nodes <= unclean,
         "result.blocked": lambda: all(
             any(status.failcounts.get(name, {}).keys() & nodes for status in statuses.values())
             for name in result.resources
         ),
-        "result.double": lambda: all(len(place) > 1 and place <= nodes for place in places),
-        "result.brain": lambda: all(len(place) > 1 and place <= nodes for place in places),
+        "result.multiple_active": lambda: all(len(place) > 1 and place <= nodes for place in places),
+        "result.split_brain": lambda: all(len(place) > 1 and place <= nodes for place in places),
         "promoted": lambda: all(
             any(
                 status.resources.get(name, {}).get(node) == "Promoted" for status in statuses.values() for node in nodes
             )
             for name in result.resources
         ),
-        "result.stays": lambda: all(
+        "result.unchanged": lambda: all(
             set(new) <= set(find_running(before).get(name, ())) for name, new in running.items()
         ),
         "result.redundant": lambda: all(
             any(link.is_connected(a, b) for link in world.network.links) for a, b in combinations(statuses, 2)
         ),
         "joined": lambda: all(len(_find_members(world, node)) > 1 for node in nodes),
-        "met": lambda: all(nodes <= _find_members(world, node) for node in nodes),
-        "up": lambda: all(world.machines[node].on for node in nodes),
+        "cluster_formed": lambda: all(nodes <= _find_members(world, node) for node in nodes),
+        "rebooted": lambda: all(world.machines[node].on for node in nodes),
         "result.unclean": lambda: nodes <= unclean,
         "result.quorum": lambda: not any(statuses[node].quorate for node in nodes),
         "quorum.lost": lambda: all(
             read_statuses(before)[node].quorate and not statuses[node].quorate for node in nodes
         ),
-        "mounted": lambda: records.DoubleMountRecord in logged,
-        "torn": lambda: SplitBrainRecord in logged,
+        "double_mount": lambda: records.DoubleMountRecord in logged,
+        "data_diverged": lambda: SplitBrainRecord in logged,
     }
     return checks[key]()
 

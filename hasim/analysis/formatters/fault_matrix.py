@@ -73,7 +73,7 @@ def _format_groups(
 
 def describe_harmless(rows: Sequence[FailoverRow], lang: str) -> str:
     """Count the faults that interrupt no service."""
-    return translate("check.quiet", lang, harmless=sum(row.is_harmless for row in rows), count=len(rows))
+    return translate("check.harmless", lang, harmless=sum(row.is_harmless for row in rows), count=len(rows))
 
 
 def describe_faults(group: FailoverRowGroup, lang: str, *, abbreviate: bool = False) -> str:

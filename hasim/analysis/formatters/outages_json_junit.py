@@ -134,7 +134,7 @@ def _describe_cause(report: OutageReport, key: str, lang: str) -> str:
         return explained.cause if explained is not None else ""
     leader = next(candidate for candidate in report.findings if candidate.finding.key == explained.grouped_under)
     return (
-        translate("check.as", lang, events=describe_events(leader.finding, lang), why=leader.cause)
+        translate("check.same_as", lang, events=describe_events(leader.finding, lang), why=leader.cause)
         if leader.cause
         else ""
     )

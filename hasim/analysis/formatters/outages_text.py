@@ -28,7 +28,7 @@ def format_text(report: OutageReport, lang: str, *, verbose: bool = False, has_b
     limit = None if verbose else MAX_FINDINGS
     lines = format_preamble(report.result.describe(lang), report.result, report.assumptions, lang)
     if has_baseline and report.result.failures:
-        lines += [translate("check.refused", lang), *_format_bullets(report.result.failures[:limit])]
+        lines += [translate("check.not_in_baseline", lang), *_format_bullets(report.result.failures[:limit])]
     findings = list(_iter_findings(report, lang, verbose))
     lines += [""] if findings else []
     for number, (paragraphs, files) in enumerate(findings[:limit], 1):
@@ -67,8 +67,8 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
     yield from (([error.describe(lang)], []) for error in report.config_errors if error not in unfenced)
     if report.inactive:
         diagnosis = report.inactive_diagnosis
-        parts = (("check.why", diagnosis.cause), ("check.helps", diagnosis.prevention))
-        summary = translate("check.silent", lang, names=format_names(list(report.inactive), lang))
+        parts = (("check.label.cause", diagnosis.cause), ("check.label.fix", diagnosis.prevention))
+        summary = translate("check.not_checked", lang, names=format_names(list(report.inactive), lang))
         yield [summary, *(translate(key, lang, words=text) for key, text in parts if text)], []
     leaders = [entry for entry in report.findings if not entry.grouped_under]
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if entry.finding.is_single_fault)
@@ -79,7 +79,7 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
     for advisory in report.advisories:
         if verbose or advisory.command not in commands:
             commands.add(advisory.command)
-            yield [advisory.describe(lang), translate("check.prevent", lang, words=advisory.command)], []
+            yield [advisory.describe(lang), translate("check.label.prevention", lang, words=advisory.command)], []
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if not entry.finding.is_single_fault)
 
 
@@ -90,16 +90,18 @@ def _format_finding(
     paragraphs = [describe_finding(explained.finding, lang)]
     listed = grouped if verbose else []
     if omitted := len(grouped) - len(listed) + sum(len(entry.finding.similar) for entry in (explained, *grouped)):
-        similar = translate("check.like", lang, count=omitted)
+        similar = translate("check.similar", lang, count=omitted)
         paragraphs[0] = translate("sentence.pair", lang, first=paragraphs[0], second=similar)
     paragraphs += format_diagnosis(explained.cause, explained.prevention, lang)
-    paragraphs += [translate("check.too", lang, finding=describe_finding(other.finding, lang)) for other in listed]
+    paragraphs += [
+        translate("check.same_cause", lang, finding=describe_finding(other.finding, lang)) for other in listed
+    ]
     return paragraphs, [entry.file for entry in (explained, *listed) if entry.file]
 
 
 def format_diagnosis(cause: str, prevention: str, lang: str) -> list[str]:
     """Return labeled paragraphs for the cause and the prevention, if known."""
-    parts = (("check.why", cause), ("check.prevent", prevention))
+    parts = (("check.label.cause", cause), ("check.label.prevention", prevention))
     return [translate(key, lang, words=text) for key, text in parts if text]
 
 
@@ -122,14 +124,16 @@ def describe_outcomes(outcomes: Sequence[ServiceOutcome], lang: str) -> str:
             groups.setdefault(describe_outcome(outcome, lang), []).append(outcome)
     clauses = [_describe_shared_outcome(group, lang) for group in groups.values()]
     rest = sum(map(len, list(groups.values())[MAX_OUTCOMES:]))
-    more = [translate("check.of.more", lang, count=rest)] if rest else []
+    more = [translate("check.outcome.more", lang, count=rest)] if rest else []
     return translate("check.semicolon", lang).join([*clauses[:MAX_OUTCOMES], *more])
 
 
 def _describe_shared_outcome(outcomes: Sequence[ServiceOutcome], lang: str) -> str:
     """Describe several services that have the same outcome."""
     end = describe_outcome(outcomes[0], lang, count=len(outcomes))
-    return translate("check.of", lang, names=format_names([outcome.service for outcome in outcomes], lang), end=end)
+    return translate(
+        "check.outcome", lang, names=format_names([outcome.service for outcome in outcomes], lang), end=end
+    )
 
 
 def format_names(names: list[str], lang: str) -> str:
@@ -143,9 +147,9 @@ def describe_outcome(outcome: ServiceOutcome, lang: str, *, count: int = 1) -> s
     """Describe in a few words the outcome that `count` services share."""
     nodes = format_list(list(outcome.nodes), lang)
     if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-        return translate(f"check.end.twice.{outcome.conflict}", lang, count=count, nodes=nodes)
+        return translate(f"check.outcome.twice.{outcome.conflict}", lang, count=count, nodes=nodes)
     if outcome.downtime is None and outcome.verdict is ServiceVerdict.MOVES:
-        return translate("check.end.moves.untimed", lang, count=count, nodes=nodes)
+        return translate("check.outcome.moves.untimed", lang, count=count, nodes=nodes)
     return translate(
-        f"check.end.{outcome.verdict}", lang, count=count, nodes=nodes, seconds=max(1, round(outcome.downtime or 0))
+        f"check.outcome.{outcome.verdict}", lang, count=count, nodes=nodes, seconds=max(1, round(outcome.downtime or 0))
     )

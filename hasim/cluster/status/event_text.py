@@ -68,13 +68,13 @@ def _select_message(record: EventRecord, lang: str) -> tuple[str, dict[str, str]
             key, values = key if record.delegate else "fenced.unknown", {"by": record.delegate}
         case records.TransitionRecord():
             actions = "; ".join(" ".join(line.split()) for line in record.actions)
-            key, values = key if actions else "transition.quiet", {"actions": actions}
+            key, values = key if actions else "transition.monitors_only", {"actions": actions}
         case records.TransitionEndRecord():
             key = f"transition-end.{record.end}"
         case records.ClientRecord():
             seen = ", ".join(translate(f"event.client.{word}", lang) for word in record.seen.split(", "))
             servers = translate("list.last_separator", lang).join(record.servers)
-            values = {"seen": seen, "servers": servers or translate("event.client.nobody", lang)}
+            values = {"seen": seen, "servers": servers or translate("event.client.no_server", lang)}
         case records.DoubleMountRecord() | SplitBrainRecord():
             values = {"other": next(name for name in record.nodes if name != record.node)}
     return key, values

@@ -310,10 +310,10 @@ def format_setting_warnings(uses: Mapping[SettingUse, SettingSupport], lang: str
     """Return one line for each kind of warning about the results of `find_unsimulated_settings`."""
     return [
         translate(
-            "own.remark",
+            "import.note",
             lang,
-            done=translate(f"own.{key}.done", lang, settings=settings),
-            means=translate(f"own.{key}.means", lang),
+            done=translate(f"import.{key}.handling", lang, settings=settings),
+            means=translate(f"import.{key}.consequence", lang),
         )
         for key, settings in group_setting_uses(uses).items()
     ]

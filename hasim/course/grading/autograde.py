@@ -117,7 +117,7 @@ def grade_session(
     by_name = add_exercises(own, exam, lang)
     try:
         if text.count("\n") > MAX_INPUTS:
-            return replace(grade, remark=translate("grade.long", lang, count=MAX_INPUTS))
+            return replace(grade, remark=translate("grade.too-many-steps", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
         header, _ = parse_session_file(text)
         grade = replace(grade, exercise=str(header.get("exercise", "")))
@@ -131,14 +131,14 @@ def grade_session(
         localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
         session = Session.loads(localized)
         if not exercise.setup.is_origin_of(session):
-            return replace(grade, remark=translate("grade.elsewhere", lang))
+            return replace(grade, remark=translate("grade.wrong-initial-state", lang))
         return _evaluate_session(grade, exercise, session, lang)
     except SessionError as error:
         return replace(grade, remark=translate("grade.no-session", lang, reason=error))
     except (MemoryError, ExerciseError):
         raise
     except Exception as error:  # Submitted files are untrusted.
-        return replace(grade, remark=translate("grade.fault", lang, reason=f"{type(error).__name__}: {error}"))
+        return replace(grade, remark=translate("grade.error", lang, reason=f"{type(error).__name__}: {error}"))
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:

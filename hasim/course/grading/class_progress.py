@@ -99,7 +99,7 @@ def _format_problems(row: LearnerProgress, lang: str) -> str:
     """Format the first problem, and count the others."""
     if not row.problems:
         return ""
-    more = f" ({translate('answer.more', lang, count=len(row.problems) - 1)})" if row.problems[1:] else ""
+    more = f" ({translate('explanation.more', lang, count=len(row.problems) - 1)})" if row.problems[1:] else ""
     return f"! {_truncate(row.problems[0], _MAX_PROBLEM_WIDTH)}{more}"
 
 

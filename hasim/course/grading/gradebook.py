@@ -61,7 +61,7 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     if not paired:
         return ""
     before, after = (round(100 * sum(column) / len(paired)) for column in zip(*paired, strict=True))
-    return translate("test.summary", lang, before=before, after=after, count=len(paired))
+    return translate("quiz.summary", lang, before=before, after=after, count=len(paired))
 
 
 def _score_test(learner: LearnerGrades, phase: str) -> float | None:

@@ -136,7 +136,7 @@ def read_session_file(path: Path) -> str:
 
 
 def _create_timeout_grade(options: GradingOptions) -> SessionGrade:
-    return SessionGrade("", remark=translate("grade.slow", options.lang, count=options.seconds))
+    return SessionGrade("", remark=translate("grade.time-limit", options.lang, count=options.seconds))
 
 
 def _create_unreadable_grade(error: OSError, lang: str) -> SessionGrade:
@@ -175,7 +175,7 @@ def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
     except ValueError:
         last_line = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
         return SessionGrade(
-            "", remark=translate("grade.fault", options.lang, reason=last_line or f"status {process.returncode}")
+            "", remark=translate("grade.error", options.lang, reason=last_line or f"status {process.returncode}")
         )
 
 
@@ -193,7 +193,7 @@ def main(path: str, options_json: str) -> None:
     except OSError as error:
         grade = _create_unreadable_grade(error, options.lang)
     except MemoryError:
-        grade = SessionGrade("", remark=translate("grade.large", options.lang, megabytes=MEMORY_LIMIT_MB))
+        grade = SessionGrade("", remark=translate("grade.memory-limit", options.lang, megabytes=MEMORY_LIMIT_MB))
     print(json.dumps(asdict(grade)))
 
 

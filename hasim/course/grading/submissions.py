@@ -128,10 +128,10 @@ def _collect_files(learner: str, paths: Iterable[Path], lang: str) -> LearnerSub
             ]
             if subfolders and (count >= MAX_FOLDERS or len(Path(folder).parts) - len(path.parts) >= MAX_DEPTH):
                 subfolders.clear()
-                remarks += [] if is_truncated else [translate("grade.many-folders", lang)]
+                remarks += [] if is_truncated else [translate("grade.too-many-folders", lang)]
                 is_truncated = True
             if len(files) > MAX_FILES:
-                remarks.append(translate("grade.many", lang, count=MAX_FILES))
+                remarks.append(translate("grade.too-many-files", lang, count=MAX_FILES))
                 break
     return LearnerSubmission(learner, tuple(files[:MAX_FILES]), tuple(remarks))
 

@@ -164,7 +164,9 @@ class BlockerSearch:
         fixes = tuple(changes.stop_manually(target, node.name, names) for node in first.active_on)
         nodes = tuple(node.name for node in first.active_on)
         fields = {"resource": first.name, "value": first.multiple_active.value}
-        yield Cause("runs-twice", fields, changes.combine_edits(fixes[1:]), nodes, fixes, elements=("multiple-active",))
+        yield Cause(
+            "multiple-active", fields, changes.combine_edits(fixes[1:]), nodes, fixes, elements=("multiple-active",)
+        )
 
     # -- causes on one node --
 
@@ -251,7 +253,7 @@ class BlockerSearch:
             case CauseKind.COLOCATION:
                 yield from self._trace_colocation(cause.id, owner, inner, node)
             case CauseKind.DEPENDENT:
-                link = ResourceDependency("along", owner.name, inner.name, cause.id)
+                link = ResourceDependency("dependent", owner.name, inner.name, cause.id)
                 yield from (
                     blocker.with_link(link) for blocker in self._trace_negative_scores(cause.because, inner, node)
                 )
@@ -363,18 +365,20 @@ class BlockerSearch:
         if score < 0 and constraint is not None:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            yield Cause("apart", fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
+            yield Cause(
+                "anti-colocation", fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE
+            )
             return
         promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
         link = ResourceDependency("with-promoted" if promoted else "with", owner.name, other.name, id)
         yield from (blocker.with_link(link) for blocker in self._trace_absence(other, node, promoted=promoted))
         if constraint is None:
             fields = {"resource": owner.name, "other": other.name}
-            yield Cause("together", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
+            yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
         else:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            yield Cause("bond", fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
+            yield Cause("colocation", fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
 
     def _find_colocation(self, id: str, owner: Resource, other: Resource) -> Colocation | None:
         matching = [colocation for colocation in self.cluster.colocations if colocation.id == id]

@@ -128,7 +128,7 @@ class FailureCauseBuilder:
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
-            key, fields = "alone", fields | {"other": other.configured_id, "missing": kinds}
+            key, fields = "missing-constraint", fields | {"other": other.configured_id, "missing": kinds}
         return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,))
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:

@@ -53,7 +53,9 @@ def find_ordering_cycle(
         ids = tuple(removal.fields["id"] for removal in removals)
         chain = " → ".join(f"{task} {resource}" for task, resource in steps)
         fields = {"resource": leaf.name, "chain": chain, "ids": ", ".join(ids)}
-        yield Cause("circle", fields, removals[0].edit, (), tuple(removals), elements=ids, depth=CauseDepth.RULE)
+        yield Cause(
+            "ordering-cycle", fields, removals[0].edit, (), tuple(removals), elements=ids, depth=CauseDepth.RULE
+        )
 
 
 def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: WorkingSet) -> bool:

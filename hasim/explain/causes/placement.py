@@ -43,7 +43,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
         row = following
     root = _explain_root(search, row, lang)
     if row.reason and links:
-        root = translate("restarts.root", lang, resource=row.resource, reason=root)
+        root = translate("restart.root", lang, resource=row.resource, reason=root)
     clauses = [root, *(link.describe(lang) for link in links)]
     return translate("why.separator", lang).join(filter(None, clauses))
 
@@ -51,7 +51,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     """Describe what happens to the first resource of a restart chain; "" if it is unknown."""
     if row.reason:
-        return translate("here.reason", lang, reason=describe_reason(row.reason, lang))
+        return translate("placement_reason.reason", lang, reason=describe_reason(row.reason, lang))
     leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
     if leaf is None:
         return ""
@@ -63,14 +63,14 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     if is_on_several(leaf):
         return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
     if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
-        return translate("here.reason", lang, reason=translate("reason.unfinished-migration", lang))
+        return translate("placement_reason.reason", lang, reason=translate("reason.unfinished-migration", lang))
     fields = {"resource": row.resource, "before": row.origin, "node": row.destination}
     if row.verb == "Start":
-        return translate("restarts.start", lang, **fields)
-    return translate("restarts.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
+        return translate("restart.start", lang, **fields)
+    return translate("restart.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
 
 
-_FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "alone", "standby-on-fail")
+_FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "missing-constraint", "standby-on-fail")
 MAX_OTHER_NODES = 8
 """How many other nodes to examine; further nodes rarely add new causes."""
 
@@ -127,16 +127,16 @@ def explain_placement(
     restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
     if restart or recovers:
         parts = [restart] if restart and not failed else parts[:1]
-    situation = "moves" if old_nodes else "restarts" if restart or recovers else "starts" if new_nodes else "here"
+    situation = "moves" if old_nodes else "restarts" if restart or recovers else "starts" if new_nodes else "running"
     staying = [node for node in state.planned if node in state.current]
     nodes = {"starts": new_nodes, "restarts": staying}.get(situation, list(state.planned))
-    for instance in instances if situation == "here" else ():
+    for instance in instances if situation == "running" else ():
         if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
             situation, nodes, parts = "promotes", [instance.assigned.name], [_explain_promotion(search, instance, lang)]
-    if situation == "here" and (change := _explain_other_change(search, instances, failed, lang)):
+    if situation == "running" and (change := _explain_other_change(search, instances, failed, lang)):
         situation, nodes, parts = change
     parts = [part for part in parts if part] or [
-        translate("here.everywhere" if len(state.planned) > 1 else "here.only", lang)
+        translate("placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node", lang)
     ]
     fields = {
         "nodes": format_list(nodes, lang),
@@ -147,12 +147,12 @@ def explain_placement(
 
 
 _SITUATION_BY_VERB = {
-    "Demote": ("demotes", "here.rebalanced"),
-    "Start": ("starts", "here.rebalanced"),
-    "Stop": ("instance.leaves", "here.rebalanced"),
-    "Move": ("moves.instance", "here.rebalanced"),
-    "Migrate": ("moves.instance", "here.rebalanced"),
-    "Reload": ("reloads", "here.reloadable"),
+    "Demote": ("demotes", "placement_reason.rebalanced"),
+    "Start": ("starts", "placement_reason.rebalanced"),
+    "Stop": ("instance.leaves", "placement_reason.rebalanced"),
+    "Move": ("moves.instance", "placement_reason.rebalanced"),
+    "Migrate": ("moves.instance", "placement_reason.rebalanced"),
+    "Reload": ("reloads", "placement_reason.reloadable"),
 }
 """The situation for a verb of the transition summary, and the message to use if the scheduler gives no reason."""
 
@@ -173,12 +173,16 @@ def _explain_other_change(
             reasons = [cause.describe(lang) for cause in causes[:2]]
         else:
             reasons = []
-        situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "here.unexplained"))
+        situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "placement_reason.unexplained"))
         fallback = _explain_root(search, row, lang) if row.reason else translate(key, lang)
         return situation, [row.origin or row.destination], reasons or [fallback]
     nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
     if nodes:
-        return "failed", nodes, [cause.describe(lang) for cause in failed] or [translate("here.failed", lang)]
+        return (
+            "failed",
+            nodes,
+            [cause.describe(lang) for cause in failed] or [translate("placement_reason.failed", lang)],
+        )
     return None
 
 
@@ -188,7 +192,9 @@ def _explain_promotion(search: BlockerSearch, leaf: Primitive, lang: str) -> str
     best = max(record.causes if record is not None else (), key=lambda cause: cause.score, default=None)
     if best is None or best.score <= 0:
         return ""
-    return translate("here.because", lang, reason=describe_score_cause(best, lang), score=format_score(best.score))
+    return translate(
+        "placement_reason.main_score", lang, reason=describe_score_cause(best, lang), score=format_score(best.score)
+    )
 
 
 def _explain_multiple_active(
@@ -210,7 +216,7 @@ def _explain_multiple_active(
         "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
     }
     restarts = any(stop.node is leaf.assigned for stop in stops) or leaf.assigned not in leaf.active_on
-    return "restarts.twice" if restarts else "restarts.twice-kept", fields, causes
+    return "restarts.multiple-active" if restarts else "restarts.stop-unexpected", fields, causes
 
 
 def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
@@ -221,7 +227,7 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
         is_current = failure.node.name in state.current or failure.operation.operation.startswith("migrate")
         if failure.resource.name == leaf.name and (is_local_monitor or (is_current and failure.resource.failed)):
             count = failures(leaf, failure.node)
-            key = "recovers-again" if count > 1 else "recovers"
+            key = "recovers-repeatedly" if count > 1 else "recovers"
             if "stop" not in state.tasks and not failure.resource.failed:
                 key = "ignored" if failure.resource.failure_ignored else "restarted"
             causes.append(search.failures.blame_operation(failure, key, count=format_score(count)))
@@ -237,9 +243,18 @@ def _explain_preference(
 ) -> str:
     """Describe what favors the chosen node and what favors the best alternative."""
     if not chain:
-        return translate("here.unopposed" if search.facts.is_status_assumed else "here.equal", lang) if others else ""
+        return (
+            translate(
+                "placement_reason.unopposed" if search.facts.is_status_assumed else "placement_reason.equal", lang
+            )
+            if others
+            else ""
+        )
     text = translate(
-        "here.because", lang, reason=describe_score_cause(chain[-1], lang), score=format_score(chain[-1].score)
+        "placement_reason.main_score",
+        lang,
+        reason=describe_score_cause(chain[-1], lang),
+        score=format_score(chain[-1].score),
     )
     rivals = [(search.scores.get_breakdown(leaf.id, other.name).score or 0, other.name) for other in others]
     best = max(rivals, default=(0, ""))
@@ -247,7 +262,7 @@ def _explain_preference(
     if rival_chain and not search.facts.is_status_assumed:
         own_score = search.scores.get_breakdown(leaf.id, node).score
         text += translate(
-            "here.as_much" if best[0] == own_score else "here.although",
+            "placement_reason.tie" if best[0] == own_score else "placement_reason.outweighs",
             lang,
             node=best[1],
             reason=describe_score_cause(rival_chain[-1], lang),

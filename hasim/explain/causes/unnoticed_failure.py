@@ -32,7 +32,7 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
     causes = (_blame_detection(world, leaf, node),)
     return Explanation(
         leaf.name,
-        "unnoticed",
+        "undetected",
         {"nodes": node.name},
         causes,
         lang=lang,

@@ -19,20 +19,20 @@ from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 RANKS = (
     "cleanup",
-    "follow",
+    "colocate",
     "repair",
     "install",
     "timeout",
-    "drop-cli",
+    "remove-cli-constraint",
     "online",
     "ready",
     "start",
     "manage",
-    "unmaintain",
-    "stop-by-hand",
+    "end-maintenance",
+    "stop-manually",
     "power-on",
     "start-node",
-    "device-knows",
+    "add-fence-target",
     "confirm-off",
     "ban",
     "move",
@@ -40,7 +40,7 @@ RANKS = (
     "allow",
     "move-force",
     "threshold",
-    "drop",
+    "remove-constraint",
     "stickiness",
     "attribute",
     "fence-device",
@@ -64,7 +64,7 @@ class RemedyChange:
     Attributes
     ----------
     key : str
-        The kind of change, such as "cleanup" or "ban". Its message is ``change.<key>``.
+        The kind of change, such as "cleanup" or "ban". Its message is ``fix.<key>``.
     crm, pcs, low : str
         Equivalent command lines for crmsh, pcs, and the low-level tools; empty for powering a node on.
     edit : callable
@@ -96,7 +96,7 @@ class RemedyChange:
         str
             A sentence without a final period.
         """
-        return translate(f"change.{self.key}", lang, **self.fields)
+        return translate(f"fix.{self.key}", lang, **self.fields)
 
     @property
     def rank(self) -> int:
@@ -133,7 +133,7 @@ def _build(key: str, verb: str, edit: CibEdit, fields: Mapping[str, str], **argu
 
 def remove_constraint(constraint: Element) -> RemedyChange:
     """Remove a constraint."""
-    key = "drop-cli" if constraint.id.startswith(("cli-ban-", "cli-prefer-")) else "drop"
+    key = "remove-cli-constraint" if constraint.id.startswith(("cli-ban-", "cli-prefer-")) else "remove-constraint"
     fields = {"id": constraint.id}
     edit = partial(cib_edits.remove_element, id=constraint.id)
     return _build(key, "remedy.delete-constraint", edit, fields, xml=write_xml_line(Element(constraint.tag, fields)))
@@ -146,7 +146,7 @@ def unmove(constraint: Element, cib: Cib) -> RemedyChange:
     if constraint.id not in ids:
         return remove_constraint(constraint)
     edit = compose_edits(*(partial(cib_edits.remove_element, id=id_) for id_ in ids))
-    return _build("drop-cli", "remedy.clear", edit, {"id": ", ".join(ids)}, target=resource)
+    return _build("remove-cli-constraint", "remedy.clear", edit, {"id": ", ".join(ids)}, target=resource)
 
 
 def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], bool]) -> RemedyChange:
@@ -186,7 +186,7 @@ def ban(resource: str, node: str) -> RemedyChange:
 _META_KEYS = {
     "target-role": "start",
     "is-managed": "manage",
-    "maintenance": "unmaintain",
+    "maintenance": "end-maintenance",
     "migration-threshold": "threshold",
     "resource-stickiness": "stickiness",
     "clone-max": "clone-max",
@@ -241,7 +241,7 @@ def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple
 def stop_manually(resource: str, node: str, histories: frozenset[str]) -> RemedyChange:
     """Stop a multiple-active resource on one node outside the cluster, then refresh its `histories` there."""
     edit = partial(cib_edits.remove_history, node=node, names=histories)
-    return _build("stop-by-hand", "resource.refresh", edit, {"resource": resource, "node": node}, target=resource)
+    return _build("stop-manually", "resource.refresh", edit, {"resource": resource, "node": node}, target=resource)
 
 
 def set_node_attribute(node: str, name: str, value: str, key: str = "attribute") -> RemedyChange:
@@ -297,7 +297,7 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
 
     fields = {"resource": device, "node": node, "name": name}
     return _build(
-        "device-knows", "remedy.device-parameter", edit, fields, target=device, value=value, pair=f"{name}={value}"
+        "add-fence-target", "remedy.device-parameter", edit, fields, target=device, value=value, pair=f"{name}={value}"
     )
 
 
@@ -319,10 +319,10 @@ def add_dependency(
         if f"rsc_{kind}" in missing:
             element = Element(f"rsc_{kind}", {"id": cib_edits.find_free_id(cib, name), **attributes})
             edit, xml = partial(cib_edits.put_constraint, constraint=element), write_xml_line(element)
-            steps.append(_build("follow", f"remedy.{kind}", edit, fields, target=resource, id=element.id, xml=xml))
-    steps.append(_build("follow", "resource.cleanup", cleanup, fields, target=failed))
+            steps.append(_build("colocate", f"remedy.{kind}", edit, fields, target=resource, id=element.id, xml=xml))
+    steps.append(_build("colocate", "resource.cleanup", cleanup, fields, target=failed))
     crm, pcs, low = map(" && ".join, zip(*((step.crm, step.pcs, step.low) for step in steps), strict=True))
-    return RemedyChange("follow", crm, low, combine_edits(steps), fields, pcs=pcs)
+    return RemedyChange("colocate", crm, low, combine_edits(steps), fields, pcs=pcs)
 
 
 def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyChange:
@@ -354,7 +354,7 @@ def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
     for change in changes:
         if change.key == "property" and UNSAFE_PROPERTIES.get(change.fields["name"]) == change.fields["value"]:
             return "protection"
-        if change.key == "drop":
+        if change.key == "remove-constraint":
             constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
             if constraint is not None and _is_protective(constraint):
                 return "protection"

@@ -89,7 +89,7 @@ class Remedy:
                 lines.append(f"    {change.node}# {change.crm}{pcs}")
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
-            lines.append("    " + translate("remedy.besides", lang, effects=effects))
+            lines.append("    " + translate("remedy.side_effects", lang, effects=effects))
         return lines
 
     def __str__(self) -> str:

@@ -77,9 +77,9 @@ class RemedySearchResult:
         """
         names = {"resource": self.resource, "node": self.node, "count": self.trial_count, "most": MAX_CHANGES}
         if self.is_satisfied:
-            return [translate("whatif.already", lang, **names)]
-        notes = [] if self.remedies else [translate("whatif.nothing", lang, **names)]
-        return notes + ([translate("whatif.cut", lang, **names)] if self.is_truncated else [])
+            return [translate("whatif.already_running", lang, **names)]
+        notes = [] if self.remedies else [translate("whatif.no_solution", lang, **names)]
+        return notes + ([translate("whatif.truncated", lang, **names)] if self.is_truncated else [])
 
 
 def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> RemedySearchResult:

@@ -88,7 +88,7 @@ def _read_script(name: str, lang: str) -> str:
     if name in list_demos():
         return (_FOLDER / f"{name}.jsonl").read_text(encoding="utf-8")
     if not os.path.splitext(name)[1]:
-        raise KeyError(translate("teach.no_demo", lang, name=name, names=", ".join(list_demos())))
+        raise KeyError(translate("lecture.no_demo", lang, name=name, names=", ".join(list_demos())))
     return read_text(name)
 
 

@@ -121,13 +121,13 @@ class ExercisePanel:
         buttons = [self._create_button("check", self.check, "check")]
         if isinstance(exercise, QuizExercise):
             buttons.append(self._create_button("play", self.play, "play"))
-        buttons.append(self._create_button("again", self.restart, "refresh"))
+        buttons.append(self._create_button("restart", self.restart, "refresh"))
         self.buttons = widgets.HBox(buttons)
         """The row of action buttons."""
         parts = [self._answers, self.buttons, self._page]
         self.widget = widgets.VBox([part for part in parts if part is not None])
         self.widget.add_class("hasim-exercise")
-        self._show(translate("exercise.left", lang) if resumed else "")
+        self._show(translate("exercise.restored", lang) if resumed else "")
 
     @property
     def session(self) -> Session:
@@ -259,7 +259,10 @@ class GeneratedExercisePanel(ExercisePanel):
         super().__init__(exercise, lang, feedback=feedback)
         self._watched: Session | None = None
         self._observe_session()
-        self.buttons.children = (*self.buttons.children, self._create_button("another", self.next_variant, "random"))
+        self.buttons.children = (
+            *self.buttons.children,
+            self._create_button("new_problem", self.next_variant, "random"),
+        )
 
     def _observe_session(self) -> None:
         """Observe the Board's current session, and adopt its number, which may differ after resuming."""
@@ -288,7 +291,7 @@ class GeneratedExercisePanel(ExercisePanel):
         self._observe_session()
         self._record_faults()
         self._set_html(
-            escape(translate("exercise.tries", self.lang))
+            escape(translate("exercise.testing", self.lang))
         )  # Evaluation is slow enough to need a status message.
         return super().check()
 
@@ -323,10 +326,10 @@ def render_result(
     if result.done is None:
         return escape(translate("exercise.choose", lang)) if is_question else ""
     if is_question:
-        heading = translate("exercise.right" if result.done else "exercise.wrong", lang)
+        heading = translate("exercise.correct" if result.done else "exercise.incorrect", lang)
         rows = [render_line(text, DONE if met else OPEN) for text, met in result.goals]
     else:
-        key = "exercise.done" if result.done else "exercise.partly"
+        key = "exercise.done" if result.done else "exercise.incomplete"
         heading = translate(key, lang, met=result.goals_met, count=len(result.goals))
         rows = [_render_goal(text, met, lang) for text, met in result.goals]
     hint = (

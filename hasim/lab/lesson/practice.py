@@ -55,18 +55,18 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
     if due:
         first = due[0]
         heading = translate("practice.due", panel_lang, count=len(due))
-        heading += " " + translate("practice.again", panel_lang, days=(now - first.last_attempt).days)
+        heading += " " + translate("practice.last_attempt", panel_lang, days=(now - first.last_attempt).days)
         exercise = load_exercises(now.toordinal())[first.exercise]  # Generated exercises get a new cluster each day.
         panel = create_panel(exercise, panel_lang, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)])
         if panel.result is not None:  # Left over from an earlier review.
             panel.open_new_session()
         if not panel.session.history:
-            heading += " " + translate("practice.anew", panel_lang)
+            heading += " " + translate("practice.reset", panel_lang)
     else:
         heading = (
             translate("practice.none", panel_lang, day=reviews[0].day)
             if reviews
-            else translate("practice.first", panel_lang)
+            else translate("practice.intro", panel_lang)
         )
         number = now.toordinal()
         tasks = (*build_exam(number), *(generate(number) for generate in TASK_GENERATORS.values()))

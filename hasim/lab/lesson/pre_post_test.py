@@ -73,7 +73,7 @@ class PrePostTestPanel:
     def _ask(self) -> None:
         number = len(self.answers)
         quiz = self._questions[number]
-        position = translate("test.place", self.lang, number=number + 1, all=len(self._questions))
+        position = translate("quiz.position", self.lang, number=number + 1, all=len(self._questions))
         text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(quiz.text.render(self.lang)))
         self._set_html(f"<div>{position}</div><b>{escape(quiz.title.render(self.lang))}</b><p>{text}</p>")
         options = quiz.list_choices(quiz.setup.create_session(self.lang))
@@ -93,7 +93,7 @@ class PrePostTestPanel:
             self._ask()
             return
         self.widget.children = (self._page,)
-        self._set_html(translate("test.playing", self.lang))
+        self._set_html(translate("quiz.running", self.lang))
         self._set_html(self._render_result())
 
     def _save_answer(self, quiz: QuizExercise, answer: str) -> None:
@@ -112,12 +112,12 @@ class PrePostTestPanel:
             truth = quiz.solve()
             score += answer == truth
             feedback = translate(
-                "test.truth",
+                "quiz.correct_answer",
                 self.lang,
                 answer=quiz.format_choice(answer, self.lang),
                 truth=quiz.format_choice(truth, self.lang),
             )
-            reference = "" if answer == truth else " " + translate("test.lesson", self.lang, number=lesson)
+            reference = "" if answer == truth else " " + translate("quiz.lesson", self.lang, number=lesson)
             title = quiz.title.render(self.lang)
             rows.append(
                 render_line(
@@ -125,9 +125,9 @@ class PrePostTestPanel:
                     DONE if answer == truth else OPEN,
                 )
             )
-        heading = translate("test.score", self.lang, right=score, all=len(rows))
+        heading = translate("quiz.score", self.lang, right=score, all=len(rows))
         if self.phase == AFTER and (earlier := _score_pre_test()) is not None:
-            heading += " " + translate("test.gain", self.lang, right=earlier)
+            heading += " " + translate("quiz.previous_score", self.lang, right=earlier)
         return f"<b>{escape(heading)}</b>{''.join(rows)}"
 
     def _set_html(self, html: str) -> None:

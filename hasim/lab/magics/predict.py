@@ -229,12 +229,12 @@ class PredictionPrompt:
         """Return the text of the verdict and its color."""
         answer = result.prediction.answer
         if not (result.truth and answer):
-            key, edge = "predict.passed" if result.truth else "check.no_cluster", OPEN
+            key, edge = "predict.skipped" if result.truth else "check.no_cluster", OPEN
         elif result.hit:
-            key, edge = "predict.right", RIGHT
+            key, edge = "predict.correct", RIGHT
         elif result.prediction.is_tied(self._controller.session):
-            key, edge = "predict.as_good", RIGHT
+            key, edge = "predict.also_correct", RIGHT
         else:
-            key, edge = "predict.wrong", WRONG
+            key, edge = "predict.incorrect", WRONG
         text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
         return text, edge

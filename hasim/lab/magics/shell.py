@@ -81,7 +81,7 @@ def _suggest_on_magic(cell: str) -> None:
     lines = [line.split() for line in cell.splitlines() if line.strip() and not line.lstrip().startswith("#")]
     session, words = kernel.CURRENT.session, lines[0] if lines else [""]
     if session is not None and not "".join(words[1:2]).startswith("=") and lookup(words[0]) is not None:
-        print(translate("magic.typed", session.lang, usage=f"%%on {session.nodes[0]}"))
+        print(translate("magic.shell_command", session.lang, usage=f"%%on {session.nodes[0]}"))
 
 
 def on(line: str, cell: str) -> None:

@@ -87,7 +87,7 @@ class Autosave:
             self._record_error(error)
             return
         except SessionError as error:
-            self._set_aside("keep.aside.broken", error=error)
+            self._set_aside("save.backup.unreadable", error=error)
             return
         if contents is None or not (contents.input_count or contents.learner_metadata):
             return
@@ -141,7 +141,7 @@ class Autosave:
             if _is_same(saved, self.resumable):
                 self.resumable = None
             elif _has_inputs(saved):
-                self._set_aside("keep.aside")
+                self._set_aside("save.backup")
             else:
                 return
         if self.resumable is None and (self._written or _has_inputs(saved)):
@@ -161,7 +161,7 @@ class Autosave:
             self.journal.save(saved)
         except autosave_journal.JournalConflictError:
             self.journal = self.journal.save_to_sibling(saved)
-            self.messages.append(translate("keep.claimed", self._lang, file=self.file_name))
+            self.messages.append(translate("save.locked", self._lang, file=self.file_name))
 
     def _record_error(self, error: Exception) -> None:
         self.error = str(getattr(error, "strerror", None) or error)
@@ -169,7 +169,7 @@ class Autosave:
     def archive(self) -> None:
         """Copy the file to another name before the Board opens another session."""
         if self._written:
-            self._set_aside("keep.aside")
+            self._set_aside("save.backup")
         self._written = False
 
     # -- resuming ---------------------------------------------------------------------------------------------------
@@ -183,16 +183,16 @@ class Autosave:
             header = {**contents.header, "lang": self._state.session.lang}
             branches = restore_branches(contents, header, self._lang, progress)
         except ReplayError as error:  # This can happen after an upgrade. Resume the part that can be replayed.
-            self._set_aside("keep.aside.part", error=error, count=len(error.partial_session.history))
+            self._set_aside("save.backup.partial", error=error, count=len(error.partial_session.history))
             branches = BranchSet.from_sessions(
                 {contents.current_name: error.partial_session}, contents.current_name, self._lang
             )
         except Exception as error:  # Preserve the file and keep the Board usable.
             report_error(error)
-            self._set_aside("keep.aside.broken", error=error)
+            self._set_aside("save.backup.unreadable", error=error)
             return
         if contents.is_truncated:
-            self.messages.append(translate("keep.cut", self._lang))
+            self.messages.append(translate("save.step_skipped", self._lang))
         self.messages += describe_replay_mismatch(branches.current, self._lang)
         self._written = True
         self._predictions.load_json(list(contents.predictions))
@@ -201,7 +201,7 @@ class Autosave:
     def decline_resume(self) -> None:
         """Archive the earlier session and start a new file."""
         if self.resumable is not None:
-            self._set_aside("keep.aside")
+            self._set_aside("save.backup")
             if self.resumable is None and not self.error:
                 self._written = True
                 self.save()
@@ -211,7 +211,7 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
     """Return a warning if a replay ended differently from the saved session, or an empty list."""
     mismatch = session.replay_mismatch
     return (
-        [translate("keep.differs", lang, version=mismatch.version, count=mismatch.input_count)]
+        [translate("save.diverged", lang, version=mismatch.version, count=mismatch.input_count)]
         if mismatch is not None
         else []
     )

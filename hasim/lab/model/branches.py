@@ -15,7 +15,7 @@ class BranchSet:
 
     def __init__(self, session: Session, lang: str) -> None:
         self._lang = lang
-        self.name = session.name or translate("panel.travel.first", lang)
+        self.name = session.name or translate("panel.history.main_branch", lang)
         self._sessions = {self.name: session}
 
     @classmethod
@@ -76,7 +76,7 @@ class BranchSet:
     def delete(self) -> Session:
         """Delete the current branch and switch to the oldest remaining one. Raises BranchError if there is none."""
         if len(self._sessions) == 1:
-            raise BranchError(translate("panel.travel.last", self._lang, name=self.name))
+            raise BranchError(translate("panel.history.only_branch", self._lang, name=self.name))
         del self._sessions[self.name]
         self.name = next(iter(self._sessions))
         return self.current
@@ -84,7 +84,7 @@ class BranchSet:
     def _validate_name(self, name: str) -> str:
         name = name.strip()
         if not name:
-            raise BranchError(translate("panel.travel.nameless", self._lang))
+            raise BranchError(translate("panel.history.name_required", self._lang))
         if name in self._sessions:
-            raise BranchError(translate("panel.travel.taken", self._lang, name=name))
+            raise BranchError(translate("panel.history.name_taken", self._lang, name=name))
         return name

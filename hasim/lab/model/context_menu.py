@@ -39,9 +39,9 @@ def list_menu_items(controller: BoardController, selection: Selection) -> list[M
 def format_menu_title(controller: BoardController, selection: Selection) -> str:
     """Return the title of the menu for a selection."""
     if selection.kind == "link":
-        return translate("pick.link", controller.lang, one=selection.names[0], other=selection.names[1])
+        return translate("selection.link", controller.lang, one=selection.names[0], other=selection.names[1])
     if selection.kind == "resource" and len(selection.names) == 2:
-        return translate("pick.resource", controller.lang, resource=selection.names[0], node=selection.names[1])
+        return translate("selection.resource", controller.lang, resource=selection.names[0], node=selection.names[1])
     return selection.names[0]
 
 
@@ -66,7 +66,7 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
     for resource in list_killable(session, node):
         yield _create_kill_item(controller, resource, node)
     if session.world.stacks[node].sbd is not None:
-        yield MenuItem("freeze-sbd", translate("offer.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
+        yield MenuItem("freeze-sbd", translate("menu.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
     view = session.view()
     if view is not None and view.nodes.get(node) == "standby":
         yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
@@ -105,7 +105,7 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
     for key, force in (("move", False), ("force", True)):
-        label = translate(f"offer.{key}", controller.lang, resource=resource, node=node)
+        label = translate(f"menu.{key}", controller.lang, resource=resource, node=node)
         yield MenuItem(f"{key}:{node}", label, partial(controller.move, resource, node, force))
 
 
@@ -134,14 +134,14 @@ def _create_kill_item(controller: BoardController, resource: str, node: str) -> 
 
 def _create_peer_item(controller: BoardController, node: str, peer: str) -> MenuItem:
     kind = "heal" if frozenset((node, peer)) in controller.session.world.network.cuts else "cut"
-    label = translate(f"offer.{kind}", controller.lang, node=peer)
+    label = translate(f"menu.{kind}", controller.lang, node=peer)
     return MenuItem(f"{kind}:{peer}", label, lambda: controller.fault(kind, between=[node, peer]))
 
 
 def _create_reachability_item(controller: BoardController, node: str, host: str) -> MenuItem:
     lost = (node, host) in controller.session.world.network.unreachable
     kind = "reachable" if lost else "unreachable"
-    label = translate(f"offer.{kind}", controller.lang, node=node)
+    label = translate(f"menu.{kind}", controller.lang, node=node)
     return MenuItem(f"{kind}:{node}", label, lambda: controller.fault(kind, node=node, host=host))
 
 
@@ -150,7 +150,7 @@ def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **
     label = translate(f"panel.faults.{kind}", controller.lang)
     if not link:
         return MenuItem(kind, label, lambda: controller.fault(kind, **where))
-    label = translate("offer.second", controller.lang, what=label)
+    label = translate("menu.second_link", controller.lang, what=label)
     return MenuItem(f"{kind}:{link}", label, lambda: controller.fault(kind, link=link, **where))
 
 

@@ -57,7 +57,7 @@ class BoardController(ObservableBoardState):
             self.autosave.archive()
         self.prediction_log.reset()
         self.imported_config = imported_config
-        note = note or translate("keep.opened", self.lang, count=len(session.history))
+        note = note or translate("save.opened", self.lang, count=len(session.history))
         self.replace_branches(BranchSet(session, self.lang), note)
 
     def explain(self, name: str) -> None:
@@ -105,7 +105,7 @@ class BoardController(ObservableBoardState):
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
         """Call `Session.move` and show the result."""
-        note = f"({translate('offer.move', self.lang, resource=resource, node=node)})"
+        note = f"({translate('menu.move', self.lang, resource=resource, node=node)})"
         self._apply(lambda: self.session.move(resource, node, force, settle=False, tools=self.tools), attempt=note)
 
     def unmove(self, resource: str) -> None:
@@ -166,7 +166,7 @@ class BoardController(ObservableBoardState):
             lines = (
                 [describe_record(record, self.lang) for record in step.records]
                 if step
-                else [translate("board.quiet", self.lang)]
+                else [translate("board.no_events", self.lang)]
             )
             self.outcome.printed = "\n".join(lines)
 
@@ -192,7 +192,7 @@ class BoardController(ObservableBoardState):
         """Go to the state after `position` inputs. Later inputs can be redone until a new one is applied."""
         last = len(self.session.history) + len(self.session.redo_stack)
         position = min(max(position, 0), last)
-        note = translate("panel.travel.to", self.lang, moment=position, last=last)
+        note = translate("panel.history.to", self.lang, moment=position, last=last)
         self.run_step(note, lambda: self.session.seek(position))
 
     def seek_by(self, offset: int) -> None:
@@ -206,15 +206,15 @@ class BoardController(ObservableBoardState):
     def _seek_notable(self, forward: bool, kind: str) -> None:
         position = self.notable_events.find_nearest(self.session, forward, kind)
         if position is None:
-            self.outcome.lines = [translate("moment.none", self.lang)]
+            self.outcome.lines = [translate("notable_event.none", self.lang)]
             return
         last = len(self.session.history) + len(self.session.redo_stack)
         self.session.seek(position)
         before = self.session.history[-2].world if position > 1 else self.session.initial_world
         events = self.notable_events.get_events(before, self.session.history[-1])
-        self.outcome.lines = [translate("panel.travel.to", self.lang, moment=position, last=last)]
+        self.outcome.lines = [translate("panel.history.to", self.lang, moment=position, last=last)]
         self.outcome.printed = "\n".join(
-            f"{translate(f'moment.{event_kind}', self.lang)}: {'; '.join(texts)}"
+            f"{translate(f'notable_event.{event_kind}', self.lang)}: {'; '.join(texts)}"
             for event_kind, texts in events.items()
         )
 
@@ -241,7 +241,7 @@ class BoardController(ObservableBoardState):
     def fork_branch(self, name: str) -> None:
         """Create a branch at the current state and switch to it. The original keeps its redo stack."""
         self.run_step(
-            translate("panel.travel.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
+            translate("panel.history.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
         )
 
     def split_last_wait(self) -> None:
@@ -249,14 +249,14 @@ class BoardController(ObservableBoardState):
 
         def action() -> None:
             if not can_split_wait(self.session):
-                self.outcome = StepOutcome([translate("panel.travel.folded", self.lang)])
+                self.outcome = StepOutcome([translate("panel.history.no_events", self.lang)])
                 return
             branch = self.branches.fork(name)
             split_wait(branch)
             self._activate(branch)
 
-        name = translate("panel.travel.unfolded.name", self.lang, moment=len(self.session.history))
-        self.run_step(translate("panel.travel.unfolded", self.lang, name=name), action)
+        name = translate("panel.history.expanded.name", self.lang, moment=len(self.session.history))
+        self.run_step(translate("panel.history.expanded", self.lang, name=name), action)
 
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
         """Add a branch, switch to it and apply `inputs` as one animation."""
@@ -278,22 +278,23 @@ class BoardController(ObservableBoardState):
             if previous in self.branches.names:
                 self._activate(self.branches.switch(previous))
 
-        self.run_step(translate("panel.travel.switched", self.lang, name=previous), action)
+        self.run_step(translate("panel.history.switched", self.lang, name=previous), action)
 
     def switch_branch(self, name: str) -> None:
         """Switch to another branch."""
         self.run_step(
-            translate("panel.travel.switched", self.lang, name=name), lambda: self._activate(self.branches.switch(name))
+            translate("panel.history.switched", self.lang, name=name),
+            lambda: self._activate(self.branches.switch(name)),
         )
 
     def rename_branch(self, name: str) -> None:
         """Rename the current branch."""
-        note = translate("panel.travel.renamed", self.lang, old=self.branches.name, new=name.strip())
+        note = translate("panel.history.renamed", self.lang, old=self.branches.name, new=name.strip())
         self.run_step(note, lambda: self._activate(self.branches.rename(name)))
 
     def delete_branch(self) -> None:
         """Delete the current branch and switch to the oldest remaining one."""
-        note = translate("panel.travel.deleted", self.lang, name=self.branches.name)
+        note = translate("panel.history.deleted", self.lang, name=self.branches.name)
         self.run_step(note, lambda: self._activate(self.branches.delete()))
 
     def _activate(self, branch: Session) -> None:

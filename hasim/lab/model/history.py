@@ -79,9 +79,9 @@ def describe_moves(before: World, after: World, lang: str) -> Iterator[str]:
     for resource, nodes in find_running(after).items():
         old = previous.get(resource, [])
         if old != nodes:
-            nowhere = translate("moment.nowhere", lang)
+            nowhere = translate("notable_event.stopped", lang)
             places = {"old": format_list(old, lang) or nowhere, "new": format_list(nodes, lang) or nowhere}
-            yield translate("moment.move.text", lang, resource=resource, **places)
+            yield translate("notable_event.move.text", lang, resource=resource, **places)
 
 
 def can_split_wait(session: Session) -> bool:
@@ -108,11 +108,11 @@ def describe_input(step: Step, before: World, lang: str) -> str:
             replies = (reply for reply in typed or () if isinstance(reply, str) and reply.isprintable() and reply)
             text = format_prompt(before, at) + " ⏎ ".join([line, *replies])
         case WriteAction(at, path, _):
-            text = format_prompt(before, at) + translate("panel.travel.write", lang, path=path)
+            text = format_prompt(before, at) + translate("panel.history.write", lang, path=path)
         case WaitAction(seconds):
-            text = translate("panel.travel.wait", lang, seconds=f"{seconds:g}")
+            text = translate("panel.history.wait", lang, seconds=f"{seconds:g}")
         case SettleAction():
-            text = translate("panel.travel.settle", lang)
+            text = translate("panel.history.settle", lang)
         case FaultAction(kind, where):
             names = [", ".join(value) if isinstance(value, list) else str(value) for value in where.values()]
             text = f"{kind} {', '.join(names)}"

@@ -123,7 +123,7 @@ class Lecture:
         for key in START_KEYS:
             default = {"scenario": "tutorial", "dialect": "2.1"}.get(key)
             if header.get(key, default) != session_header.get(key, default):
-                raise SessionError(translate("teach.other_start", self._state.lang, part=key))
+                raise SessionError(translate("lecture.header_mismatch", self._state.lang, part=key))
         self.load([row for _, row in rows])
 
     @property
@@ -171,7 +171,7 @@ class Lecture:
         """Apply the inputs of the next scene as one undoable step."""
         state, position = self._state, self.position
         if position == len(self.scenes):
-            state.run_step(translate("teach.end", state.lang), lambda: None)
+            state.run_step(translate("lecture.end", state.lang), lambda: None)
             return
         state.run_step("", lambda: self._apply_scene(self.scenes[position]), grouped=True)
 
@@ -204,7 +204,7 @@ class Lecture:
             self._state.hidden = False
             self._state.session.seek(len(checkpoint))
 
-        self._state.run_step(translate("teach.back.command", self._state.lang), rewind)
+        self._state.run_step(translate("lecture.back.command", self._state.lang), rewind)
 
 
 def _starts_with(history: History, prefix: History) -> bool:

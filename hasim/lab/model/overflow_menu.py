@@ -15,7 +15,7 @@ def list_overflow_items(
     session, lang = controller.session, controller.lang
     no_redo = "" if session.can_redo else translate("disabled.redo", lang)
     no_undo = "" if session.can_undo else translate("disabled.undo", lang)
-    switches = {"auto": "board.auto", "hidden": "teach.hidden", "large": "teach.large"}
+    switches = {"auto": "board.auto", "hidden": "lecture.hidden", "large": "lecture.projector"}
     return [
         MenuItem("redo", translate("board.redo", lang), controller.redo, disabled_reason=no_redo),
         MenuItem("reset", translate("board.reset", lang), controller.reset, disabled_reason=no_undo),

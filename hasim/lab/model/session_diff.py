@@ -63,12 +63,12 @@ def _diff_resources(view: ClusterView, other_view: ClusterView, lang: str) -> It
     for name, here, there in pairs:
         bans, other_bans = here.banned if here else {}, there.banned if there else {}
         for node in _find_changed_keys(bans, other_bans):
-            where = translate("pick.resource", lang, resource=name, node=node)
+            where = translate("selection.resource", lang, resource=name, node=node)
             yield SessionDifference("ban", where, bans.get(node, "–"), other_bans.get(node, "–"))
     for name, here, there in pairs:
         counts, others = here.fail_counts if here else {}, there.fail_counts if there else {}
         for node in _find_changed_keys(counts, others):
-            where = translate("pick.resource", lang, resource=name, node=node)
+            where = translate("selection.resource", lang, resource=name, node=node)
             pick = str(Selection("resource", (name, node)))
             texts = [format_fail_count(by_node.get(node, 0)) for by_node in (counts, others)]
             yield SessionDifference("fail-count", where, texts[0], texts[1], (pick,))
@@ -79,14 +79,14 @@ def _describe_roles(resource: ResourceView | None, lang: str) -> str:
         return translate("compare.absent", lang)
     words = [node if role == "Started" else f"{node} ({role})" for node, role in sorted(resource.roles.items())]
     dead = [translate("compare.dead", lang, node=node) for node in sorted(resource.dead)]
-    return ", ".join(words + dead) or translate("moment.nowhere", lang)
+    return ", ".join(words + dead) or translate("notable_event.stopped", lang)
 
 
 def _diff_network(view: ClusterView, other_view: ClusterView, lang: str) -> Iterator[SessionDifference]:
     broken = [{tuple(sorted(pair)) for pair in side.cut} | set(side.unreachable) for side in (view, other_view)]
-    words = {True: translate("compare.broken", lang), False: translate("compare.whole", lang)}
+    words = {True: translate("compare.disconnected", lang), False: translate("compare.connected", lang)}
     for ends in sorted(broken[0] ^ broken[1]):
-        what = translate("pick.link", lang, one=ends[0], other=ends[-1])
+        what = translate("selection.link", lang, one=ends[0], other=ends[-1])
         yield SessionDifference(
             "network", what, words[ends in broken[0]], words[ends in broken[1]], (str(Selection("link", ends)),)
         )

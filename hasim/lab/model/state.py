@@ -150,7 +150,7 @@ class ObservableBoardState(HasTraits):
                 self.branches = branches
                 self._activate(branches.current)
 
-        self.run_step(note or translate("keep.resumed", self.lang), replace)
+        self.run_step(note or translate("save.resumed", self.lang), replace)
 
     def _activate(self, branch: Session) -> None:
         self.session = branch

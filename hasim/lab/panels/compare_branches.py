@@ -53,7 +53,7 @@ class CompareBranchesPanel:
             self._following = False
         left, right = branches.get(self._left.value), branches.get(self._right.value)
         if left is None or right is None or left is right:
-            text = escape(translate("panel.compare.alone", self._lang))
+            text = escape(translate("panel.compare.single_branch", self._lang))
             update_traits(self._shown, value=f'<div class="hasim-compare" style="{PANEL_STYLE}">{text}</div>')
             return
         sides = ((self._left.value, left), (self._right.value, right))
@@ -98,7 +98,7 @@ def _render_table(found: Sequence[SessionDifference], sides: Sequence[tuple[str,
     """Render the differences as an HTML table."""
     if not found:
         return f"<div>{escape(translate('compare.same', lang))}</div>"
-    names = [translate("compare.kind", lang), translate("compare.what", lang), sides[0][0], sides[1][0]]
+    names = [translate("compare.kind", lang), translate("compare.item", lang), sides[0][0], sides[1][0]]
     head = "".join(f'<th scope="col" style="{CELL}">{escape(name)}</th>' for name in names)
     rows = "".join(_render_row(each, lang) for each in found)
     count = escape(translate("compare.count", lang, count=len(found)))

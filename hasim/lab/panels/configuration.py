@@ -45,33 +45,35 @@ def _render_rejected(dry_run: DryRun, lang: str) -> str:
         f"<code>{escape(text.strip())}</code></div>"
         for number, text in find_error_lines(dry_run)
     ]
-    head = escape(translate("panel.configure.refused", lang))
+    head = escape(translate("panel.configure.rejected", lang))
     alert = f'<div role="alert" style="{ALERT_STYLE}">{head}{"".join(rows)}</div>'
     changes = (
         _render_section("changes", render_diff(diff_lines(dry_run.before, dry_run.text)), lang)
         if dry_run.path.endswith(".crm")
         else ""
     )
-    return alert + _render_output("said", dry_run.output, lang) + changes
+    return alert + _render_output("output", dry_run.output, lang) + changes
 
 
 def _render_accepted(dry_run: DryRun, lang: str) -> str:
     """Render the diff and its effects."""
-    changes = render_diff(diff_lines(dry_run.before, dry_run.after)) or escape(translate("panel.configure.same", lang))
+    changes = render_diff(diff_lines(dry_run.before, dry_run.after)) or escape(
+        translate("panel.configure.unchanged", lang)
+    )
     return "".join(
         [
             _render_section("changes", changes, lang),
-            _render_section("fates", _render_impacts(dry_run.impacts, lang), lang) if dry_run.impacts else "",
+            _render_section("impacts", _render_impacts(dry_run.impacts, lang), lang) if dry_run.impacts else "",
             _render_output("transition", dry_run.transition, lang),
-            _render_output("verdict", dry_run.verify_output or translate("panel.configure.sound", lang), lang),
-            _render_output("said", dry_run.output, lang),
+            _render_output("verdict", dry_run.verify_output or translate("panel.configure.valid", lang), lang),
+            _render_output("output", dry_run.output, lang),
         ]
     )
 
 
 def _render_impacts(impacts: tuple[ResourceImpact, ...], lang: str) -> str:
     """Render a table of each resource's placement before and after, and the actions on it."""
-    names = [translate(f"panel.configure.{name}", lang) for name in ("resource", "now", "then", "what")]
+    names = [translate(f"panel.configure.{name}", lang) for name in ("resource", "before", "after", "action")]
     rows, styles = zip(*(_format_impact(impact, lang) for impact in impacts), strict=True)
     return render_table(names, rows, cell_style=CELL, row_attributes=[{"style": style} for style in styles])
 
@@ -88,7 +90,7 @@ def _format_impact(impact: ResourceImpact, lang: str) -> tuple[list[str], str]:
             filter(None, [text, translate("panel.configure.fails", lang, nodes=format_list(list(impact.failed), lang))])
         )
     quiet = not text and impact.before == impact.after
-    text = translate("panel.configure.stays", lang) if quiet else text
+    text = translate("panel.configure.no_change", lang) if quiet else text
     cells = [impact.resource, _format_roles(impact.before, lang), _format_roles(impact.after, lang), text]
     ink = f"color:{THEME.muted}" if quiet else "font-weight:bold" if impact.before != impact.after else ""
     return cells, ink
@@ -96,7 +98,7 @@ def _format_impact(impact: ResourceImpact, lang: str) -> tuple[list[str], str]:
 
 def _format_roles(places: NodeRoles, lang: str) -> str:
     shown = [node if role in PLAIN_ROLES else f"{node} ({role})" for node, role in sorted(places.items())]
-    return ", ".join(shown) or translate("panel.configure.nowhere", lang)
+    return ", ".join(shown) or translate("panel.configure.stopped", lang)
 
 
 def _render_section(title: str, body: str, lang: str) -> str:
@@ -139,7 +141,7 @@ class ConfigurationPanel:
         self._text.observe(lambda _: self._on_edit(), "value")
         row = widgets.HBox(
             [
-                add_description(translate("panel.configure.shown", lang), self._form),
+                add_description(translate("panel.configure.format", lang), self._form),
                 self._preview,
                 self._apply,
                 self._discard,
@@ -167,7 +169,7 @@ class ConfigurationPanel:
             self._fill(now)
         if self._trial is not None and (untouched or now != self._read):
             self._clear_preview()
-        key = "no_cluster" if self._node is None else "behind" if behind else ""
+        key = "no_cluster" if self._node is None else "outdated" if behind else ""
         note = translate(f"panel.configure.{key}", self._lang) if key else ""
         update_traits(
             self._note,

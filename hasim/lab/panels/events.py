@@ -134,7 +134,7 @@ def iter_event_rows(session: Session) -> Iterator[EventRow]:
 def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) -> str:
     """Render the events as an HTML table, newest first, with the number of matching and total events."""
     rows = [_render_row(each, lang) for each in events]
-    names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "what")]
+    names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "description")]
     head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
     count = translate("panel.events.count", lang, shown=passing, count=of)
     if passing > len(rows):
@@ -151,7 +151,7 @@ def _render_row(event: EventRow, lang: str) -> str:
     link = f'<button type="button" data-value="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
     kind = describe_kind(event.record.kind, lang)
     if event.future:
-        kind += " " + translate("panel.events.future", lang)
+        kind += " " + translate("panel.events.undone", lang)
     cells = [escape(each) for each in (event.record.node, kind, describe_record(event.record, lang))]
     ink = f' style="color:{THEME.muted};font-style:italic"' if event.future else ""
     return f"<tr{ink}><td {CELL}>{link}</td>" + "".join(f"<td {CELL}>{cell}</td>" for cell in cells) + "</tr>"

@@ -79,8 +79,12 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
     parts = [
         f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
         *(f"<p>{escape(note)}</p>" for note in explanation.notes),
-        _render_list("answer.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang),
-        _render_list("answer.remedies", [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies], lang),
+        _render_list(
+            "explanation.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang
+        ),
+        _render_list(
+            "explanation.remedies", [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies], lang
+        ),
     ]
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
@@ -102,7 +106,9 @@ def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     )
     effects = format_list([each.describe(lang) for each in remedy.effects], lang)
     besides = (
-        f'<div style="{ORIGIN}">{escape(translate("remedy.besides", lang, effects=effects))}</div>' if effects else ""
+        f'<div style="{ORIGIN}">{escape(translate("remedy.side_effects", lang, effects=effects))}</div>'
+        if effects
+        else ""
     )
     return escape(remedy.describe(lang)) + typed + besides
 
@@ -112,7 +118,7 @@ def _render_breakdowns(scores: ResourceScores, origins: StatementIndex, lang: st
     breakdowns = "".join(render_breakdown(scores, breakdown, origins, lang) for breakdown in rank_breakdowns(scores))
     due = _render_list("panel.why.actions", [escape(action.describe(lang)) for action in scores.actions], lang)
     return (
-        f"<details{' open' if is_open else ''}><summary>{escape(translate('panel.why.bills', lang))}</summary>"
+        f"<details{' open' if is_open else ''}><summary>{escape(translate('panel.why.breakdown', lang))}</summary>"
         f'<div style="display:flex;flex-wrap:wrap;gap:10px">{breakdowns}</div>{due}</details>'
     )
 
@@ -130,7 +136,7 @@ def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins:
     """Render the scores of one node, each with the statement that it comes from."""
     chosen = breakdown.node == scores.node
     head, *rest = breakdown.format_lines(lang)
-    mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.chosen", lang))}</span>' if chosen else ""
+    mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.selected", lang))}</span>' if chosen else ""
     margin = None if chosen or scores.node is None else scores.compute_margin(breakdown)
     if margin is not None and breakdown.node not in scores.unavailable_nodes:
         shortfall = translate("panel.why.margin", lang, margin=format_score(margin))

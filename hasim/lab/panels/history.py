@@ -25,18 +25,18 @@ def render_history(session: Session, lang: str, index: NotableEventIndex) -> str
     steps = (*session.history, *session.redo_stack)
     now = len(session.history)
     first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + CONTEXT_INPUTS)
-    begin = [_render_row(0, translate("panel.travel.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
+    begin = [_render_row(0, translate("panel.history.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
     worlds = [session.initial_world, *(step.world for step in steps)]
     index.prune(steps)
     rows = []
     for i in range(first, last):
         notable = index.get_events(worlds[i], steps[i])
         text = _describe_with_time(steps[i], worlds[i], lang) + "".join(
-            f"  ● {translate(f'moment.{kind}', lang)}" for kind in notable
+            f"  ● {translate(f'notable_event.{kind}', lang)}" for kind in notable
         )
         rows.append(_render_row(i + 1, text, now, lang))
     end = ["<div>…</div>"] if last < len(steps) else []
-    note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.travel.note", lang))}</div>'
+    note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.history.note", lang))}</div>'
     body = "".join([*end, *reversed(rows), *begin, note])
     return f'<div class="hasim-inputs" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
@@ -45,9 +45,9 @@ def _render_row(position: int, text: str, now: int, lang: str) -> str:
     """Render one input. The current and the undone ones are also marked in text."""
     edge, color, mark = THEME.background, THEME.text, ""
     if position == now:
-        edge, mark = THEME.accent, f" ◀ {translate('panel.travel.now', lang)}"
+        edge, mark = THEME.accent, f" ◀ {translate('panel.history.now', lang)}"
     elif position > now:
-        color, mark = THEME.muted, f" ({translate('panel.travel.future', lang)})"
+        color, mark = THEME.muted, f" ({translate('panel.history.undone', lang)})"
     style = ROW.format(edge=edge, ink=color, mono=MONO)
     current = ' aria-current="step"' if position == now else ""
     return f'<div{current} style="{style}">{position}. {escape(text)}<b>{escape(mark)}</b></div>'
@@ -70,46 +70,46 @@ class HistoryPanel:
         )
 
     def _button(self, key: str, on_click: Callable[[], None], icon: str = "") -> widgets.Button:
-        button = create_button(translate(f"panel.travel.{key}", self._lang), on_click, icon=icon)
+        button = create_button(translate(f"panel.history.{key}", self._lang), on_click, icon=icon)
         button.add_class(f"hasim-{key}")
         return button
 
     def _create_slider_row(self) -> widgets.HBox:
         self._slider = widgets.IntSlider(
-            0, 0, 0, description=translate("panel.travel.moment", self._lang), continuous_update=False,
+            0, 0, 0, description=translate("panel.history.step", self._lang), continuous_update=False,
             layout=widgets.Layout(width="auto", flex="1 1 12em"), style={"description_width": "initial"},
         )  # fmt: skip
         self._slider.add_class("hasim-history-slider")
         self._slider.observe(self._on_slider_change, "value")
         self._play = self._button("play", self._controller.toggle_replay, "play")
-        self._unfold = self._button("unfold", self._controller.split_last_wait, "search-plus")
+        self._unfold = self._button("expand", self._controller.split_last_wait, "search-plus")
         return widgets.HBox([self._slider, self._play, self._unfold])
 
     def _create_jump_row(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
         kinds = [
-            (translate("moment.any", lang), ""),
-            *((translate(f"moment.{kind}", lang), kind) for kind in NOTABLE_KINDS),
+            (translate("notable_event.any", lang), ""),
+            *((translate(f"notable_event.{kind}", lang), kind) for kind in NOTABLE_KINDS),
         ]
         self._kind = widgets.Dropdown(options=kinds, layout=_width("16em"))
         self._kind.add_class("hasim-history-filter")
-        earlier = self._button("earlier", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
-        later = self._button("later", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
-        return widgets.HBox([create_label(translate("panel.travel.jump", lang)), self._kind, earlier, later])
+        earlier = self._button("previous", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
+        later = self._button("next", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
+        return widgets.HBox([create_label(translate("panel.history.jump", lang)), self._kind, earlier, later])
 
     def _create_branch_row(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
         self._branch = widgets.Dropdown(options=[], layout=_width("8em"))
         self._branch.observe(self._on_branch_change, "value")
         self._branch.add_class("hasim-branches")
-        self._name = widgets.Text(placeholder=translate("panel.travel.name", lang), layout=widgets.Layout(width="8em"))
+        self._name = widgets.Text(placeholder=translate("panel.history.name", lang), layout=widgets.Layout(width="8em"))
         self._name.add_class("hasim-branch")
         self._fork = self._button("fork", lambda: self._with_name(controller.fork_branch), "code-fork")
         rename = self._button("rename", lambda: self._with_name(controller.rename_branch))
         self._delete = self._button("delete", controller.delete_branch, "times")
         return widgets.HBox(
             [
-                create_label(translate("panel.travel.branch", lang)),
+                create_label(translate("panel.history.branch", lang)),
                 self._branch,
                 self._delete,
                 self._name,
@@ -130,12 +130,12 @@ class HistoryPanel:
             update_traits(self._branch, value=controller.branches.name)
         finally:
             self._following = False
-        no_wait = "" if can_split_wait(controller.session) else translate("panel.travel.folded", lang)
-        set_disabled(self._unfold, no_wait, tip=translate("panel.travel.unfold.tip", lang))
-        only_branch = translate("panel.travel.last", lang, name=controller.branches.name)
+        no_wait = "" if can_split_wait(controller.session) else translate("panel.history.no_events", lang)
+        set_disabled(self._unfold, no_wait, tip=translate("panel.history.expand.tip", lang))
+        only_branch = translate("panel.history.only_branch", lang, name=controller.branches.name)
         set_disabled(self._delete, only_branch if len(controller.branches.names) == 1 else "")
         is_playing = bool(controller.player.playing)
-        label = translate("panel.travel.stop" if is_playing else "panel.travel.play", lang)
+        label = translate("panel.history.stop" if is_playing else "panel.history.play", lang)
         update_traits(self._play, description=label, icon="stop" if is_playing else "repeat")
         set_disabled(self._play, "" if future or is_playing else translate("disabled.redo", lang))
         update_traits(self._list, value=render_history(controller.session, lang, controller.notable_events))

@@ -17,7 +17,7 @@ class LectureScriptPanel:
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
         self._upload = widgets.FileUpload(
-            accept=".jsonl,.json,.txt", multiple=False, description=translate("teach.load", lang),
+            accept=".jsonl,.json,.txt", multiple=False, description=translate("lecture.load", lang),
             layout=widgets.Layout(width="auto", margin="2px"),
         )  # fmt: skip
         self._upload.add_class("hasim-lecture-file")
@@ -33,12 +33,12 @@ class LectureScriptPanel:
     def _render_scenes(self) -> str:
         lecture, lang = self._controller.lecture, self._lang
         if not lecture.scenes:
-            return f'<div style="{PANEL_STYLE}">{escape(translate("teach.none", lang))}</div>'
+            return f'<div style="{PANEL_STYLE}">{escape(translate("lecture.none", lang))}</div>'
         rows = []
         for number, scene in enumerate(lecture.scenes, 1):
             now = number == lecture.position
             text = scene.get_note(lang) or ", ".join(str(each.get("run", next(iter(each)))) for each in scene.inputs)
-            mark = f" <b>◀ {escape(translate('panel.travel.now', lang))}</b>" if now else ""
+            mark = f" <b>◀ {escape(translate('panel.history.now', lang))}</b>" if now else ""
             current = ' aria-current="step"' if now else ""
             rows.append(f"<li{current}>{escape(text)}{mark}</li>")
         page = f'<ol style="margin:2px 0">{"".join(rows)}</ol>'
@@ -52,7 +52,7 @@ class LectureScriptPanel:
         try:
             self._controller.lecture.loads(bytes(event["new"][0]["content"]).decode("utf-8"))
         except (SessionError, UnicodeDecodeError) as error:
-            message = translate("teach.not_read", self._lang, error=error)
+            message = translate("lecture.invalid_script", self._lang, error=error)
             text = f'<div role="alert" style="{ALERT_STYLE}">{escape(message)}</div>'
         update_traits(self._error, value=text)
         self._upload.value = ()

@@ -46,10 +46,10 @@ class PlotsPanel(ObservingView):
         self._source = (controller.session, controller.session.fork())
         self.plot = PlotWidget().add_class("hasim-plot")
         self.plot.on_msg(lambda _, content, __: self._send_plot(content["plot"]))
-        kinds = [(translate(f"picture.name.{kind}", lang), kind) for kind in (TIMELINES, *PLOT_KINDS)]
-        self._kind = widgets.Dropdown(options=kinds, description=translate("panel.pictures.choice", lang))
+        kinds = [(translate(f"plot.name.{kind}", lang), kind) for kind in (TIMELINES, *PLOT_KINDS)]
+        self._kind = widgets.Dropdown(options=kinds, description=translate("panel.plots.choice", lang))
         self._kind.add_class("hasim-plot-kind").add_class("hasim-unlabeled")
-        self._transition = widgets.Dropdown(description=translate("picture.name.transition", lang))
+        self._transition = widgets.Dropdown(description=translate("plot.name.transition", lang))
         self._transition.add_class("hasim-plot-transition").add_class("hasim-unlabeled")
         for dropdown in (self._kind, self._transition):
             dropdown.observe(lambda _: self._invalidate(), "value")
@@ -81,7 +81,7 @@ class PlotsPanel(ObservingView):
         update_traits(self._transition.layout, display=None if is_transition else "none")
         status = get_plot_status(lang)
         for button, name in zip(self._save_buttons, FILE_FORMATS, strict=True):
-            set_disabled(button, status, tip=translate(f"panel.pictures.{name}", lang))
+            set_disabled(button, status, tip=translate(f"panel.plots.{name}", lang))
         call_when_loaded(self._invalidate)
         self.plot.revision += 1
 
@@ -129,7 +129,7 @@ class PlotsPanel(ObservingView):
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
     """Return the dropdown options for the current transition and the past ones, latest first."""
-    options: list[tuple[str, int | None]] = [(translate("panel.pictures.latest", lang), None)]
+    options: list[tuple[str, int | None]] = [(translate("panel.plots.latest", lang), None)]
     numbers = set()
     for record in reversed(session.records()):
         number = record.number if isinstance(record, TransitionRecord) else None

@@ -31,24 +31,24 @@ class SaveOpenPanel:
         self._shown = ""
         self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
         self._link = widgets.Textarea(
-            description=translate("keep.link.label", lang), rows=3, layout=widgets.Layout(width="98%", display="none"),
+            description=translate("save.link.label", lang), rows=3, layout=widgets.Layout(width="98%", display="none"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._hint = widgets.HTML()
         self._paste = widgets.Textarea(
-            description=translate("keep.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
+            description=translate("save.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._upload = widgets.FileUpload(
             accept=".jsonl,.txt",
-            description=translate("keep.upload", lang),
-            tooltip=translate("keep.upload", lang),
+            description=translate("save.upload", lang),
+            tooltip=translate("save.upload", lang),
             layout=widgets.Layout(width="auto"),
         )
         self._upload.observe(self._on_upload, "value")
-        as_link = create_button(translate("keep.link", lang), self._make_link, icon="link")
-        as_report = create_button(translate("keep.report", lang), self._make_report, icon="file-text-o")
-        opens = create_button(translate("keep.open", lang), self._open_pasted, icon="folder-open-o")
+        as_link = create_button(translate("save.link", lang), self._make_link, icon="link")
+        as_report = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
+        opens = create_button(translate("save.open", lang), self._open_pasted, icon="folder-open-o")
         named = {"link": as_link, "link-text": self._link, "report": as_report, "paste": self._paste, "open": opens}
         for key, made in {**named, "upload": self._upload}.items():
             made.add_class(f"hasim-save-{key}")
@@ -66,16 +66,16 @@ class SaveOpenPanel:
         name = f"{self._controller.session.scenario}.jsonl"
         update_traits(
             self._file,
-            value=render_download_link(text, name, "text/plain", translate("keep.export", self._lang), "keep-file"),
+            value=render_download_link(text, name, "text/plain", translate("save.export", self._lang), "keep-file"),
         )
         update_traits(self._link.layout, display="none")
         update_traits(self._hint, value="")
         update_traits(self._report, value="")
         autosave = self._controller.autosave
         where = (
-            translate("keep.where", self._lang, file=autosave.file_name)
+            translate("save.location", self._lang, file=autosave.file_name)
             if autosave
-            else translate("keep.nowhere", self._lang)
+            else translate("save.disabled", self._lang)
         )
         update_traits(self._where, value=self._sheet(where))
 
@@ -88,12 +88,13 @@ class SaveOpenPanel:
         except LinkError:
             update_traits(self._link.layout, display="none")
             update_traits(
-                self._hint, value=self._sheet(translate("keep.link.large", self._lang, most=MAX_CHARACTERS), "alert")
+                self._hint,
+                value=self._sheet(translate("save.link.too_large", self._lang, most=MAX_CHARACTERS), "alert"),
             )
             return
         update_traits(self._link, value=link)
         update_traits(self._link.layout, display=None)
-        hint = translate("keep.link.hint", self._lang, count=len(link), most=MAX_CHARACTERS)
+        hint = translate("save.link.hint", self._lang, count=len(link), most=MAX_CHARACTERS)
         update_traits(self._hint, value=self._sheet(hint))
 
     def _make_report(self) -> None:
@@ -101,7 +102,7 @@ class SaveOpenPanel:
         page = render_report(
             self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
-        name, label = f"{self._controller.session.scenario}.html", translate("keep.report.download", self._lang)
+        name, label = f"{self._controller.session.scenario}.html", translate("save.report.download", self._lang)
         update_traits(self._report, value=render_download_link(page, name, "text/html", label, "keep-report-file"))
         update_traits(self._note, value="")
 
@@ -117,7 +118,7 @@ class SaveOpenPanel:
             try:
                 text = decode_bytes(bytes(file["content"]))
             except UnknownEncodingError:
-                self._show_error(translate("keep.not_text", self._lang))
+                self._show_error(translate("save.not_text", self._lang))
             else:
                 self._open(text)
         self._upload.value = ()
@@ -126,30 +127,30 @@ class SaveOpenPanel:
         if self._paste.value.strip():
             self._open(self._paste.value)
         else:
-            update_traits(self._note, value=self._sheet(translate("keep.nothing", self._lang), "alert"))
+            update_traits(self._note, value=self._sheet(translate("save.empty", self._lang), "alert"))
 
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
         if len(text) > MAX_MEBIBYTES * 2**20:
-            self._show_error(translate("keep.large", self._lang, most=MAX_MEBIBYTES))
+            self._show_error(translate("save.too_large", self._lang, most=MAX_MEBIBYTES))
             return
         try:
             kept = decode_link(text) if is_link(text) else drop_partial_line(text.strip() + "\n")
-            session = Session.loads(kept, self._progress("keep.opening"))
-            opened = translate("keep.opened", self._lang, count=len(session.history))
+            session = Session.loads(kept, self._progress("save.opening"))
+            opened = translate("save.opened", self._lang, count=len(session.history))
         except ReplayError as error:
             session = error.partial_session
             if not session.history:
                 self._show_error(str(error))
                 return
-            opened = translate("keep.opened.part", self._lang, count=len(session.history), error=error)
+            opened = translate("save.opened.partial", self._lang, count=len(session.history), error=error)
         except (ValueError, CibError) as error:
             self._show_error(str(error))
             return
         self._controller.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
 
     def _show_error(self, reason: str) -> None:
-        update_traits(self._note, value=self._sheet(translate("keep.unreadable", self._lang, error=reason), "alert"))
+        update_traits(self._note, value=self._sheet(translate("save.unreadable", self._lang, error=reason), "alert"))
 
 
 class ImportConfigPanel:
@@ -168,5 +169,5 @@ class ImportConfigPanel:
     def _open(self, config: ImportedConfig) -> None:
         controller = self._controller
         controller.open(
-            config.create_session(self._lang), imported_config=config, note=translate("own.opened", self._lang)
+            config.create_session(self._lang), imported_config=config, note=translate("import.command", self._lang)
         )

@@ -44,24 +44,24 @@ def _toggle(name: str) -> Callable[[BoardController], None]:
 
 
 SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
-    KeyboardShortcut(("n",), "key.next", lambda controller: controller.step()),
-    KeyboardShortcut(("s",), "key.settle", lambda controller: controller.settle()),
-    KeyboardShortcut(("u",), "key.undo", lambda controller: controller.undo()),
-    KeyboardShortcut(("r",), "key.redo", lambda controller: controller.redo()),
-    KeyboardShortcut(("a",), "key.auto", _toggle("auto")),
-    KeyboardShortcut(("ArrowLeft",), "key.back", lambda controller: controller.seek_by(-1)),
-    KeyboardShortcut(("ArrowRight",), "key.forth", lambda controller: controller.seek_by(1)),
-    KeyboardShortcut(("[",), "key.earlier", lambda controller: controller.seek_notable(False)),
-    KeyboardShortcut(("]",), "key.later", lambda controller: controller.seek_notable(True)),
-    KeyboardShortcut(("p",), "key.play", lambda controller: controller.toggle_replay()),
-    KeyboardShortcut(("l",), "key.clock", lambda controller: controller.toggle_clock()),
-    KeyboardShortcut((SEARCH_KEY,), "key.weak"),
-    KeyboardShortcut(("PageDown",), "key.script_next", lambda controller: controller.lecture.advance()),
-    KeyboardShortcut(("PageUp",), "key.script_back", lambda controller: controller.lecture.previous_scene()),
-    KeyboardShortcut(("h", "."), "key.hidden", _toggle("hidden")),
-    KeyboardShortcut(("b",), "key.both", lambda controller: controller.lecture.toggle_bilingual()),
-    KeyboardShortcut(("+", "-"), "key.large", _toggle("large")),
-    KeyboardShortcut(("Escape",), "key.close", lambda controller: controller.dismiss()),
+    KeyboardShortcut(("n",), "shortcut.next", lambda controller: controller.step()),
+    KeyboardShortcut(("s",), "shortcut.settle", lambda controller: controller.settle()),
+    KeyboardShortcut(("u",), "shortcut.undo", lambda controller: controller.undo()),
+    KeyboardShortcut(("r",), "shortcut.redo", lambda controller: controller.redo()),
+    KeyboardShortcut(("a",), "shortcut.auto", _toggle("auto")),
+    KeyboardShortcut(("ArrowLeft",), "shortcut.back", lambda controller: controller.seek_by(-1)),
+    KeyboardShortcut(("ArrowRight",), "shortcut.forward", lambda controller: controller.seek_by(1)),
+    KeyboardShortcut(("[",), "shortcut.previous_event", lambda controller: controller.seek_notable(False)),
+    KeyboardShortcut(("]",), "shortcut.next_event", lambda controller: controller.seek_notable(True)),
+    KeyboardShortcut(("p",), "shortcut.play", lambda controller: controller.toggle_replay()),
+    KeyboardShortcut(("l",), "shortcut.clock", lambda controller: controller.toggle_clock()),
+    KeyboardShortcut((SEARCH_KEY,), "shortcut.outage_search"),
+    KeyboardShortcut(("PageDown",), "shortcut.script_next", lambda controller: controller.lecture.advance()),
+    KeyboardShortcut(("PageUp",), "shortcut.script_back", lambda controller: controller.lecture.previous_scene()),
+    KeyboardShortcut(("h", "."), "shortcut.hidden", _toggle("hidden")),
+    KeyboardShortcut(("b",), "shortcut.bilingual", lambda controller: controller.lecture.toggle_bilingual()),
+    KeyboardShortcut(("+", "-"), "shortcut.projector", _toggle("large")),
+    KeyboardShortcut(("Escape",), "shortcut.close", lambda controller: controller.dismiss()),
 )
 
 
@@ -85,17 +85,17 @@ class ShortcutsPanel:
             (
                 key,
                 translate(
-                    "key.panel", lang, panel=translate(f"tab.{panel}" if panel in TABS else f"panel.{panel}", lang)
+                    "shortcut.panel", lang, panel=translate(f"tab.{panel}" if panel in TABS else f"panel.{panel}", lang)
                 ),
             )
             for key, panel in PANEL_KEYS.items()
         ]
-        rows += [("1 … 9", translate("key.node", lang)), ("Tab, Enter", translate("key.tab", lang))]
+        rows += [("1 … 9", translate("shortcut.node", lang)), ("Tab, Enter", translate("shortcut.tab", lang))]
         cells = "".join(
             f'<tr><td style="padding-right:1.2em"><kbd>{escape(keys)}</kbd></td><td>{escape(text)}</td></tr>'
             for keys, text in rows
         )
-        note = escape(translate("key.where", lang))
+        note = escape(translate("shortcut.hint", lang))
         page = f'<div class="hasim-keys" lang="{lang}" style="{PANEL_STYLE}"><p style="margin:2px 0 6px">{note}</p>'
         columns = "columns:2 320px"
         self.widget = widgets.HTML(f'{page}<div style="{columns}"><table>{cells}</table></div></div>')

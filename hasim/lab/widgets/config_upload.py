@@ -22,19 +22,19 @@ MAX_CAUSES = 5
 
 def render_import_notes(config: ImportedConfig, lang: str) -> str:
     """Render the format of a configuration, whether it can be simulated, and its import notes."""
-    mode = "own.live" if config.mode is ImportMode.LIVE else "own.static"
-    nodes = translate("own.count.nodes", lang, count=len(config.nodes))
-    resources = translate("own.count.resources", lang, count=config.resource_count)
+    mode = "import.summary.live" if config.mode is ImportMode.LIVE else "import.summary.static"
+    nodes = translate("import.count.nodes", lang, count=len(config.nodes))
+    resources = translate("import.count.resources", lang, count=config.resource_count)
     summary = (
-        f"{translate(f'own.kind.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
+        f"{translate(f'import.format.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
     )
-    names = [translate(f"own.column.{name}", lang) for name in ("element", "done", "means")]
+    names = [translate(f"import.column.{name}", lang) for name in ("element", "handling", "consequence")]
     rows = [(item.kind, item.describe(lang), item.describe_reason(lang)) for item in config.differences]
     rows += [
         (note.describe_elements(lang), note.describe_handling(lang), note.describe_consequence(lang))
         for note in config.notes
     ]
-    title = translate("own.findings", lang)
+    title = translate("import.differences", lang)
     table = _render_table(names, rows)
     body = f"<p><b>{escape(summary)}</b></p><details open><summary>{escape(title)}</summary>{table}</details>"
     return f'<div class="hasim-import-findings" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
@@ -43,9 +43,9 @@ def render_import_notes(config: ImportedConfig, lang: str) -> str:
 def render_forecast(forecast: SchedulerForecast, lang: str) -> str:
     """Render the scheduler's actions, the resulting placement, and why resources would stay stopped."""
     actions = "".join(f"<li><code>{escape(line)}</code></li>" for line in forecast.actions)
-    action_list = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('own.actions.none', lang))}</p>"
-    names = [translate(f"own.places.{name}", lang) for name in ("resource", "before", "after", "moved")]
-    moved = {name: translate("own.places.yes", lang) for name in forecast.moved}
+    action_list = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('import.actions.none', lang))}</p>"
+    names = [translate(f"import.placement.{name}", lang) for name in ("resource", "before", "after", "change")]
+    moved = {name: translate("import.placement.changed", lang) for name in forecast.moved}
     if forecast.stopped:
         explainer = CibExplainer(forecast.cib, lang)
         moved |= {name: explainer.why(name).cause for name in forecast.stopped[:MAX_CAUSES]}
@@ -58,8 +58,8 @@ def render_forecast(forecast: SchedulerForecast, lang: str) -> str:
         )
         for name in sorted(forecast.before, key=lambda name: (name not in moved, name))
     ]
-    parts = [f"<p><b>{escape(translate('own.actions', lang))}</b></p>", action_list]
-    parts += [f"<p><b>{escape(translate('own.places', lang))}</b></p>", _render_table(names, rows)]
+    parts = [f"<p><b>{escape(translate('import.actions', lang))}</b></p>", action_list]
+    parts += [f"<p><b>{escape(translate('import.placement', lang))}</b></p>", _render_table(names, rows)]
     return (
         f'<div class="hasim-import-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
     )
@@ -67,7 +67,7 @@ def render_forecast(forecast: SchedulerForecast, lang: str) -> str:
 
 def _format_roles(roles: Mapping[str, str], lang: str) -> str:
     shown = [node if role == "Started" else f"{node} ({role})" for node, role in sorted(roles.items())]
-    return format_list(shown, lang) if shown else translate("own.nowhere", lang)
+    return format_list(shown, lang) if shown else translate("import.not_running", lang)
 
 
 def _render_table(names: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
@@ -76,7 +76,7 @@ def _render_table(names: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
     return f'<div tabindex="0" style="max-height:360px;overflow:auto">{table}</div>'
 
 
-NOTHING, DEAD, DOWN = "nothing", "dead", "down"
+NOTHING, DEAD, DOWN = "no_change", "failure", "shutdown"
 
 
 class ConfigUpload:
@@ -86,20 +86,22 @@ class ConfigUpload:
         self._lang, self._live = lang, on_import
         self._taken: ImportedConfig | None = None
         self._text = widgets.Textarea(
-            description=translate("own.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
+            description=translate("import.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._upload = widgets.FileUpload(
             accept=".xml,.txt,.crm,.cib,.conf",
-            description=translate("own.upload", lang),
-            tooltip=translate("own.upload", lang),
+            description=translate("import.upload", lang),
+            tooltip=translate("import.upload", lang),
             layout=widgets.Layout(width="auto"),
         )
         self._upload.observe(self._on_upload, "value")
-        go = create_button(translate("own.go", lang), self._on_paste, style="primary", icon="sign-in")
+        go = create_button(translate("import.submit", lang), self._on_paste, style="primary", icon="sign-in")
         for key, control in (("text", self._text), ("upload", self._upload), ("submit", go)):
             control.add_class(f"hasim-import-{key}")
-        intro = widgets.HTML(f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("own.intro", lang))}</div>')
+        intro = widgets.HTML(
+            f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("import.intro", lang))}</div>'
+        )
         self._told = widgets.HTML()
         self._ask = self._create_forecast_form()
         self._answer = widgets.HTML()
@@ -110,12 +112,12 @@ class ConfigUpload:
     def _create_forecast_form(self) -> widgets.HBox:
         lang = self._lang
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px"))
-        events = [(translate(f"own.ask.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
+        events = [(translate(f"import.what_if.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
-        go = create_button(translate("own.ask.go", lang), self._forecast, style="primary", icon="question")
+        go = create_button(translate("import.what_if.run", lang), self._forecast, style="primary", icon="question")
         for key, control in (("node", self._node), ("event", self._event), ("predict", go)):
             control.add_class(f"hasim-import-{key}")
-        labels = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
+        labels = create_label(translate("import.what_if", lang)), create_label(translate("import.what_if.node", lang))
         return widgets.HBox(
             [labels[0], self._event, labels[1], self._node, go],
             layout=widgets.Layout(display="none", flex_flow="row wrap"),
@@ -130,16 +132,16 @@ class ConfigUpload:
         if self._text.value.strip():
             self.load(self._text.value)
         else:
-            self._show_error(translate("own.empty", self._lang))
+            self._show_error(translate("import.empty", self._lang))
 
     def load(self, data: str | bytes) -> None:
         """Load a configuration; errors are shown in the box."""
         try:
             config = parse_config(data)
         except ConfigImportError as error:
-            self._show_error(translate("own.error.unsupported", self._lang, error=error.describe(self._lang)))
+            self._show_error(translate("import.error.unsupported", self._lang, error=error.describe(self._lang)))
         except (CibError, ValueError) as error:
-            self._show_error(translate("own.error.unsupported", self._lang, error=error))
+            self._show_error(translate("import.error.unsupported", self._lang, error=error))
         else:
             self.show_notes(config)
             if self._text.value == data:  # Otherwise the pasted text would remain in the page and the notebook.

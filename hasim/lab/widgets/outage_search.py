@@ -30,7 +30,7 @@ class OutageSearchPanel:
         """Whether the button and its shortcut are available."""
         self._home = ""
         self._box: SearchResultsBox | None = None
-        self.button = create_button(translate("weak.find", controller.lang), self.toggle, icon="search")
+        self.button = create_button(translate("outage_search.find", controller.lang), self.toggle, icon="search")
         self.button.add_class("hasim-outages-find")
         self._hint = create_label("")
         self._start = widgets.VBox([self._hint, self.button])
@@ -83,7 +83,7 @@ class OutageSearchPanel:
         lang = self._controller.lang
         reason = "" if self.enabled else translate("disabled.search", lang)
         set_disabled(self.button, reason)
-        update_traits(self._hint, value=escape(reason or translate("weak.find.tip", lang)))
+        update_traits(self._hint, value=escape(reason or translate("outage_search.find.tip", lang)))
         if self.replay_branch not in ("", self._controller.branches.name):
             self.replay_branch = ""
         if self._box is not None:
@@ -94,7 +94,7 @@ class OutageSearchPanel:
         if self.search is None:
             return
         branches = self._controller.branches
-        names = (translate("weak.branch", self._controller.lang, number=number) for number in count(1))
+        names = (translate("outage_search.branch", self._controller.lang, number=number) for number in count(1))
         name = next(item for item in names if item not in branches.names)
         self._home = branches.name
         inputs = [item for event in finding.trace.inputs for item in event]

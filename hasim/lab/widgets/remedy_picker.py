@@ -32,21 +32,21 @@ class RemedyPicker:
         self._following = False
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
-        self._do = create_button(translate("ways.do", lang), self.apply, icon="check")
-        self._try = create_button(translate("ways.try", lang), self.apply_on_branch, icon="code-fork")
+        self._do = create_button(translate("whatif.apply", lang), self.apply, icon="check")
+        self._try = create_button(translate("whatif.try", lang), self.apply_on_branch, icon="code-fork")
         for control, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "apply"), (self._try, "try")):
             control.add_class(f"hasim-remedies-{kind}")
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
-        asked = widgets.HBox([create_label(translate("ways.ask", lang)), self._node])
-        self._acts = widgets.HBox([create_label(translate("ways.offer", lang)), self._offer, self._do, self._try])
+        asked = widgets.HBox([create_label(translate("whatif.prompt", lang)), self._node])
+        self._acts = widgets.HBox([create_label(translate("whatif.option", lang)), self._offer, self._do, self._try])
         self.widget = widgets.VBox([asked, self._page, self._acts])
 
     def set_resource(self, resource: str | None) -> None:
         """Set the resource, keeping the selected node."""
         self._resource = resource
-        nothing = (translate("ways.nowhere", self._lang), "")
+        nothing = (translate("whatif.no_node", self._lang), "")
         self._following = True
         try:
             set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
@@ -99,7 +99,7 @@ class RemedyPicker:
                 self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
 
     def _choose_branch_name(self, result: RemedySearchResult) -> str:
-        name = translate("ways.branch", self._lang, resource=result.resource, node=result.node)
+        name = translate("whatif.branch", self._lang, resource=result.resource, node=result.node)
         taken = self._controller.branches.names
         return next(
             candidate
@@ -139,7 +139,7 @@ def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str) -> str:
         for item in remedy.changes
     )
     moved = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
-    besides = escape(translate("ways.besides", lang, effects=format_list(moved, lang)))
+    besides = escape(translate("whatif.side_effects", lang, effects=format_list(moved, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
     body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{besides}</div>'

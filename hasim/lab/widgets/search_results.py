@@ -33,17 +33,17 @@ def render_search_status(search: BackgroundSearch, lang: str, *more: str) -> str
 def _describe_progress(background: BackgroundSearch, lang: str) -> str:
     analysis = background.analysis
     if analysis is None:
-        return translate("weak.begins", lang)
+        return translate("outage_search.settling", lang)
     if not analysis.services:
         return ""
     search = analysis.trace_search
     if background.is_finished:
-        return translate("weak.ended", lang, count=analysis.max_depth)
+        return translate("outage_search.finished", lang, count=analysis.max_depth)
     if not search.injection_count:
-        key = "weak.faults" if background.is_running else "weak.stopped.faults"
+        key = "outage_search.faults" if background.is_running else "outage_search.stopped.faults"
         return translate(key, lang, done=len(analysis.failover_table), count=analysis.fault_count)
     return translate(
-        "weak.series" if background.is_running else "weak.stopped.series",
+        "outage_search.sequences" if background.is_running else "outage_search.stopped.sequences",
         lang,
         length=search.depth,
         count=search.injection_count,
@@ -59,7 +59,7 @@ def _describe_verdict(search: BackgroundSearch, lang: str) -> tuple[str, ...]:
     if search.error:
         result = replace(result, gaps=(*result.gaps, translate("check.gap.error", lang)))
     inactive = [*analysis.inactive, *analysis.inactive_members]
-    silent = translate("check.silent", lang, names=format_names(inactive, lang)) if inactive else ""
+    silent = translate("check.not_checked", lang, names=format_names(inactive, lang)) if inactive else ""
     return result.describe(lang), *result.gaps, *(error.describe(lang) for error in analysis.config_errors), silent
 
 
@@ -69,9 +69,9 @@ def render_finding(explained: ExplainedFinding, lang: str) -> str:
     if explained.cause:
         parts.append(f"<p>{escape(explained.cause)}</p>")
     if explained.prevention:
-        parts.append(f"<p>{escape(translate('check.prevent', lang, words=explained.prevention))}</p>")
+        parts.append(f"<p>{escape(translate('check.label.prevention', lang, words=explained.prevention))}</p>")
     if explained.finding.similar:
-        parts.append(f"<p>{escape(translate('check.like', lang, count=len(explained.finding.similar)))}</p>")
+        parts.append(f"<p>{escape(translate('check.similar', lang, count=len(explained.finding.similar)))}</p>")
     return f'<div lang="{lang}">{"".join(parts)}</div>'
 
 
@@ -82,7 +82,7 @@ def render_failover_table(rows: Sequence[FailoverRow], lang: str) -> str:
     table = render_table(
         [translate("check.table.fault", lang), *services],
         [(describe_faults(group, lang), *(describe_cell(group, name, lang) for name in services)) for group in groups],
-        caption=translate("weak.table.caption", lang),
+        caption=translate("outage_search.table.caption", lang),
         row_attributes=[{"class": "hasim-outages-lost"} if group.has_outage else {} for group in groups],
         lang=lang,
     )
@@ -109,7 +109,7 @@ class _FindingRow:
     def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
         self._box, self._told = box, explained
         self._text = widgets.HTML()
-        play = box.create_button("play", lambda: box.play(self._told), "play")
+        play = box.create_button("replay", lambda: box.play(self._told), "play")
         self.widget = widgets.HBox([self._text, play])
         self.widget.add_class("hasim-outages-finding")
 
@@ -131,7 +131,7 @@ class SearchResultsBox:
         self._state, self._effects, self._seen = widgets.HTML(), widgets.HTML(), widgets.HTML()
         self._effects.add_class("hasim-outages-effects")
         self._stop = self.create_button("stop", self._toggle, "stop")
-        self._table = widgets.ToggleButton(description=translate("weak.table", self.lang), icon="table")
+        self._table = widgets.ToggleButton(description=translate("outage_search.table", self.lang), icon="table")
         self._table.layout = widgets.Layout(width="auto", margin="2px")
         self._table.add_class("hasim-outages-table")
         self._table.observe(lambda _: self.refresh(), "value")
@@ -146,7 +146,7 @@ class SearchResultsBox:
 
     def create_button(self, key: str, on_click: Callable[[], None], icon: str) -> widgets.Button:
         """Create a button with a translated label."""
-        button = create_button(translate(f"weak.{key}", self.lang), on_click, icon=icon)
+        button = create_button(translate(f"outage_search.{key}", self.lang), on_click, icon=icon)
         button.add_class(f"hasim-outages-{key}")
         return button
 
@@ -191,10 +191,10 @@ class SearchResultsBox:
         earlier = ""
         if not self._control.replay_branch and controller.session.world is not search.initial_world:
             clock = f"{to_local_time(search.initial_world.now, search.initial_world.timezone):%H:%M:%S}"
-            earlier = translate("weak.earlier", self.lang, clock=clock)
+            earlier = translate("outage_search.outdated", self.lang, clock=clock)
         update_traits(self._state, value=render_search_status(search, self.lang, error, earlier))
-        key, icon = ("stop", "stop") if search.is_running else ("go_on", "search")
-        update_traits(self._stop, description=translate(f"weak.{key}", self.lang), icon=icon)
+        key, icon = ("stop", "stop") if search.is_running else ("continue", "search")
+        update_traits(self._stop, description=translate(f"outage_search.{key}", self.lang), icon=icon)
         set_disabled(self._stop, translate("disabled.finished", self.lang) if search.is_finished else "")
 
     def _show_findings(self) -> None:

@@ -26,19 +26,19 @@ class Toolbar(ObservingView):
         super().__init__(controller)
         lang = controller.lang
         self._is_refreshing = False
-        self._resource = widgets.Dropdown(description=translate("live.resource", lang)).add_class("hasim-unlabeled")
+        self._resource = widgets.Dropdown(description=translate("toolbar.resource", lang)).add_class("hasim-unlabeled")
         self._resource.observe(self._on_resource_chosen, "value")
-        self._node = widgets.Dropdown(description=translate("live.target", lang)).add_class("hasim-unlabeled")
-        self._kill = create_button(translate("live.kill", lang), self._on_kill, style="danger", icon="bolt")
+        self._node = widgets.Dropdown(description=translate("toolbar.target", lang)).add_class("hasim-unlabeled")
+        self._kill = create_button(translate("toolbar.kill", lang), self._on_kill, style="danger", icon="bolt")
         self._cleanup = create_button(
-            translate("live.cleanup", lang), lambda: controller.call_from_widget(controller.cleanup, self._selected)
+            translate("toolbar.cleanup", lang), lambda: controller.call_from_widget(controller.cleanup, self._selected)
         )
-        self._move = create_button(translate("live.move", lang), self._on_move)
+        self._move = create_button(translate("toolbar.move", lang), self._on_move)
         self._undo = create_button(translate("board.undo", lang), controller.undo, icon="undo")
         self._play = create_button("", controller.toggle_clock)
         # The page handles this button, because it opens and closes the menu.
         more = widgets.Button(
-            description=translate("live.more", lang), tooltip=translate("live.more", lang), icon="ellipsis-h"
+            description=translate("toolbar.more", lang), tooltip=translate("toolbar.more", lang), icon="ellipsis-h"
         )
         controls = {
             "resource": self._resource, "kill": self._kill, "cleanup": self._cleanup, "move": self._move,
@@ -87,8 +87,8 @@ class Toolbar(ObservingView):
 
     def _update_play_button(self) -> None:
         key, lang = "pause" if self._controller.clock_running else "play", self._controller.lang
-        tip = translate(f"live.{key}.tip", lang)
-        update_traits(self._play, description=translate(f"live.{key}", lang), icon=key, tooltip=tip)
+        tip = translate(f"toolbar.{key}.tip", lang)
+        update_traits(self._play, description=translate(f"toolbar.{key}", lang), icon=key, tooltip=tip)
 
     def refresh(self) -> None:
         """Update the controls, except those that would reveal a hidden result."""
@@ -137,8 +137,8 @@ class AutosaveBar(ObservingView):
         lang = controller.lang
         self._autosave, self._lang = autosave, lang
         self._text = widgets.HTML()
-        resume = create_button(translate("keep.resume", lang), self._resume, style="primary", icon="play")
-        afresh = create_button(translate("keep.afresh", lang), self._decline, icon="file-o")
+        resume = create_button(translate("save.resume", lang), self._resume, style="primary", icon="play")
+        afresh = create_button(translate("save.start_new", lang), self._decline, icon="file-o")
         resume.add_class("hasim-resume")
         afresh.add_class("hasim-start-over")
         self._buttons = widgets.HBox([resume, afresh])
@@ -151,12 +151,12 @@ class AutosaveBar(ObservingView):
         lines = list(self._autosave.messages)
         resumable = self._autosave.resumable
         if resumable is not None:
-            key = "keep.offer.other" if self._autosave.has_other_start else "keep.offer"
+            key = "save.offer.other" if self._autosave.has_other_start else "save.offer"
             lines.append(
-                translate(key, self._lang, count=resumable.input_count) + " " + translate("keep.offer.hint", self._lang)
+                translate(key, self._lang, count=resumable.input_count) + " " + translate("save.offer.hint", self._lang)
             )
         if self._autosave.error:
-            lines.append(translate("keep.stopped", self._lang, reason=self._autosave.error))
+            lines.append(translate("save.stopped", self._lang, reason=self._autosave.error))
         self._show(lines, resumable is not None)
 
     def _show(self, lines: list[str], buttons: bool) -> None:
@@ -171,7 +171,7 @@ class AutosaveBar(ObservingView):
     def _resume(self) -> None:
         def progress(done: int, of: int) -> None:
             if done % 10 == 0 or done == of:
-                self._show([translate("keep.resuming", self._lang, done=done, all=of)], False)
+                self._show([translate("save.resuming", self._lang, done=done, all=of)], False)
 
         self._autosave.resume(progress)
         self.refresh()
@@ -187,14 +187,14 @@ class LectureBar(ObservingView):
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
         lang, lecture = controller.lang, controller.lecture
-        self._back = create_button(translate("teach.back", lang), lecture.previous_scene, icon="chevron-left")
+        self._back = create_button(translate("lecture.back", lang), lecture.previous_scene, icon="chevron-left")
         self._next = create_button(
-            translate("teach.next", lang), lecture.advance, style="primary", icon="chevron-right"
+            translate("lecture.next", lang), lecture.advance, style="primary", icon="chevron-right"
         )
-        self._reveal = create_button(translate("teach.reveal", lang), lecture.advance, style="success", icon="eye")
-        self._resume = create_button(translate("teach.resume", lang), lecture.advance, style="warning", icon="reply")
-        self._both = create_button(translate("teach.both", lang), lecture.toggle_bilingual, icon="language")
-        self._text = create_button(translate("teach.text", lang), self._leave_large_mode, icon="times")
+        self._reveal = create_button(translate("lecture.reveal", lang), lecture.advance, style="success", icon="eye")
+        self._resume = create_button(translate("lecture.resume", lang), lecture.advance, style="warning", icon="reply")
+        self._both = create_button(translate("lecture.bilingual", lang), lecture.toggle_bilingual, icon="language")
+        self._text = create_button(translate("lecture.exit_projector", lang), self._leave_large_mode, icon="times")
         parts = {
             "back": self._back, "next": self._next, "reveal": self._reveal, "resume": self._resume,
             "both": self._both, "text": self._text,
@@ -229,6 +229,6 @@ class LectureBar(ObservingView):
             update_traits(control.layout, display=None if visible else "none")
         set_disabled(self._back, "" if position or off_script else translate("disabled.first_scene", controller.lang))
         set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
-        where = translate("teach.where", controller.lang, position=position, last=last)
-        warning = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if off_script else ""
+        where = translate("lecture.position", controller.lang, position=position, last=last)
+        warning = f"<b>{escape(translate('lecture.off_script', controller.lang))}</b> " if off_script else ""
         update_traits(self._position, value=warning + escape(where))

@@ -373,7 +373,7 @@ class Terminal:
         if len(text) <= MAX_OUTPUT_LENGTH:
             return text
         half = MAX_OUTPUT_LENGTH // 2
-        left_out = translate("panel.terminal.left_out", self.lang, count=len(text) - 2 * half)
+        left_out = translate("panel.terminal.omitted", self.lang, count=len(text) - 2 * half)
         return f"{text[:half]}\n{left_out}\n{text[-half:]}"
 
 

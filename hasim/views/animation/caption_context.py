@@ -57,9 +57,9 @@ def abbreviate(text: str) -> str:
 def _format_names(names: Iterable[str], noun: str, lang: str, max_names: int) -> str:
     unique = [abbreviate(name) for name in dict.fromkeys(names)]
     if len(unique) > max_names:
-        return translate(f"film.names.{noun}", lang, count=len(unique))
+        return translate(f"caption.names.{noun}", lang, count=len(unique))
     if len(unique) == 2:
-        return translate("film.names.pair", lang, one=unique[0], other=unique[1])
+        return translate("caption.names.pair", lang, one=unique[0], other=unique[1])
     return format_list(unique, lang)
 
 

@@ -59,14 +59,14 @@ class MembershipTracker:
         after = self.partitions
         partitions = sorted(tuple(sorted(part)) for part in after)
         if lost:
-            return ("leaves" if lost <= set(leaving) else "left"), tuple(sorted(lost)), partitions
+            return ("node_left" if lost <= set(leaving) else "contact_lost"), tuple(sorted(lost)), partitions
         if len(after) > max(1, len(before)):
             return "split", (), partitions
         largest = max(before, key=lambda part: (len(part), sorted(part)), default=frozenset[str]())
         all_nodes = frozenset(node for part in after for node in part)
         outside = frozenset(node for part in before for node in part) - largest
         if len(largest) < 2 and (outside or not largest):
-            return "met", tuple(sorted(all_nodes)), partitions
+            return "cluster_formed", tuple(sorted(all_nodes)), partitions
         return ("joined" if all_nodes - largest else ""), tuple(sorted(all_nodes - largest)), partitions
 
 
@@ -78,7 +78,7 @@ CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
 class Caption:
     """An unformatted description of something that happened.
 
-    The message ``film.<key>`` is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists
+    The message ``caption.<key>`` is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists
     nodes. `time` is in milliseconds. The caption belongs to the world after the first `event_count` events of
     step number `step`, or to the end of that step if `event_count` is None. With `is_spread`, each
     resource is on only some of the nodes.
@@ -103,14 +103,14 @@ class Caption:
         nodes = format_nodes(self.nodes, lang, context.max_names)
         return {
             "what": context.format_resources(self.resources, lang),
-            "node": translate("film.names.spread", lang) if self.is_spread else nodes,
+            "node": translate("caption.names.multiple_nodes", lang) if self.is_spread else nodes,
             "count": len(self.resources or self.nodes),
             **values,
         }
 
     def format(self, context: CaptionContext, lang: str) -> str:
         """Format the caption as a clause."""
-        return translate(f"film.{self.key}", lang, **self.format_fields(context, lang))
+        return translate(f"caption.{self.key}", lang, **self.format_fields(context, lang))
 
     def merge(self, other: Caption) -> Caption | None:
         """Merge with a later caption that differs only in its resources or nodes, or return None."""
@@ -178,22 +178,22 @@ class EventCaptioner:
 
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Caption | None:
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
-        if not key or (key == "left" and set(nodes) <= self.fenced_nodes):
+        if not key or (key == "contact_lost" and set(nodes) <= self.fenced_nodes):
             return None
-        if key in ("joined", "met"):
+        if key in ("joined", "cluster_formed"):
             self.lost_nodes -= set(nodes)
-        elif key != "leaves":
+        elif key != "node_left":
             self.lost_nodes.update(nodes or (node for partition in partitions for node in partition))
         if key == "split":
             return _caption_split(partitions)
         values: dict[str, Any] = {}
-        if key == "left":
+        if key == "contact_lost":
             values = {"others": nodes}
             nodes = tuple(sorted({record.node for record in events}))
         self.leaving -= set(nodes)
         self.fenced_nodes -= set(nodes)
-        self.rebooting -= set(nodes) if key in ("joined", "met") else set()
-        return Caption(key, HINT if key == "leaves" else STEP, (), nodes, values)
+        self.rebooting -= set(nodes) if key in ("joined", "cluster_formed") else set()
+        return Caption(key, HINT if key == "node_left" else STEP, (), nodes, values)
 
     def on_killed(self, record: records.KillRecord) -> Caption | None:
         """Caption a killed process, unless an agent killed it to stop its resource."""
@@ -252,10 +252,10 @@ class EventCaptioner:
         is_first, self.has_dc = not self.has_dc, True
         if record.node in self.rebooting:
             self.rebooting.remove(record.node)
-            return Caption("up", STEP, (), (record.node,))
+            return Caption("rebooted", STEP, (), (record.node,))
         if self.leaving and not is_first:
             return None
-        return Caption("leader", STEP if is_first else HINT, (), (record.node,))
+        return Caption("dc_elected", STEP if is_first else HINT, (), (record.node,))
 
     def on_fencing(self, record: records.FenceRequestRecord) -> Caption:
         """Caption the start of fencing."""
@@ -269,7 +269,7 @@ class EventCaptioner:
         self.fenced_nodes.add(target)
         self._mark_off(target)
         if not record.devices:
-            return Caption("fenced.said", RESULT, (), (target,))
+            return Caption("fenced.confirmed", RESULT, (), (target,))
         self.rebooting.add(target)
         return Caption("fenced", RESULT, (), (target,))
 
@@ -303,7 +303,7 @@ class EventCaptioner:
             key, values = (f"failed.{task}", {}) if has_own_message else ("failed.other", {"task": task})
             return Caption(key, RESULT, (name,), (record.node,), values)
         if task in ("start", "migrate_from"):
-            key = "live" if task == "migrate_from" else self._classify_start(name, record.node)
+            key = "migrated" if task == "migrate_from" else self._classify_start(name, record.node)
             return Caption(key, HINT if self.context.is_background(name) else RESULT, (name,), (record.node,))
         return Caption("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
 
@@ -314,12 +314,12 @@ class EventCaptioner:
         self.running.setdefault(name, set()).add(node)
         self.last_nodes[name] = frozenset((node,))
         if node in before:
-            return "again"
+            return "restarted"
         if not before or self.context.is_background(name):
             return "started"
         if elsewhere:
-            return "too"
-        return "moved" if before.isdisjoint(self.lost_nodes | self.faulty_nodes) else "over"
+            return "also_started"
+        return "moved" if before.isdisjoint(self.lost_nodes | self.faulty_nodes) else "failed_over"
 
     def _mark_off(self, node: str) -> None:
         """Record that a node no longer runs any resources."""
@@ -330,33 +330,33 @@ class EventCaptioner:
 
     def on_cleanup(self, record: records.CleanupRecord) -> Caption:
         """Caption a cleanup."""
-        return Caption("cleaned.on", CAUSE, (record.resource,), (record.node,))
+        return Caption("cleanup", CAUSE, (record.resource,), (record.node,))
 
     def on_double_mount(self, record: records.DoubleMountRecord) -> Caption:
         """Caption a file system that is mounted on two nodes."""
-        return Caption("mounted", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
+        return Caption("double_mount", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
 
     def on_split_brain(self, record: SplitBrainRecord) -> Caption:
         """Caption replicated data that has diverged."""
-        return Caption("torn", RESULT, (record.resource,), tuple(sorted(record.nodes)))
+        return Caption("data_diverged", RESULT, (record.resource,), tuple(sorted(record.nodes)))
 
 
 def caption_failure(resource: str, node: str, failures: int, context: CaptionContext) -> Caption:
     """Caption a failed monitor that raised the fail count to `failures`."""
     limit = context.thresholds.get(resource)
-    key = "noticed.any" if not limit else "noticed" if failures < limit else "noticed.threshold"
+    key = "detected.no_threshold" if not limit else "detected" if failures < limit else "detected.threshold"
     return Caption(key, RESULT, (resource,), (node,), {"failures": failures, "limit": limit})
 
 
 def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:
     """Caption a split into partitions."""
     if len(partitions) > 2:
-        return Caption("split.parts", STEP, values={"count": len(partitions)})
+        return Caption("split.multiple", STEP, values={"count": len(partitions)})
     first, second = partitions
     return Caption("split", STEP, values={"one": first, "other": second})
 
 
-START_KEYS: Final = ("started", "again", "over", "moved", "too", "live")
+START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
 SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
 """The keys of captions after which a node leaves the cluster cleanly."""
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")

@@ -365,7 +365,7 @@ def _build_frames(
     for index, (keyframe, new) in enumerate(keyframes):
         locations = locate_resources(new)
         captions = [part for caption in keyframe.captions if caption.key for part in _reconcile(caption, locations)]
-        joined = {node for caption in captions if caption.key in ("joined", "met") for node in caption.nodes}
+        joined = {node for caption in captions if caption.key in ("joined", "cluster_formed") for node in caption.nodes}
         changes = [replace(change, time=keyframe.time) for change in _caption_view_changes(old, new, joined)]
         gap = keyframe.time - times[index - 1] if index else 0
         listed = [*events.get(index, ()), *(change for change in changes if change.key == "quorum.lost")]
@@ -387,8 +387,8 @@ def _reconcile(caption: Caption, locations: Mapping[str, frozenset[str]]) -> Ite
         running_on = locations.get(name, frozenset())
         running = tuple(node for node in caption.nodes if node in running_on)
         stopped = tuple(node for node in caption.nodes if node not in running_on)
-        is_sole = caption.key == "too" and running_on <= {*running}
-        for key, nodes in (("over" if is_sole else caption.key, running), ("briefly", stopped)):
+        is_sole = caption.key == "also_started" and running_on <= {*running}
+        for key, nodes in (("failed_over" if is_sole else caption.key, running), ("ran_briefly", stopped)):
             if nodes:
                 groups.setdefault((key, nodes), []).append(name)
     for (key, nodes), names in groups.items():
@@ -401,7 +401,9 @@ def _format_frame_text(captions: Sequence[Caption], gap: int, context: CaptionCo
     def format_text(selected: Sequence[Caption]) -> str:
         text = format_sentences((caption for caption in captions if caption in selected), context, lang)
         return (
-            translate("film.later", lang, seconds=round(gap / 1000), text=text) if gap >= MIN_REPORTED_GAP_MS else text
+            translate("caption.later", lang, seconds=round(gap / 1000), text=text)
+            if gap >= MIN_REPORTED_GAP_MS
+            else text
         )
 
     ranked = sorted(captions, key=lambda caption: -caption.priority)
@@ -417,12 +419,12 @@ def _caption_view_changes(old: ClusterView, new: ClusterView, joined: Collection
     ]
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in dead[1] - dead[0]):
-        yield Caption("unnoticed", HINT)
+        yield Caption("undetected", HINT)
     quorate = {node.name for node in old.nodes if node.quorate} - set(joined)
     if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
         yield Caption("quorum.lost", RESULT, nodes=lost)
     if new.client is not None and _is_served(old) != _is_served(new):
-        yield Caption(f"visitors.{new.client.result}", HINT)
+        yield Caption(f"availability.{new.client.result}", HINT)
 
 
 def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
@@ -432,7 +434,7 @@ def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
     for record in (record for step in narrative.steps for record in step.records):
         if isinstance(record, ClientRecord) and record.seen != seen:
             seen = record.seen
-            yield Caption(f"visitors.{record.seen}", HINT, time=record.time)
+            yield Caption(f"availability.{record.seen}", HINT, time=record.time)
 
 
 def _format_events(captions: Sequence[Caption], narrative: Narrative, lang: str) -> Iterator[AnimationEvent]:
@@ -467,7 +469,7 @@ def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]
 
 def estimate_reading_time(text: str, lang: str) -> int:
     """Return the time to read a caption, in milliseconds."""
-    return int(translate("film.ms_per_character", lang)) * len(text)
+    return int(translate("caption.ms_per_character", lang)) * len(text)
 
 
 def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[AnimationFrame]:

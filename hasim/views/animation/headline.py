@@ -23,11 +23,23 @@ from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, measure_
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 MAX_SETTINGS: Final = 2
 """The maximum number of option and constraint changes to describe. Beyond this, only the count is reported."""
-SETTING_KEYS: Final = ("set", "unset", "of.set", "of.unset", "rule.added", "rule.removed", "changed")
+SETTING_KEYS: Final = (
+    "set",
+    "unset",
+    "resource.set",
+    "resource.unset",
+    "constraint.added",
+    "constraint.removed",
+    "changed",
+)
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
-MONITOR_KEYS: Final = {"noticed": "failure", "noticed.any": "failure.any", "noticed.threshold": "failure.threshold"}
+MONITOR_KEYS: Final = {
+    "detected": "failure",
+    "detected.no_threshold": "failure.no_threshold",
+    "detected.threshold": "failure.threshold",
+}
 """The shorter messages with which a headline reports a failed monitor."""
 
 
@@ -137,16 +149,16 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
         key = MONITOR_KEYS.get(caption.key, caption.key)
         is_secondary = has_cause and any(map(narrative.context.is_background, caption.resources))
         if caption.priority == CAUSE:
-            priority = STEP if key in (*SETTING_KEYS, "cleaned.on") else CAUSE
+            priority = STEP if key in (*SETTING_KEYS, "cleanup") else CAUSE
         elif caption.resources and down.issuperset(caption.resources):
             continue  # Skip the connection to a remote node that is off.
-        elif key == "fenced.said" and down.issuperset(caption.nodes):
+        elif key == "fenced.confirmed" and down.issuperset(caption.nodes):
             priority = HINT
         elif key.startswith(REACTION_KEYS):
             priority = MINOR if is_secondary else REACTION if has_cause else CAUSE
         elif caption.key in MONITOR_KEYS:
             priority = MINOR if is_secondary else HINT if has_cause else CAUSE
-        elif key.startswith("split") or (key in ("left", "leaves", "attribute") and not has_cause):
+        elif key.startswith("split") or (key in ("contact_lost", "node_left", "attribute") and not has_cause):
             priority = MINOR if has_cause else CAUSE
         else:
             continue
@@ -170,10 +182,10 @@ def _find_combined_key(earlier: Caption, later: Caption) -> str:
         )
     elif later.key.startswith("split"):
         is_covered = earlier.key.startswith(("fault.cut", "split"))
-    elif earlier.key == "cleared" and later.key in ("prefer", "ban"):
+    elif earlier.key == "cleared" and later.key in ("move_requested", "ban"):
         is_covered = is_same_resource
     else:
-        is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("rule.removed", "rule.added")
+        is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
         is_covered = is_repeated and is_same_object and earlier.values == later.values
     return later.key if is_covered else ""
 

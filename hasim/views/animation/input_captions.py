@@ -143,7 +143,7 @@ def _caption_change(change: changes.Change, names: Mapping[str, str], make: Call
             return _caption_element(element, make, new=isinstance(change, changes.ObjectCreation))
         case changes.ContainerCreation(element):
             members = tuple(child.id for child in element.children if child.tag in ("primitive", "group"))
-            return make("wrapped", resources=members, values={"id": element.id})
+            return make("nested", resources=members, values={"id": element.id})
         case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
             return _caption_element(element, make, new=True)
         case changes.ConstraintClearing(resource):
@@ -159,10 +159,16 @@ def _caption_element(element: Element, make: Callable[..., Caption], *, new: boo
         rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
         resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
         if is_cli_constraint(element) and node:
-            key = ("ban" if new else "allowed") if element.id.startswith("cli-ban") else "prefer" if new else "cleared"
+            key = (
+                ("ban" if new else "ban_removed")
+                if element.id.startswith("cli-ban")
+                else "move_requested"
+                if new
+                else "cleared"
+            )
             return make(key, resources=(resource,), nodes=(node,))
         kind = element.tag.removeprefix("rsc_")
-        return make("rule.added" if new else "rule.removed", values={"kind": kind, "id": element.id})
+        return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
     primitives = tuple(child.id for child in element.walk() if child.tag == "primitive") or (element.id,)
     return make("added" if new else "removed", resources=primitives)
 
@@ -183,8 +189,8 @@ def _caption_option(
             return None  # The parent's value applies and has its own caption.
         return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
     if change.kind is changes.AttributeKind.META and change.name == "is-managed":
-        return make("managed" if change.new is None or is_true else "unmanaged.now", resources=(change.owner,))
-    prefix = "of." if change.owner and change.kind.section == "resources" else ""
+        return make("managed" if change.new is None or is_true else "unmanaged.enabled", resources=(change.owner,))
+    prefix = "resource." if change.owner and change.kind.section == "resources" else ""
     resources = (change.owner,) if prefix else ()
     if change.new is None:
         return make(f"{prefix}unset", resources=resources, values={"name": change.name})

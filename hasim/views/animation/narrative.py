@@ -44,7 +44,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
             if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting
         ]
         captioner.leaving |= {node for caption in causes if caption.key in SHUTDOWN_KEYS for node in caption.nodes}
-        if any(cause.key in ("prefer", "ban", "node.standby.on") for cause in causes):
+        if any(cause.key in ("move_requested", "ban", "node.standby.on") for cause in causes):
             captioner.faulty_nodes.clear()  # Any subsequent move is a planned move.
         captions += causes
         captions += captioner.caption_events(step.records, number)
@@ -54,7 +54,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
         world = step.world
     rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
     if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
-        captions.append(Caption("up", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
+        captions.append(Caption("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
     captions = sorted((_move_to_shutdown(caption, shutdowns) for caption in captions), key=lambda caption: caption.time)
     return Narrative(before, steps, captions, first, build_cluster_view(world), context)
 

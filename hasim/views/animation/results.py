@@ -22,9 +22,15 @@ from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEY
 from hasim.views.animation.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
 
-PROBLEM_KEYS: Final = ("result.brain", "result.double", "result.blocked", "result.waits", "result.unnoticed")
+PROBLEM_KEYS: Final = (
+    "result.split_brain",
+    "result.multiple_active",
+    "result.blocked",
+    "result.awaiting_fencing",
+    "result.undetected",
+)
 """The results that need attention, which take precedence over moves."""
-DAMAGE_KEYS: Final = ("mounted", "torn")
+DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
 PROMOTED_ROLES: Final = ("Promoted", "Master")
@@ -42,7 +48,7 @@ def list_results(narrative: Narrative) -> list[Caption]:
     if not results and _has_spare_link(narrative):
         return [Caption("result.redundant", HINT, time=narrative.last.time)]
     if not results and _has_placement_stayed(narrative):
-        return [Caption("result.stays", HINT, time=narrative.last.time)]
+        return [Caption("result.unchanged", HINT, time=narrative.last.time)]
     return sorted(results, key=lambda caption: caption.time)
 
 
@@ -83,14 +89,14 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
         return "running", active
     if len(active) > 1:
         partitions = {node.partition for node in view.nodes if node.name in active}
-        return "result.brain" if len(partitions - {0}) > 1 else "result.double", active
+        return "result.split_brain" if len(partitions - {0}) > 1 else "result.multiple_active", active
     if failed := tuple(sorted(node for node in resource.blocked if resource.fail_counts.get(node))):
         return "result.blocked", failed
     if active:
         return "running", active
     if waiting := tuple(node for node in dead if node in unclean):
-        return "result.waits", waiting
-    return "result.unnoticed" if dead else "result.gone", ()
+        return "result.awaiting_fencing", waiting
+    return "result.undetected" if dead else "result.inactive", ()
 
 
 def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
@@ -105,7 +111,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
     members = {node.name for node in last.nodes if node.state in MEMBER_STATES}
     for resource in last.resources:
         name, (key, nodes) = resource.id, _classify_resource(resource, last, unclean)
-        old_key, old_nodes = before.get(name, ("result.gone", ()))
+        old_key, old_nodes = before.get(name, ("result.inactive", ()))
         if key == "pending" or ((key, nodes) == (old_key, old_nodes) and name not in starts):
             continue
         own_starts = starts.get(name, [])
@@ -119,19 +125,19 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
                 yield make("result.stopped", MINOR, nodes=stopped)
         elif key != "running":
             yield make(key, CAUSE if key in PROBLEM_KEYS else RESULT, nodes=nodes)
-        elif old_key in ("result.brain", "result.double"):
+        elif old_key in ("result.split_brain", "result.multiple_active"):
             yield make("result.single", RESULT, nodes=nodes)
         elif own_starts or nodes != old_nodes:
-            start_key = "started" if old_key == "result.gone" else _name_start(own_starts, nodes == old_nodes)
+            start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
             yield make(start_key, RESULT, nodes=nodes)
 
 
 def _name_start(starts: Sequence[Caption], is_same_node: bool) -> str:
     """Return the message key for a resource that is running after these starts."""
-    keys = {"over" if start.key == "too" else start.key for start in starts}
+    keys = {"failed_over" if start.key == "also_started" else start.key for start in starts}
     if is_same_node:
-        return "again" if keys <= {"again", "started"} else "result.returned"
-    return next((key for key in ("over", "moved", "live", "again") if key in keys), "started")
+        return "restarted" if keys <= {"restarted", "started"} else "result.returned"
+    return next((key for key in ("failed_over", "moved", "migrated", "restarted") if key in keys), "started")
 
 
 def _list_promotions(narrative: Narrative) -> Iterator[Caption]:
@@ -156,7 +162,7 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
 
     nodes, old = narrative.last.nodes, {node.name: node for node in narrative.first.nodes}
     members = [node for node in nodes if node.state in MEMBER_STATES and node.quorate is not None]
-    arrived = find_nodes("joined", "met")
+    arrived = find_nodes("joined", "cluster_formed")
     joined = tuple(
         node.name
         for node in members
@@ -164,10 +170,12 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
     )
     if joined:
         is_whole = len(joined) == len(members) and not any(node.partition for node in members)
-        yield Caption("met" if is_whole else "joined", STEP, nodes=joined, time=find_time("joined", "met"))
-    rebooted = find_nodes("up") - set(joined)
+        yield Caption(
+            "cluster_formed" if is_whole else "joined", STEP, nodes=joined, time=find_time("joined", "cluster_formed")
+        )
+    rebooted = find_nodes("rebooted") - set(joined)
     if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
-        yield Caption("up", HINT, nodes=up, time=find_time("up"))
+        yield Caption("rebooted", HINT, nodes=up, time=find_time("rebooted"))
     unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
     # The resources on these nodes are reported as waiting instead.
     unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}
@@ -176,11 +184,16 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
         yield Caption("result.unclean", HINT, nodes=absent, time=narrative.last.time)
     inquorate = tuple(node.name for node in nodes if node.quorate is False)
     if any(name not in old or old[name].quorate is not False for name in inquorate):
-        restarted = find_nodes("up", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
+        restarted = find_nodes(
+            "rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted"
+        )
         has_lost = all(name in old and old[name].quorate and name not in restarted | arrived for name in inquorate)
         if has_lost:
             yield Caption(
-                "quorum.lost", RESULT, nodes=inquorate, time=find_time("left", "leaves", "split", "split.parts")
+                "quorum.lost",
+                RESULT,
+                nodes=inquorate,
+                time=find_time("contact_lost", "node_left", "split", "split.multiple"),
             )
         else:
             yield Caption("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
@@ -203,7 +216,9 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
     """Return whether running resources stayed in place despite an event that could have moved them."""
     keys = {caption.key for caption in narrative.captions}
     could_move = any(
-        key.startswith(("fault", "prefer", "ban", "allowed", "cleared", "cleaned", "rule", "node.standby"))
+        key.startswith(
+            ("fault", "move_requested", "ban", "ban_removed", "cleared", "cleanup", "constraint", "node.standby")
+        )
         for key in keys
     )
     before, after = (
@@ -221,11 +236,11 @@ def describe_client_impact(narrative: Narrative, lang: str) -> str:
     if new is None or any(instance.state == "dead" for instance in narrative.last.instances):
         return ""
     if not new.served:
-        return "" if len(new.servers) > 1 else translate("film.impact.down", lang)
+        return "" if len(new.servers) > 1 else translate("caption.impact.down", lang)
     seconds = round(_measure_downtime(narrative))
     if seconds if old is None else not old.served:
-        return translate("film.impact.restored", lang)
-    return translate("film.impact.downtime", lang, seconds=seconds) if seconds else ""
+        return translate("caption.impact.restored", lang)
+    return translate("caption.impact.downtime", lang, seconds=seconds) if seconds else ""
 
 
 def _measure_downtime(narrative: Narrative) -> float:

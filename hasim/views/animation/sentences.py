@@ -44,9 +44,9 @@ def format_sentence(captions: Sequence[Caption], context: CaptionContext, lang: 
     previous = None
     for number, caption in enumerate(captions, 1):
         clause = _complete_clause(caption.format(context, lang), lang, is_last=number == len(captions), remark=remark)
-        template = get_template(f"film.{caption.key}", lang)
+        template = get_template(f"caption.{caption.key}", lang)
         field = "what" if caption.resources else "node"
-        prefix = translate("film.clause.subject", lang, subject=caption.format_fields(context, lang)[field])
+        prefix = translate("caption.clause.subject", lang, subject=caption.format_fields(context, lang)[field])
         is_subject = template.startswith(f"{{{field}}}") and clause.startswith(prefix)
         subject = (caption.resources, caption.resources or caption.nodes) if is_subject else None
         if subject is not None and subject == previous:
@@ -63,14 +63,14 @@ def _complete_clause(clause: str, lang: str, *, is_last: bool, remark: str) -> s
         return clause
     stem, _, note = clause.partition("|")
     if is_last:
-        return translate("film.clause.final", lang, stem=stem, remark=note + remark)
-    return translate("film.clause.continued", lang, stem=stem, remark=note)
+        return translate("caption.clause.final", lang, stem=stem, remark=note + remark)
+    return translate("caption.clause.continued", lang, stem=stem, remark=note)
 
 
 def _join(clauses: Sequence[str], last_key: str, lang: str) -> str:
     text = clauses[0] if clauses else ""
     for number, clause in enumerate(clauses[1:], 2):
         text = translate(
-            f"film.clause.{last_key if number == len(clauses) else 'next'}", lang, text=text, clause=clause
+            f"caption.clause.{last_key if number == len(clauses) else 'next'}", lang, text=text, clause=clause
         )
     return text

@@ -17,19 +17,24 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     if view.client is None or view.client.served:
         return ""
     down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
-    symptom = translate(f"film.visitors.{view.client.result}", lang)
+    symptom = translate(f"caption.availability.{view.client.result}", lang)
     if not down:
         undetected = any(
             item.state == "dead" and item.node.display_state in cluster.MEMBER_STATES for item in view.instances
         )
-        return join_sentences([symptom, translate("film.unnoticed", lang) if undetected else ""], lang)
+        return join_sentences([symptom, translate("caption.undetected", lang) if undetected else ""], lang)
     reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
     reason = next(filter(None, reasons.values()), "")
     resources = CaptionContext({item.id: item.kind for item in down}).format_resources(
         [name for name in reasons if reasons[name] == reason], lang
     )
     return join_sentences(
-        [symptom, translate("film.nowhere.why" if reason else "film.nowhere.ask", lang, what=resources, why=reason)],
+        [
+            symptom,
+            translate(
+                "caption.inactive.with_reason" if reason else "caption.inactive.hint", lang, what=resources, why=reason
+            ),
+        ],
         lang,
     )
 
@@ -45,12 +50,13 @@ def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, 
         elif resource.has_reached_threshold(node.name):
             key = "failed"
         elif node.name in resource.banned:
-            key = "forbidden"
+            key = "banned"
         else:
             return ""
         reasons.setdefault(key, []).append(node.name)
     return format_list(
-        [translate(f"film.kept.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()], lang
+        [translate(f"caption.inactive.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()],
+        lang,
     )
 
 

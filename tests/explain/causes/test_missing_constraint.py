@@ -35,7 +35,7 @@ def test_remedies_start_the_database(tools: str) -> None:
     for resource, other in (("files", "volumes"), ("db", "files")):
         assert not is_running(session, resource)
         explanation = session.why(resource)
-        assert "alone" in {cause.key for cause in explanation.causes}
+        assert "missing-constraint" in {cause.key for cause in explanation.causes}
         assert other in {cause.fields.get("other") for cause in explanation.causes}
         for command in getattr(explanation.remedies[0], tools):
             assert session.run("db1", command).exit == 0, command
@@ -47,10 +47,12 @@ def test_missing_device_is_not_blamed_on_constraints() -> None:
     session = start_cluster(DATABASE + TOGETHER + ORDERED)
     assert is_running(session, "db")
     session = start_cluster(DATABASE.replace("vgname=vg ", "vgname=other ") + TOGETHER + ORDERED)
-    assert "alone" not in {cause.key for cause in session.why("db").causes}
+    assert "missing-constraint" not in {cause.key for cause in session.why("db").causes}
 
 
 @pytest.mark.parametrize("order", ["Mandatory: db files", "Mandatory: volumes ( files db )", "Optional: files db"])
 def test_conflicting_ordering_is_not_reported_as_missing(order: str) -> None:
     session = start_cluster(f"{DATABASE}{TOGETHER}order other {order}\n")
-    assert "alone" not in {cause.key for cause in session.why("db").causes if cause.fields.get("resource") == "db"}
+    assert "missing-constraint" not in {
+        cause.key for cause in session.why("db").causes if cause.fields.get("resource") == "db"
+    }

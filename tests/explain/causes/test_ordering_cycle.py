@@ -48,7 +48,7 @@ def standby(text: str) -> Session:
 @pytest.mark.parametrize("resource", ["a", "b"])
 def test_explanation_lists_constraints_in_cycle(resource: str) -> None:
     explanation = standby(CYCLE_CONFIG).why(resource)
-    assert ["circle"] == [cause.key for cause in explanation.causes]
+    assert ["ordering-cycle"] == [cause.key for cause in explanation.causes]
     assert explanation.causes[0].elements == ("apart", "first-a")
     assert "start a → stop b → start a" in str(explanation) or "stop b → start a → stop b" in str(explanation)
 
@@ -74,7 +74,7 @@ def test_log_matches_real_controller() -> None:
 def test_resource_waiting_for_cycle_is_explained() -> None:
     session = standby(CYCLE_CONFIG + "primitive d Dummy\norder d-after-a Mandatory: a d\n")
     explanation = session.why("d")
-    assert ["circle"] == [cause.key for cause in explanation.causes]
+    assert ["ordering-cycle"] == [cause.key for cause in explanation.causes]
     assert "start d → start a → stop b → start a" in str(explanation)
 
 

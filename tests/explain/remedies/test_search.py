@@ -56,7 +56,7 @@ def test_offline_node_can_be_started() -> None:
 def test_ticket_and_capacity_remedies_are_offered() -> None:
     ticket = '<rsc_ticket id="t" rsc="a" ticket="gold" loss-policy="stop"/>'
     result = find_remedies(cib(primitive("a"), ticket), NOW, "a", "n1")
-    assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"ticket", "drop"}
+    assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"ticket", "remove-constraint"}
     need = '<utilization id="u"><nvpair id="u-cpu" name="cpu" value="2"/></utilization>'
     result = find_remedies(cib(primitive("a", need), options={"placement-strategy": "utilization"}), NOW, "a", "n1")
     assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"capacity", "property"}

@@ -22,7 +22,7 @@ def test_outage_is_found_and_replayed_by_keyboard(lab_page: LabPage) -> None:
     page.wait_for_function("() => document.activeElement.matches('.hasim-outages-stop')")
     lab_page.save_screenshot("weakness-found")
     page.keyboard.press("Enter")
-    lab_page.wait_for_text(".hasim-outages-stop", translate("weak.go_on", "ja"))
+    lab_page.wait_for_text(".hasim-outages-stop", translate("outage_search.continue", "ja"))
     for _ in range(3):  # Tab past the failover table and the close button to the first finding.
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")

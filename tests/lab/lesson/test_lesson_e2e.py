@@ -67,7 +67,7 @@ def solve(lab_page: LabPage, lang: str) -> None:
 def answer(lab_page: LabPage, lang: str) -> None:
     """Answer the quiz, first with a distractor and then correctly."""
     panel = lab_page.page.locator(".hasim-exercise").last
-    wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.right", lang)
+    wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.correct", lang)
     for node, text in (("node3", wrong), ("node2", right)):
         panel.locator("button", has_text=node).click()
         panel.locator(".hasim-exercise-check").click()

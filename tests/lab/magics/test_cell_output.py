@@ -64,7 +64,7 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
         (image,) = (output for output in outputs if "image/png" in output.get("data", {}))
         assert "httpd" in image.metadata["image/png"]["alt"]
     assert len(set(animations)) == len(animations)
-    assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in animations[:3])
+    assert all(re.fullmatch(r"board-\w+-\d+", str(animation)) for animation in animations[:3])
 
 
 def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:

@@ -75,7 +75,7 @@ def test_page_down_advances_reveals_and_returns_to_script(board: Board) -> None:
     board.standby("node1")
     board.kill("httpd", "node2")
     assert board.controller.lecture.is_off_script
-    assert translate("teach.astray", board.lang) in board.view._lecture_bar._position.value
+    assert translate("lecture.off_script", board.lang) in board.view._lecture_bar._position.value
     assert press() == (2, False, False)
     assert board.session.world is then
     assert press() == (3, False, False)
@@ -142,7 +142,7 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
     plot_revision = board.view.plots.plot.revision
     board.controller.lecture.next_scene()
     assert board.hidden
-    assert board.view.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
+    assert board.view.cluster_widget.view_data["question"] == translate("lecture.placeholder", board.lang)
     hidden_view = board.view.cluster_widget.view_data
     assert (hidden_view["frames"], board.view.plots.plot.revision) == (seen["frames"][-1:], plot_revision)
     assert (hidden_view["summary"], hidden_view["translation"], hidden_view["moved"]) == ("", "", {})

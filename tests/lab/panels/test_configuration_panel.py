@@ -78,7 +78,7 @@ def test_unsaved_edit_survives_cluster_changes(board: Board) -> None:
     assert panel._note.value == ""
     board.standby("node2")
     assert "migration-threshold=2" in panel._text.value
-    assert translate("panel.configure.behind", "en") in panel._note.value
+    assert translate("panel.configure.outdated", "en") in panel._note.value
     panel._discard.click()
     assert "standby=on" in panel._text.value
     board.online("node2")

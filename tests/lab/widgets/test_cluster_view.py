@@ -62,12 +62,12 @@ def test_animation_error_is_shown_and_step_still_completes(start: Session, monke
     board = Board(start.fork(""))
 
     def broken(*_: object) -> None:
-        raise RuntimeError("the film is torn")
+        raise RuntimeError("rendering failed")
 
     with monkeypatch.context() as patch:
         patch.setattr(cluster_view, "build_animation", broken)
         board.standby("node1")
-        assert "the film is torn" in board.view.cluster_widget.view_data["placeholder"]
+        assert "rendering failed" in board.view.cluster_widget.view_data["placeholder"]
         assert board.session.running()["httpd"] == ["node2"]
     board.undo()
     assert "httpd" in get_items(board)["node1"]
@@ -76,7 +76,7 @@ def test_animation_error_is_shown_and_step_still_completes(start: Session, monke
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    assert board.view.cluster_widget.view_data["labels"]["hint"] == translate("live.hint", lang)
+    assert board.view.cluster_widget.view_data["labels"]["hint"] == translate("diagram.hint", lang)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)

@@ -53,8 +53,8 @@ def test_findings_include_cause_and_leave_session_unchanged(start: Session, lang
     text = get_findings(board)[0][0].value
     assert translate("check.event.cut", lang, node="node1", other="node2") in text
     names = format_list(["node1", "node2"], lang)
-    assert translate("check.end.twice.address", lang, nodes=names) in text
-    assert translate("check.why.unfenced", lang, blind=names) in text
+    assert translate("check.outcome.twice.address", lang, nodes=names) in text
+    assert translate("check.cause.unfenced", lang, blind=names) in text
 
 
 def test_finding_is_replayed_on_temporary_branch(board: Board) -> None:

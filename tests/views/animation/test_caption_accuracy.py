@@ -17,7 +17,7 @@ from hasim.views.cluster import ClusterView
 from tests.support.input_strategies import Data, start_session
 from tests.views.animation.helpers import animate, run_and_settle
 
-LOCATION_KEYS: Final = ("too", "started", "again", "over", "moved")
+LOCATION_KEYS: Final = ("also_started", "started", "restarted", "failed_over", "moved")
 LATER: Final = re.compile(r"^\d+ s later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
 
@@ -27,7 +27,7 @@ def _pattern(template: str) -> re.Pattern[str]:
     return re.compile("".join(f"(?P<{p}>.+)" if n % 2 else re.escape(p) for n, p in enumerate(parts)), re.IGNORECASE)
 
 
-PATTERNS: Final = {key: _pattern(get_template(f"film.{key}", "en")) for key in LOCATION_KEYS}
+PATTERNS: Final = {key: _pattern(get_template(f"caption.{key}", "en")) for key in LOCATION_KEYS}
 
 
 def _split_names(words: str) -> set[str]:
@@ -59,7 +59,7 @@ def check_claims(animation: ClusterAnimation) -> None:
         for name, key, nodes in parse_claims(frame.text):
             actual = locations.get(name, set())
             assert nodes <= actual, frame.text
-            assert key != "too" or len(actual) > 1, frame.text
+            assert key != "also_started" or len(actual) > 1, frame.text
 
 
 def _events(session: Session) -> list[Disturbance]:

@@ -35,10 +35,10 @@ def test_starts_on_many_nodes_share_caption() -> None:
 def test_stop_is_shown_when_it_affects_clients() -> None:
     stop = Caption("stops", MINOR, ("web",), ("node1",), time=1000)
     refused = Caption("", MINOR, time=1900)
-    cause = Caption("prefer", CAUSE, ("web",), ("node2",), time=900)
+    cause = Caption("move_requested", CAUSE, ("web",), ("node2",), time=900)
     end = create_start("web", "node2", 2500)
-    assert select_keys([cause, stop, end]) == [["prefer"], ["started"]]
-    assert select_keys([cause, stop, refused, end]) == [["prefer"], ["stops", ""], ["started"]]
+    assert select_keys([cause, stop, end]) == [["move_requested"], ["started"]]
+    assert select_keys([cause, stop, refused, end]) == [["move_requested"], ["stops", ""], ["started"]]
 
 
 def test_hint_is_kept_only_before_consequence() -> None:

@@ -15,4 +15,4 @@ def test_every_key_has_message() -> None:
     source = "\n".join(path.read_text(encoding="utf-8") for path in folder.glob("*.py"))
     keys = {*LITERAL_KEY.findall(source), *(key for pair in CONDITIONAL_KEY.findall(source) for key in pair)}
     assert len(keys) > 20
-    assert [] == [key for key in keys if not has_message(f"film.{key}")]
+    assert [] == [key for key in keys if not has_message(f"caption.{key}")]

@@ -147,4 +147,4 @@ def explain_limit(per_node: int, limits: ScoreTable, node: Node) -> CauseDetail:
         return CauseDetail.of("not-available")
     if entry is not None and entry.score >= 0:
         return CauseDetail.of("clone-node-max", most=per_node)
-    return CauseDetail.of("clone-not-there")
+    return CauseDetail.of("clone-not-allowed")

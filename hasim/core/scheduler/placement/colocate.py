@@ -156,7 +156,7 @@ def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) ->
 def record_ignored(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
     """Record that a colocation is ignored because it would leave the dependent with no allowed node."""
     if dependent.cluster.explain:
-        detail = CauseDetail.of("set-aside", score=format_score(colocation.score))
+        detail = CauseDetail.of("ignored", score=format_score(colocation.score))
         cause = dependent.cluster.cause(CauseKind.COLOCATION, 0, colocation.id, primary.id, detail=detail)
         for entry in dependent.scores.values():
             entry.add(0, cause)

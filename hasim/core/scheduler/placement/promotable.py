@@ -111,7 +111,7 @@ class _PromotionChooser:
             score = -1 if default else score
             rating.put(
                 score,
-                self.cluster.cause(CauseKind.PROMOTION, score, detail=CauseDetail.of("none-set") if default else None),
+                self.cluster.cause(CauseKind.PROMOTION, score, detail=CauseDetail.of("not-set") if default else None),
             )
         elif coming in (Role.UNPROMOTED, Role.STOPPED):
             rating.put(-INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, -INFINITY))
