@@ -16,6 +16,7 @@ def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
     assert question.true in question.answer("en").splitlines()[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_faq_pages_are_up_to_date(lang: str) -> None:
     """Regenerate with ``python -m docs.generators.questions``."""

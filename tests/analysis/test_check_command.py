@@ -172,6 +172,7 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
     assert "Fix (tested): colocate files with volumes" in output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
 def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
     """The worker never responds, and the wait is interrupted or times out."""
@@ -218,6 +219,7 @@ def test_table_aligns_wide_characters_and_prints_markup_literally() -> None:
     assert ["".join(lines).count(character) for character in "nm停"] == [90, 90, 30]
 
 
+@pytest.mark.slow
 def test_documented_report_is_current(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "cib.xml"
     path.write_text(Session("tutorial").cib().text(), encoding="utf-8")

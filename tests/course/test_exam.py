@@ -105,6 +105,7 @@ def apply_blind_repairs(session: Session) -> None:
     session.settle()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 10))
 def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> None:
     session = apply_inputs(number, "exam/find", ())
@@ -113,6 +114,7 @@ def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> Non
     assert not get_exercise("exam/find", number).evaluate(session).done
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 5))
 def test_generic_fencing_and_maintenance_are_incomplete(number: int) -> None:
     device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"

@@ -90,6 +90,7 @@ def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> N
     assert task.evaluate(session).done is False
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
@@ -103,6 +104,7 @@ def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
     assert len(expected) >= 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 def test_quiz_accepts_correct_and_tied_answers(quiz: QuizExercise) -> None:
     before = quiz.setup.create_session()
@@ -138,6 +140,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
     assert INITIAL_PLACEMENTS[name] == {resource: running[resource] for resource in INITIAL_PLACEMENTS[name]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:

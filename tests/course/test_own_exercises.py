@@ -252,6 +252,7 @@ def test_grade_rejects_a_broken_file(
     assert (output.out, name in output.err, message in output.err) == ("", True, True)
 
 
+@pytest.mark.slow
 def test_goal_exception_affects_only_one_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path, folder = tmp_path / "mine.py", tmp_path / "class"
     path.write_text(FILE.format('not s.downtime().empty and 1 / len(s.running()["httpd"])'), encoding="utf-8")

@@ -121,6 +121,7 @@ def test_downtime_continues_past_the_end_of_the_cell() -> None:
     assert ask("downtime") == ("until manual recovery", "the service stays down until manual recovery")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_kind_has_its_messages(lang: str) -> None:
     session = create_cluster(DB, 2)

@@ -73,6 +73,7 @@ PREDICTIONS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_report_contains_every_step(session: Session, lang: str) -> None:
     page = render_report(session, lang, predictions=PREDICTIONS)
@@ -86,6 +87,7 @@ def test_report_contains_every_step(session: Session, lang: str) -> None:
     assert f'<html lang="{lang}">' in page
 
 
+@pytest.mark.slow
 def test_report_is_self_contained(session: Session) -> None:
     page = render_report(session)
     outline = PageOutline(page)
@@ -95,6 +97,7 @@ def test_report_is_self_contained(session: Session) -> None:
     assert not re.search(r"url\(\s*['\"]?http|@import", page)
 
 
+@pytest.mark.slow
 def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
     outline = PageOutline(render_report(session))
     assert len(outline.ids) == len(set(outline.ids))
@@ -102,6 +105,7 @@ def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
     assert all(outline.pictures)
 
 
+@pytest.mark.slow
 def test_placement_is_plotted_only_after_changes(session: Session) -> None:
     page = render_report(session)
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
@@ -141,6 +145,7 @@ def test_progress_is_reported_per_step(session: Session) -> None:
     assert seen == [(number, len(session.history)) for number in range(1, len(session.history) + 1)]
 
 
+@pytest.mark.slow
 def test_report_is_deterministic(session: Session) -> None:
     assert render_report(session) == render_report(Session.loads(session.dumps()))
 

@@ -48,6 +48,7 @@ def test_complete_config_has_no_warnings() -> None:
     )
 
 
+@pytest.mark.slow
 def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.sh", tmp_path / "new.sh"
     old.write_text(SCRIPT, encoding="utf-8")

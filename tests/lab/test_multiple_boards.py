@@ -48,6 +48,7 @@ def test_boards_sharing_session_refresh_only_when_visible(start: Session) -> Non
     assert set(changed) == {0, 1, 2}
 
 
+@pytest.mark.slow
 def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     gc.collect()
     before = len(kernel.VIEWS)
@@ -62,6 +63,7 @@ def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.exhaustive
 def test_repeated_actions_do_not_leak_objects(board: Board) -> None:
     """Count objects instead of bytes, because object counts are more reproducible."""
 

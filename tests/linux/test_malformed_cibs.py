@@ -69,6 +69,7 @@ def cib_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return path
 
 
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[pytest.mark.slow] if name.startswith("huge/") else []) for name in DOCUMENTS]
 )

@@ -14,6 +14,7 @@ def count_images(cell: nbformat.NotebookNode) -> int:
     return sum("image/png" in output.get("data", {}) for output in cell.get("outputs", ()))
 
 
+@pytest.mark.slow
 def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
     calls = ["from hasim import Session\ns = Session()\ns.kill('httpd')\ns.plot()", "figure = s.plot()"]
     calls += [f"s.plot.{kind}()" for kind in PLOT_KINDS]
@@ -25,6 +26,7 @@ def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["tour", "tour-ja"])
 @pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
 def test_tour_reproduces_committed_outputs(name: str, tmp_path: Path) -> None:
     def summarize(notebook: nbformat.NotebookNode) -> list[object]:
         return [

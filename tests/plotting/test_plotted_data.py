@@ -12,6 +12,7 @@ from tests.support.plot_oracle import assert_plots_match
 SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.generate_seeds(2))
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
     ("cluster", "seed"), [SAMPLE, *(pytest.param(*case, marks=pytest.mark.slow) for case in OTHERS)]
 )

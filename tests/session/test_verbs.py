@@ -69,6 +69,7 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
     assert (len(session.running()["app"]), get_failcounts(session)) == (2, {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("demo", sorted(path.name for path in DEMOS.iterdir()))
 def test_kill_stops_every_demo_resource(demo: str) -> None:
     header, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))

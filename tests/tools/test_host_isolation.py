@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
@@ -53,12 +55,14 @@ def find_host_access(path: Path) -> list[str]:
     return violations
 
 
+@pytest.mark.slow
 def test_isolated_modules_have_no_host_access() -> None:
     assert {path: violations for path in list_isolated_modules() if (violations := find_host_access(path))} == {}
 
 
 SCRIPT = r"""
 import sys
+import pytest
 from hasim.i18n.catalog import load_catalog
 from hasim.cluster import Simulation, settle
 from hasim.replay.scenarios import build_initial_world

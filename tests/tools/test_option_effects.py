@@ -175,6 +175,7 @@ PREPARED = frozenset(
 CASES = [(spec, option) for spec in list_option_summaries() if spec.program not in PREPARED for option in spec.options]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("spec", "option"), CASES, ids=[f"{spec.program} {option}" for spec, option in CASES])
 def test_option_has_effect(spec: OptionSummary, option: str) -> None:
     assert has_effect(spec, option)

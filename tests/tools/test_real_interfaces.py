@@ -72,6 +72,7 @@ def inspect_program(name: str, script: str) -> list:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.parametrize(
     ("name", "help_option"),
     [

@@ -56,6 +56,7 @@ SLOW_PATTERNS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ENDLESS)
 def test_runaway_command_is_interrupted(line: str) -> None:
     sim = in_folder({})

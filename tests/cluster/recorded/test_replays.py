@@ -16,6 +16,7 @@ FOLDERS = ("random-sessions", "predicted-outages", "remote-sessions", "script-se
 RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "data" / name).glob("*.session.jsonl"))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name.partition(".")[0])
 def test_session_matches_real_nodes(recording: Path) -> None:
     assert list(find_differences(recording)) == []

@@ -152,6 +152,7 @@ def test_terms_match_crm_simulate_on_handwritten_clusters(verifier: BreakdownVer
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 def test_terms_match_crm_simulate_on_generated_clusters(verifier: BreakdownVerifier) -> None:
     @make_settings(60)
     @given(clusters(ClusterFeatures(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
@@ -165,6 +166,7 @@ def test_terms_match_crm_simulate_on_generated_clusters(verifier: BreakdownVerif
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 def test_terms_match_crm_simulate_on_recorded_clusters(verifier: BreakdownVerifier) -> None:
     recorded = [*list_recordings("real-cluster", "*/cib.xml"), *list_recordings("pacemaker-cts", "xml/*.xml")[::9]]

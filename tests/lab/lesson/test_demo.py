@@ -38,6 +38,7 @@ def test_scenes_are_few_and_have_short_translated_notes(name: str) -> None:
     assert all("?" in scene.get_note("en") for scene in scenes if scene.hide)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_lecture_matches_expected_placement(name: str) -> None:
     session, scenes = script(name)

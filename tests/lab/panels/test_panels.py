@@ -91,6 +91,7 @@ def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, la
     assert [state["description"] for state in disabled if not state["tooltip"]] == []
 
 
+@pytest.mark.slow
 def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
     def click() -> None:
         board.standby("node1")

@@ -26,7 +26,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=25)
+@pytest.mark.exhaustive(sample=37)
 @pytest.mark.parametrize("way", OPTION_SETS)
 def test_corpus_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""

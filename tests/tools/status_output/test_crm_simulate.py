@@ -140,6 +140,7 @@ def test_combined_short_and_long_options_are_parsed() -> None:
         _options(["-x"])
 
 
+@pytest.mark.slow
 def test_output_is_independent_of_hash_seed() -> None:
     outputs = set()
     for seed in ("1", "2"):

@@ -21,6 +21,8 @@ SETTLE: Data = {"settle": True}
 ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=7)
 @pytest.mark.parametrize("name", list_demos())
 def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
     header, rows = parse_session_file((files("hasim.course") / "demos" / f"{name}.jsonl").read_text(encoding="utf-8"))

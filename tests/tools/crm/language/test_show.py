@@ -46,6 +46,7 @@ def test_show_matches_recorded_crmsh_output():
 
 
 @pytest.mark.conformance
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 @pytest.mark.parametrize("first", range(4))
