@@ -11,7 +11,7 @@ from hasim.tools.common.tool_spec import ToolSpec
 from hasim.tools.common.tool_spec_registry import list_tools
 from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
+from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
 
 ARGUMENT_CHECKS_ONLY = (
     "crm configure rsctest",
@@ -40,7 +40,7 @@ def _format_option_row(option: Option) -> str:
     value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
     short = [f"-{option.short}"] if option.short else []
     spellings = ", ".join(f"`{spelling}`" for spelling in (*short, *(f"--{long}{value}" for long in option.spellings)))
-    return f"| {spellings} | {_format_support(option)} | {_format_sentence(option.help) if option.modelled else ''} |"
+    return f"| {spellings} | {_format_support(option)} | {_format_sentence(option.help) if option.simulated else ''} |"
 
 
 def _format_sentence(text: str) -> str:
@@ -49,7 +49,7 @@ def _format_sentence(text: str) -> str:
 
 
 def _format_support(option: Option) -> str:
-    return "**no**" if not option.modelled else "no effect" if option.idle else "yes"
+    return "**no**" if not option.simulated else "no effect" if option.ignored else "yes"
 
 
 def render_crm() -> Iterator[str]:
@@ -73,7 +73,7 @@ def _format_crm_row(command: CrmCommand, path: str) -> str:
     text = f"{_format_sentence(summary)} Usage: `{usage}`" if has_usage else _format_sentence(text)
     text = text.replace("|", "\\|")
     typed = f"{path} {command.usage}".rstrip().replace("|", "\\|")
-    is_simulated = command.modelled and path not in ARGUMENT_CHECKS_ONLY
+    is_simulated = command.simulated and path not in ARGUMENT_CHECKS_ONLY
     return f"| `{typed}`{others} | {'yes' if is_simulated else '**no**'} | {text} |"
 
 
@@ -88,8 +88,8 @@ def render_pcs() -> Iterator[str]:
             ]
             typed = " ".join(["pcs", words, command.arguments, *(f"[{name}]" for name in options)]).replace("|", "\\|")
             text = _format_sentence(" ".join(command.help.split())).replace("|", "\\|")
-            yield f"| `{' '.join(typed.split())}` | {'yes' if command.modelled else '**no**'} | {text} |"
-    for noun in NOT_MODELLED:
+            yield f"| `{' '.join(typed.split())}` | {'yes' if command.simulated else '**no**'} | {text} |"
+    for noun in UNSUPPORTED_NOUNS:
         yield f"| `pcs {noun} ...` | **no** | |"
 
 

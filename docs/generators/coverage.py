@@ -17,7 +17,7 @@ from hasim.i18n.catalog import PO_FILES
 from hasim.tools.common.tool_spec_registry import list_tools
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT as CRM
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
+from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
 from tests.cluster.agents.real_agents import CASES
 from tests.support.conformance import load_baseline
 
@@ -92,17 +92,17 @@ def render_tool_counts() -> Iterator[str]:
     """Yield the number of options or commands of each tool, and how many of them are not simulated."""
     yield from ("| Tool | Recognized | Not simulated |", "|---|---:|---:|")
     for spec in list_tools():
-        yield _format_count_row(spec.name, [option.modelled for option in spec.options], "options")
+        yield _format_count_row(spec.name, [option.simulated for option in spec.options], "options")
     yield _format_count_row("crm", list(_iter_support(CRM)), "commands")
-    pcs = [command.modelled for noun in NOUNS for command in list_commands(noun)]
-    yield _format_count_row("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
+    pcs = [command.simulated for noun in NOUNS for command in list_commands(noun)]
+    yield _format_count_row("pcs", [*pcs, *(False for _ in UNSUPPORTED_NOUNS)], "commands")
 
 
 def _iter_support(level: CommandLevel) -> Iterator[bool]:
-    yield from (command.modelled for command in level.commands.values())
+    yield from (command.simulated for command in level.commands.values())
     for sublevel in level.levels.values():
         yield from _iter_support(sublevel)
 
 
-def _format_count_row(name: str, modelled: list[bool], description: str) -> str:
-    return f"| [`{name}`](commands.md#{name}) | {len(modelled)} {description} | {modelled.count(False)} |"
+def _format_count_row(name: str, simulated: list[bool], description: str) -> str:
+    return f"| [`{name}`](commands.md#{name}) | {len(simulated)} {description} | {simulated.count(False)} |"

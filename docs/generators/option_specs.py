@@ -45,9 +45,9 @@ def _summarize(program: str, options: Iterable[Option]) -> OptionSummary:
     typed = [(option, _format_option(option)) for option in options]
     return OptionSummary(
         program,
-        tuple(text for option, text in typed if option.modelled and not option.idle),
-        tuple(text for option, text in typed if option.idle),
-        tuple(text for option, text in typed if not option.modelled),
+        tuple(text for option, text in typed if option.simulated and not option.ignored),
+        tuple(text for option, text in typed if option.ignored),
+        tuple(text for option, text in typed if not option.simulated),
     )
 
 
@@ -127,7 +127,7 @@ def find_unread_pcs_options() -> set[str]:
         constants = (child for child in ast.walk(tree) if isinstance(child, ast.Constant) and id(child) not in defined)
         read |= {constant.value for constant in constants if isinstance(constant.value, str)}
     taken = {
-        option for noun in NOUNS for command in list_commands(noun) if command.modelled for option in command.options
+        option for noun in NOUNS for command in list_commands(noun) if command.simulated for option in command.options
     }
     return taken - read
 

@@ -20,7 +20,7 @@ from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.service_availability import ADDRESSES, Service, ServiceMonitor
+from hasim.cluster.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
 from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
 from hasim.linux.shell.quoting import quote_command
@@ -218,7 +218,7 @@ def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iter
 def _iter_roleless_colocations(cib: Cib, promotable: Collection[str]) -> Iterator[tuple[Element, str, str]]:
     """Yield (constraint, address, clone), unless another address already follows the clone's promoted instance."""
     top_level = {inner.id: top.id for top in cib.resources.children for inner in top.walk()}
-    with_address = {top_level[element.id] for element in cib.resources.walk() if element.get("type") in ADDRESSES}
+    with_address = {top_level[element.id] for element in cib.resources.walk() if element.get("type") in ADDRESS_AGENTS}
     colocations = [
         (
             colocation,

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance, find_sites
 from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.service_availability import WATCHERS
+from hasim.cluster.status.service_availability import MONITORING_AGENTS
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecast
 from hasim.replay.scenarios.header_validation import list_remote_nodes
@@ -109,7 +109,7 @@ def _build_row(event: Disturbance, services: Mapping[str, frozenset[str]], forec
 def map_service_primitives(config: ImportedConfig) -> Mapping[str, frozenset[str]]:
     """Map each service to the ids of its primitives."""
     served = {primitive.id for primitive in list_primitives(config.cib)
-              if primitive.get("class") != "stonith" and primitive.get("type") not in WATCHERS}  # fmt: skip
+              if primitive.get("class") != "stonith" and primitive.get("type") not in MONITORING_AGENTS}  # fmt: skip
     services = {}
     for element in config.cib.resources.children:
         members = frozenset(

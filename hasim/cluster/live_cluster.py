@@ -22,7 +22,7 @@ from hasim.cluster.support.unsupported import reject_unsupported
 from hasim.cluster.world import Simulation
 
 REFUSED = "Connection refused"
-NOT_THERE = "Transport endpoint is not connected"
+NOT_CONNECTED = "Transport endpoint is not connected"
 RUNNING = "Pacemaker is running"
 STOPPING = "Pacemaker is shutting down"
 
@@ -74,7 +74,7 @@ class LiveCluster(FencerClient):
         if stack.launcher is None and stack.cib is None:
             raise self.error("pacemakerd", REFUSED)
         if stack.cib is None:
-            raise self.error("cib", NOT_THERE)
+            raise self.error("cib", NOT_CONNECTED)
 
     def query(self) -> Cib:
         """Return the node's copy of the CIB."""
@@ -109,7 +109,7 @@ class LiveCluster(FencerClient):
         reject_hanging_command(self.sim, self.node, "attrd")
         if self.sim.stacks[self.node].attributes is None:
             self._require_cib()
-            raise self.error("attrd", NOT_THERE)
+            raise self.error("attrd", NOT_CONNECTED)
 
     def update_attribute(
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
@@ -151,7 +151,7 @@ class LiveCluster(FencerClient):
         controller = self.sim.stacks[self.node].controller
         if controller is None:
             self._require_cib()
-            raise self.error("controld", NOT_THERE)
+            raise self.error("controld", NOT_CONNECTED)
 
     def delete_history(self, resource: str, node: str) -> None:
         """Ask a node's controller to delete a resource's history. The controller sends one reply."""

@@ -8,10 +8,10 @@ from hasim.cluster.world import Simulation
 from hasim.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.linux.services import systemd
 
-LIMIT = 600_000
+SETTLE_TIMEOUT_MS = 600_000
 """The maximum time to wait, in milliseconds."""
 
-BACKGROUND = frozenset(
+BACKGROUND_EVENTS = frozenset(
     {
         events.RecheckDue,
         events.MonitorDue,
@@ -32,7 +32,7 @@ def settle(sim: Simulation) -> bool:
     attributes, but not expiring failures, rechecks and clients.
     """
     begun, was_idle = sim.time, False
-    halfway = begun + LIMIT // 2
+    halfway = begun + SETTLE_TIMEOUT_MS // 2
     while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, begun):
         if not busy_now:
             # Wake all recurring operations, because one that ran recently may be dormant.
@@ -41,8 +41,8 @@ def settle(sim: Simulation) -> bool:
         if due is None:
             return True
         was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
-        if due > begun + LIMIT:
-            sim.run_until(begun + LIMIT)
+        if due > begun + SETTLE_TIMEOUT_MS:
+            sim.run_until(begun + SETTLE_TIMEOUT_MS)
             # An idle cluster reaches this point if a monitor has a longer interval or slow monitors always overlap.
             return was_idle and not (sim.records and sim.records[-1].time > halfway)
         sim.step()
@@ -51,7 +51,7 @@ def settle(sim: Simulation) -> bool:
 
 def is_busy(sim: Simulation) -> bool:
     """Return whether any transient activity is in progress."""
-    return sim.has_pending(BACKGROUND) or any(systemd.is_busy(sim, node) for node in sim.machines)
+    return sim.has_pending(BACKGROUND_EVENTS) or any(systemd.is_busy(sim, node) for node in sim.machines)
 
 
 def _is_only_monitoring(sim: Simulation) -> bool:
@@ -59,7 +59,7 @@ def _is_only_monitoring(sim: Simulation) -> bool:
     executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
     monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
     has_jobs = any(systemd.is_busy(sim, node) for node in sim.machines)
-    return not has_jobs and not sim.has_pending(BACKGROUND, ignored=monitors)
+    return not has_jobs and not sim.has_pending(BACKGROUND_EVENTS, ignored=monitors)
 
 
 def _has_pending_monitor(sim: Simulation, begun: int) -> bool:

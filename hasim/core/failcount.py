@@ -23,7 +23,7 @@ from hasim.core.resource import Primitive, Resource
 FAIL_COUNT_PREFIX = "fail-count-"
 LAST_FAILURE_PREFIX = "last-failure-"
 FAILURE_PREFIXES = (FAIL_COUNT_PREFIX, LAST_FAILURE_PREFIX)
-_INSTANCE = re.compile(r":[0-9]+$")
+_INSTANCE_SUFFIX = re.compile(r":[0-9]+$")
 
 
 class FailureAttribute(NamedTuple):
@@ -71,13 +71,13 @@ class FailCount:
     last: int = 0
 
 
-_NONE = FailCount()
+_NO_FAILURES = FailCount()
 
 
 def get_failure_name(resource: Resource) -> str:
     """Return the resource name used in fail count attributes. Anonymous clone instances share one name."""
     name = resource.attribute_name
-    return name if resource.unique else _INSTANCE.sub("", name)
+    return name if resource.unique else _INSTANCE_SUFFIX.sub("", name)
 
 
 def get_fail_count(
@@ -89,7 +89,7 @@ def get_fail_count(
     expire. Only `entry` is checked for such a failure if it is given. Otherwise, the whole history is checked.
     """
     if not any(name.startswith(FAILURE_PREFIXES) for name in node.attributes):
-        return _NONE
+        return _NO_FAILURES
     with_operation = resource.cluster.policy.failures_name_operation
     pattern = _compile_name_pattern(get_failure_name(resource), resource.unique, with_operation)
     count = last = 0
@@ -121,7 +121,9 @@ def _compile_name_pattern(name: str, unique: bool, with_operation: bool) -> re.P
 def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
-    name = _INSTANCE.sub("", resource.id)  # As a result, the histories of unique clone instances are not checked.
+    name = _INSTANCE_SUFFIX.sub(
+        "", resource.id
+    )  # As a result, the histories of unique clone instances are not checked.
     entries = [entry] if entry is not None else _list_history(resource, node, name) if blocking else []
     return any(
         _is_failure_of(entry, name, op.get("name") or "", parse_duration(op.get("interval")))

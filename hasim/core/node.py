@@ -77,11 +77,11 @@ class Node:
 
     assigned_count: int = 0
     """The number of primitives assigned to this node so far."""
-    master: ScoreEntry = field(init=False)
+    default_entry: ScoreEntry = field(init=False)
     """The default score entry, which is copied into score tables that have no entry for this node."""
 
     def __post_init__(self) -> None:
-        self.master = ScoreEntry(self)
+        self.default_entry = ScoreEntry(self)
 
     @property
     def available(self) -> bool:

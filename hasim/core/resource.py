@@ -97,9 +97,9 @@ class Resource:
     # Scheduling results
     scores: ScoreTable = field(default_factory=ScoreTable)
     """The allowed nodes and their scores (``allowed_nodes`` in Pacemaker)."""
-    decided: bool = False
+    assignment_final: bool = False
     """Whether `assigned` is final. A final value of None means that the resource will not run."""
-    deciding: bool = False
+    assigning: bool = False
     """Whether assignment is in progress. Used to detect dependency loops."""
     assigned: Node | None = None
     """The node where a primitive will run. Use `assigned_nodes` for other resources."""
@@ -112,7 +112,7 @@ class Resource:
     with_this: list[Colocation] = field(default_factory=list)
     """The colocations in which this resource is the primary."""
     tickets: list[TicketConstraint] = field(default_factory=list)
-    spreading: bool = False
+    merging_scores: bool = False
     """Whether this resource's scores are being merged into those of other resources. Used to detect loops."""
 
     launcher: Primitive | None = None
@@ -216,9 +216,9 @@ class Resource:
         return max((child.current_role for child in self.children), default=Role.UNKNOWN)
 
     @property
-    def coming_role(self) -> Role:
+    def effective_next_role(self) -> Role:
         """The role after the transition. For a group or clone, this is the highest role among its children."""
-        return max((child.coming_role for child in self.children), default=Role.UNKNOWN)
+        return max((child.effective_next_role for child in self.children), default=Role.UNKNOWN)
 
     @property
     def assigned_nodes(self) -> list[Node]:
@@ -277,7 +277,7 @@ class Primitive(Resource):
     """The reconnect interval of a remote connection, in milliseconds."""
     stopped_by: str = ""
     """The ID of the failed operation whose ``on-fail`` policy stops the resource."""
-    equals: list[Node] = field(default_factory=list)
+    tied_nodes: list[Node] = field(default_factory=list)
     """The nodes that lost to the newly assigned node only by name order. Recorded if `WorkingSet.explain` is set."""
 
     @property
@@ -322,7 +322,7 @@ class Primitive(Resource):
         return self.role
 
     @property
-    def coming_role(self) -> Role:
+    def effective_next_role(self) -> Role:
         return self.next_role
 
 
@@ -345,7 +345,7 @@ class Clone(Resource):
     promoted_node_max: int = 0
     interleave: bool = False
     ordered: bool = False
-    promotion_begun: bool = False
+    promotion_started: bool = False
     """Whether the selection of instances to promote has started."""
     notify: bool = False
 
@@ -397,7 +397,7 @@ class Bundle(Resource):
         return Role.UNKNOWN
 
     @property
-    def coming_role(self) -> Role:
+    def effective_next_role(self) -> Role:
         return Role.UNKNOWN
 
     @property

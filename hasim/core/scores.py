@@ -154,7 +154,7 @@ class ScoreTable(dict["Node", ScoreEntry]):
         """Return the entry for `node`, creating it from the node's default entry if necessary."""
         entry = self.get(node)
         if entry is None:
-            entry = self[node] = node.master.copy()
+            entry = self[node] = node.default_entry.copy()
         return entry
 
     def add(self, node: Node, score: int, cause: ScoreCause | None = None) -> None:
@@ -175,7 +175,7 @@ class ScoreTable(dict["Node", ScoreEntry]):
         """Return the entries in node order."""
         return sorted(self.values(), key=attrgetter("node.position"))
 
-    def has_room(self) -> bool:
+    def has_usable_node(self) -> bool:
         """Return whether any entry has a score of at least 0 on an available node."""
         return any(entry.score >= 0 and entry.node.available for entry in self.values())
 

@@ -90,7 +90,7 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
                 continue
             if leaf.current_node is None or leaf.current_node.name != node:
-                return frozenset(node.name for node in _find_colocation_root(leaf).equals)
+                return frozenset(node.name for node in _find_colocation_root(leaf).tied_nodes)
     return frozenset()
 
 

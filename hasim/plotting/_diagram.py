@@ -26,10 +26,10 @@ MAX_SIZE: Final = (80.0, 75.0)
 MESSAGE_SIZE: Final = (6.4, 1.4)
 """The figure size in inches when there is nothing to draw."""
 MARGINS: Final = (1.0, 3.0)
-MIN_FONT_SIZE: Final = 5.5
+MIN_FONT_POINTS: Final = 5.5
 LABEL_WIDTH: Final = 14.0
 LINE_HEIGHT: Final = 1.35
-SMALL: Final = 0.9
+SMALL_FONT_SCALE: Final = 0.9
 BLEED: Final = 0.2
 ARROW_LENGTH: Final = 0.6
 
@@ -44,7 +44,7 @@ class BoxLine(NamedTuple):
     @property
     def size(self) -> float:
         """The font size in ems."""
-        return 1.0 if self.heading else SMALL
+        return 1.0 if self.heading else SMALL_FONT_SCALE
 
 
 @dataclass
@@ -54,23 +54,23 @@ class Diagram:
     body: Point
     notes: list[str]
 
-    def wrap_notes(self, room: Point) -> list[str]:
+    def wrap_notes(self, available: Point) -> list[str]:
         """Wrap the notes to the width of the diagram."""
-        return [line for note in self.notes for line in wrap_text(note, 0.95 * self._get_width(room), 8)]
+        return [line for note in self.notes for line in wrap_text(note, 0.95 * self._get_width(available), 8)]
 
-    def measure(self, room: Point) -> Point:
+    def measure(self, available: Point) -> Point:
         """Return the size, including notes."""
-        notes = SMALL * LINE_HEIGHT * len(self.wrap_notes(room))
-        return self._get_width(room) + 2 * BLEED, self.body[1] + 0.6 + notes + 2 * BLEED
+        notes = SMALL_FONT_SCALE * LINE_HEIGHT * len(self.wrap_notes(available))
+        return self._get_width(available) + 2 * BLEED, self.body[1] + 0.6 + notes + 2 * BLEED
 
-    def compute_scale(self, room: Point) -> float:
+    def compute_scale(self, available: Point) -> float:
         """Return the factor, at most 1, at which the diagram fits."""
-        width, height = self.measure(room)
-        return min(1.0, room[0] / width, room[1] / height)
+        width, height = self.measure(available)
+        return min(1.0, available[0] / width, available[1] / height)
 
-    def _get_width(self, room: Point) -> float:
-        shrinkage = max(1, self.body[1] / room[1])
-        return max(self.body[0], min(room[0] * shrinkage - 2 * BLEED, 42))
+    def _get_width(self, available: Point) -> float:
+        shrinkage = max(1, self.body[1] / available[1])
+        return max(self.body[0], min(available[0] * shrinkage - 2 * BLEED, 42))
 
 
 @dataclass
@@ -99,7 +99,7 @@ class _ScaledText(Text):
         super().draw(renderer)
 
 
-def get_room(ax: Axes) -> Point:
+def get_available_size(ax: Axes) -> Point:
     """Return the size that the Axes will have when it is drawn."""
     em, figure = get_font_size(), ax.figure
     width, height = get_size(ax)
@@ -112,7 +112,7 @@ def get_room(ax: Axes) -> Point:
 
 def get_min_scale() -> float:
     """Return the smallest scale at which text is legible."""
-    return min(0.9, MIN_FONT_SIZE / get_font_size())
+    return min(0.9, MIN_FONT_POINTS / get_font_size())
 
 
 def compute_figure_size(diagram: Diagram) -> Point:
@@ -130,10 +130,10 @@ def generate_limits(count: int) -> Iterator[int]:
         yield count
 
 
-def select_diagram(candidates: Iterable[_D], room: Point) -> _D:
-    """Return the first candidate that is legible in `room`, or else the last."""
+def select_diagram(candidates: Iterable[_D], available: Point) -> _D:
+    """Return the first candidate that is legible in `available`, or else the last."""
     for candidate in candidates:
-        if candidate.compute_scale(room) >= get_min_scale():
+        if candidate.compute_scale(available) >= get_min_scale():
             break
     return candidate
 
@@ -142,10 +142,10 @@ def wrap_text(text: str, width: float = LABEL_WIDTH, max_lines: int = 3) -> list
     """Wrap small text at spaces and between Japanese characters, eliding what exceeds `max_lines`."""
     lines = [""]
     for word in re.findall(r"(?:[!-~]+|\S)[、。）]*\s*", text):
-        if lines[-1] and len(lines) < max_lines and measure_text(lines[-1] + word.rstrip(), SMALL) > width:
+        if lines[-1] and len(lines) < max_lines and measure_text(lines[-1] + word.rstrip(), SMALL_FONT_SCALE) > width:
             lines.append("")
         lines[-1] += word
-    return [shorten_text(line.rstrip(), width, SMALL) for line in lines if line]
+    return [shorten_text(line.rstrip(), width, SMALL_FONT_SCALE) for line in lines if line]
 
 
 def add_box(graph: nx.DiGraph[Any], key: object, lines: Iterable[BoxLine], color: str, **style: Any) -> None:
@@ -156,7 +156,9 @@ def add_box(graph: nx.DiGraph[Any], key: object, lines: Iterable[BoxLine], color
     graph.add_node(key, lines=lines, color=color, size=(width, height), **style)
 
 
-def arrange_graph(graph: nx.DiGraph[Any], notes: list[str], room: Point, lanes: Sequence[str] = ()) -> GraphDiagram:
+def arrange_graph(
+    graph: nx.DiGraph[Any], notes: list[str], available: Point, lanes: Sequence[str] = ()
+) -> GraphDiagram:
     """Lay out boxes from left to right, or from top to bottom if that fits clearly better."""
     name_width = min(LABEL_WIDTH, max((measure_text(name, 1, bold=True) for name in lanes), default=0))
     options = []
@@ -167,7 +169,7 @@ def arrange_graph(graph: nx.DiGraph[Any], notes: list[str], room: Point, lanes: 
         width, height = layout.size
         body = (width, height + extra) if vertical else (width + extra, height)
         options.append(GraphDiagram(body, notes, graph, layout, vertical, lanes, header))
-    return max(options, key=lambda option: option.compute_scale(room) * (0.85 if option.vertical else 1))
+    return max(options, key=lambda option: option.compute_scale(available) * (0.85 if option.vertical else 1))
 
 
 def resolve_color(ax: Axes, name: str) -> Any:
@@ -188,23 +190,23 @@ def draw_text(ax: Axes, x: float, y: float, line: BoxLine, align: str = "center"
 
 def finish_diagram(ax: Axes, diagram: Diagram, title: str, alt_text: str, origin: Point = (0, 0)) -> Axes:
     """Draw the notes and the title, and scale the Axes to the diagram, whose top left corner is `origin`."""
-    room = get_room(ax)
+    available = get_available_size(ax)
     left, top = origin
-    for row, note in enumerate(diagram.wrap_notes(room)):
-        y = top + diagram.body[1] + 0.6 + SMALL * LINE_HEIGHT * (row + 0.5)
+    for row, note in enumerate(diagram.wrap_notes(available)):
+        y = top + diagram.body[1] + 0.6 + SMALL_FONT_SCALE * LINE_HEIGHT * (row + 0.5)
         draw_text(ax, left, y, BoxLine(note, "muted"), "left")
-    scale = diagram.compute_scale(room)
-    ax.set_xlim(left - BLEED, left - BLEED + room[0] / scale)
-    ax.set_ylim(top - BLEED + room[1] / scale, top - BLEED)
+    scale = diagram.compute_scale(available)
+    ax.set_xlim(left - BLEED, left - BLEED + available[0] / scale)
+    ax.set_ylim(top - BLEED + available[1] / scale, top - BLEED)
     ax.set_aspect("equal", adjustable="box", anchor="NW")
-    title = shorten_text(title, room[0] * get_font_size(), get_font_size(mpl.rcParams["axes.titlesize"]))
+    title = shorten_text(title, available[0] * get_font_size(), get_font_size(mpl.rcParams["axes.titlesize"]))
     return finish_axes(ax, title, alt_text)
 
 
 def draw_graph(ax: Axes, diagram: GraphDiagram, title: str, alt_text: str) -> Axes:
     """Draw lanes, boxes and edges. Edges may have ``color``, ``linestyle``, ``arrow`` and ``reverse`` attributes."""
     ax.set_axis_off()
-    linewidth = 1.2 * diagram.compute_scale(get_room(ax))
+    linewidth = 1.2 * diagram.compute_scale(get_available_size(ax))
     _draw_lanes(ax, diagram)
     for edge, route in diagram.layout.routes.items():
         _draw_edge(ax, route, diagram.graph.edges[edge], linewidth, vertical=diagram.vertical)

@@ -12,7 +12,7 @@ from hasim.i18n import translate
 from hasim.plotting._axes import measure_text, shorten_text
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
-SMALL: Final = 0.82
+SMALL_FONT_SCALE: Final = 0.82
 """The size of secondary text."""
 ROW, LINE, TITLE, GAP, PADDING = 1.75, 1.1, 1.75, 0.6, 0.35
 LEFT, RIGHT = 1.15, 0.6
@@ -109,9 +109,11 @@ class PlacementLayout:
             for state, symbol in SYMBOLS.items()
             if state in used
         }
-        widths = [measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL) + LEFT + RIGHT + 2 for e in entries]
+        widths = [
+            measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL_FONT_SCALE) + LEFT + RIGHT + 2 for e in entries
+        ]
         widths += [measure_text(node.name, 1, bold=True) + 1.5 for node in view.nodes]
-        widths += [min(12, measure_text(note, SMALL) + 1.5) for card in self.cards for note in card.notes]
+        widths += [min(12, measure_text(note, SMALL_FONT_SCALE) + 1.5) for card in self.cards for note in card.notes]
         self.column_width = min(22, max([7, *widths]))
 
     def _list_notes(self, node: NodeView) -> Iterator[str]:
@@ -215,7 +217,7 @@ class PlacementLayout:
             footer.append(translate("placement.empty", self.lang))
         if len(cards) < len(self.cards):
             footer.append(translate("placement.more_nodes", self.lang, count=len(self.cards) - len(cards)))
-        labels = sorted((measure_text(label, SMALL) + 2.4 for label in self.legend.values()), reverse=True)
+        labels = sorted((measure_text(label, SMALL_FONT_SCALE) + 2.4 for label in self.legend.values()), reverse=True)
         across = max((n for n in range(1, len(labels) + 1) if sum(labels[:n]) <= width), default=1)
         return CardGrid(rows, card_width, captions, footer, across, 1.2 * ceil(len(labels) / across))
 
@@ -253,8 +255,8 @@ def _stack(resources: Sequence[ResourceView], captions: bool) -> dict[str, float
 def _wrap(notes: Sequence[str], width: float) -> list[str]:
     lines: list[str] = []
     for note in notes:
-        if lines and measure_text(joined := f"{lines[-1]} · {note}", SMALL) <= width:
+        if lines and measure_text(joined := f"{lines[-1]} · {note}", SMALL_FONT_SCALE) <= width:
             lines[-1] = joined
         else:
-            lines.append(shorten_text(note, width, SMALL))
+            lines.append(shorten_text(note, width, SMALL_FONT_SCALE))
     return lines

@@ -77,7 +77,7 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     if not _list_top_level(graph):
         key = "constraints.none" if graph.graph["available"] else "plot.no_cluster"
         return show_message(ax, title, translate(key, lang))
-    return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, lang))
+    return _diagram.draw_graph(ax, _fit(graph, _diagram.get_available_size(ax), lang), title, _describe(graph, lang))
 
 
 def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[float, float]:

@@ -35,7 +35,7 @@ from hasim.replay.timeline import Timeline
 from hasim.session import Session
 from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
 
-LEAD_IN = 0.13
+LEAD_IN_FRACTION = 0.13
 """The space for the initial placement and its label, as a fraction of the elapsed time."""
 MAX_LABEL_WIDTH = 9
 """The width of a resource label, as a multiple of the font size."""
@@ -82,7 +82,7 @@ def plot_history(
     >>> [label.get_text() for label in plot_history(Session("tutorial")).get_yticklabels()]
     ['vip', 'httpd', 'ping']
     """
-    timeline, lang = resolve_source(source, lang, LEAD_IN)
+    timeline, lang = resolve_source(source, lang, LEAD_IN_FRACTION)
     ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
     title = translate("plot.history.title", lang)
     if not timeline.primitives:

@@ -15,13 +15,13 @@ from hasim.plotting import placement
 from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import plot_failcounts
-from hasim.plotting.history import LEAD_IN, MAX_LABEL_WIDTH, plot_history
+from hasim.plotting.history import LEAD_IN_FRACTION, MAX_LABEL_WIDTH, plot_history
 from hasim.replay.timeline import Timeline
 from hasim.session import Session
 from hasim.views.timeline_series import crop_to_recent
 
-_WIDTH = 7.2 * 72
-_PAD = 6.0
+_WIDTH_POINTS = 7.2 * 72
+_PADDING_POINTS = 6.0
 
 
 def plot_overview(
@@ -56,14 +56,20 @@ def plot_overview(
     title, bottom = get_font_size(mpl.rcParams["axes.titlesize"]) + 12, _measure_bottom_margin()
     left, plot_height = _measure_left_margin(_list_count_labels(timeline)), 14 * get_font_size()
     width, height = (72 * inches for inches in placement.suggest_size(session))
-    if width <= 0.55 * _WIDTH:
-        split = min(width, 0.44 * _WIDTH)
-        width, height = _WIDTH, max(height, bottom + plot_height + title)
-        boxes = (_PAD, _PAD, split, height - title), (split + left, bottom, width - 2 * _PAD, height - title)
+    if width <= 0.55 * _WIDTH_POINTS:
+        split = min(width, 0.44 * _WIDTH_POINTS)
+        width, height = _WIDTH_POINTS, max(height, bottom + plot_height + title)
+        boxes = (
+            (_PADDING_POINTS, _PADDING_POINTS, split, height - title),
+            (split + left, bottom, width - 2 * _PADDING_POINTS, height - title),
+        )
     else:
         split = bottom + plot_height + title
-        width, height = max(width, _WIDTH), height + split
-        boxes = (_PAD, split, width - _PAD, height - title), (left, bottom, width - 2 * _PAD, split - title)
+        width, height = max(width, _WIDTH_POINTS), height + split
+        boxes = (
+            (_PADDING_POINTS, split, width - _PADDING_POINTS, height - title),
+            (left, bottom, width - 2 * _PADDING_POINTS, split - title),
+        )
     figure = figure or create_figure((width / 72, height / 72))
     if isinstance(figure, DescribedFigure):
         figure.overview_of = session.world
@@ -101,7 +107,7 @@ def plot_timelines(
     >>> upper.get_xlim() == lower.get_xlim()
     True
     """
-    timeline, lang = resolve_source(source, lang, LEAD_IN)
+    timeline, lang = resolve_source(source, lang, LEAD_IN_FRACTION)
     timeline = crop_to_recent(timeline) if recent else timeline
     rows = max(3, len(timeline.primitives))
     figure = figure or create_figure((6.4, 2.6 + 0.22 * min(rows, 12)))
@@ -109,8 +115,8 @@ def plot_timelines(
     names = [f"{name} +00" if rows > 3 else name for name in timeline.primitives]
     left, bottom = _measure_left_margin([*names, *_list_count_labels(timeline)]), _measure_bottom_margin()
     split = height - min(get_action_height() + 1.5 * get_font_size() * rows, 0.5 * (height - bottom))
-    upper = _add_axes(figure, left, split, width - 2 * _PAD, height - 1)
-    lower = _add_axes(figure, left, bottom, width - 2 * _PAD, split - _PAD)
+    upper = _add_axes(figure, left, split, width - 2 * _PADDING_POINTS, height - 1)
+    lower = _add_axes(figure, left, bottom, width - 2 * _PADDING_POINTS, split - _PADDING_POINTS)
     lower.sharex(upper)
     plot_history(timeline, ax=upper, lang=lang, legend=False)
     plot_failcounts(timeline, ax=lower, lang=lang, label_actions=not timeline.primitives)

@@ -31,7 +31,7 @@ from hasim.plotting._placement_layout import (
     PADDING,
     RIGHT,
     ROW,
-    SMALL,
+    SMALL_FONT_SCALE,
     TITLE,
     CardEntry,
     NodeCard,
@@ -221,7 +221,7 @@ class _PlacementPainter:
         if entry.badge:
             limit = max(0.6 * room, room - measure_text(name, 1) - 0.3)
             self._add_text(x + width - 0.4, middle, entry.badge, limit, ha="right", color=color)
-            room -= min(limit, measure_text(entry.badge, SMALL)) + 0.25
+            room -= min(limit, measure_text(entry.badge, SMALL_FONT_SCALE)) + 0.25
         self._add_text(x + 0.4, middle, name, room, 1, color=color)
         if Selection("resource", (name, node)) in self.highlight or Selection("resource", (name,)) in self.highlight:
             self._outline(*box, f"{name}@{node}")
@@ -243,7 +243,7 @@ class _PlacementPainter:
             bbox_to_anchor=(GAP / 3, y),
             bbox_transform=self.ax.transData,
             ncols=self.grid.legend_columns,
-            fontsize=SMALL * self.size,
+            fontsize=SMALL_FONT_SCALE * self.size,
             frameon=False,
             borderpad=0,
             borderaxespad=0,
@@ -263,7 +263,15 @@ class _PlacementPainter:
         self.ax.add_artist(FancyBboxPatch((x, y), width, height, "round,pad=0,rounding_size=0.45", **style))
 
     def _add_text(
-        self, x: float, y: float, text: str, width: float, scale: float = SMALL, *, bold: bool = False, **style: Any
+        self,
+        x: float,
+        y: float,
+        text: str,
+        width: float,
+        scale: float = SMALL_FONT_SCALE,
+        *,
+        bold: bool = False,
+        **style: Any,
     ) -> None:
         text = shorten_text(text, width, scale, bold=bold)
         weight = "bold" if bold else "normal"

@@ -14,7 +14,7 @@ from hasim.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
-from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
+from hasim.plotting._diagram import LABEL_WIDTH, SMALL_FONT_SCALE, BoxLine, Diagram, draw_text
 from hasim.views.scores import ScoreMatrix, build_score_matrix
 from hasim.views.session_protocol import SchedulerSource, get_language
 
@@ -61,7 +61,7 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     if matrix is None or not matrix.scores:
         return show_message(ax, title, translate("scores.none" if matrix else "plot.no_cluster", lang))
     ax.set_axis_off()
-    grid = _fit(matrix, _diagram.get_room(ax), lang)
+    grid = _fit(matrix, _diagram.get_available_size(ax), lang)
     _draw_labels(ax, matrix, grid, lang)
     _draw_cells(ax, matrix, grid)
     return _diagram.finish_diagram(ax, grid, title, _describe(matrix, lang))
@@ -76,7 +76,7 @@ def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[f
 
 
 def _measure_column(labels: list[str]) -> float:
-    return min(LABEL_WIDTH, max(measure_text(label, SMALL) for label in labels)) + 1
+    return min(LABEL_WIDTH, max(measure_text(label, SMALL_FONT_SCALE) for label in labels)) + 1
 
 
 def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGrid:
@@ -105,7 +105,9 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
 
 def _draw_labels(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid, lang: str) -> None:
     def draw(x: float, row: int, text: str, align: str, color: str = "text") -> None:
-        draw_text(ax, x, ROW_HEIGHT * (row + 0.5), BoxLine(shorten_text(text, LABEL_WIDTH, SMALL), color), align)
+        draw_text(
+            ax, x, ROW_HEIGHT * (row + 0.5), BoxLine(shorten_text(text, LABEL_WIDTH, SMALL_FONT_SCALE), color), align
+        )
 
     right = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
     for column, node in enumerate(grid.nodes):

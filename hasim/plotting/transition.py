@@ -72,7 +72,9 @@ def plot_transition(
     title = translate(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))
     if status == "unavailable":
         return show_message(ax, title, translate("plot.no_cluster", lang))
-    return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))
+    return _diagram.draw_graph(
+        ax, _fit(graph, _diagram.get_available_size(ax), lang), title, _describe(graph, title, lang)
+    )
 
 
 def suggest_size(source: SchedulerSource, number: int | None = None, *, lang: str | None = None) -> tuple[float, float]:

@@ -247,7 +247,7 @@ def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCom
 
 def _complete_options(known: ToolSpec) -> Iterator[Completion]:
     for option in known.options:
-        if option.modelled:
+        if option.simulated:
             spellings = [f"-{option.short}"] if option.short else []
             for spelling in (*spellings, *(f"--{long}" for long in option.spellings)):
                 yield Completion(spelling, "option", option.help)

@@ -13,19 +13,19 @@ from hasim.cib import Unsupported
 from hasim.cluster.daemons import events
 from hasim.cluster.sbd.disk import (
     EXIT,
-    SLOTS,
+    SLOT_COUNT,
     MessageSlot,
     SbdDisk,
     SbdTimeouts,
     find_readable_disk,
     get_disk,
-    initialise,
+    initialize,
     is_majority,
     resolve_disk_path,
     send,
     write,
 )
-from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, parse_devices
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG_SECONDS, parse_devices
 from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
@@ -54,11 +54,11 @@ query-watchdog          show the watchdogs of this machine
 test-watchdog           have a watchdog reset this machine
 """
 FAILED = "sbd failed; please check the logs.\n"
-IDLE: Final = frozenset("czDPRTWZv")
-WITH_VALUE: Final = frozenset("Cwdnp12345tIFSsr")
-NUMBERS: Final = frozenset("SsC12345tIF")
-MOST_DISKS = 3
-READING = 3.0
+IGNORED_OPTIONS: Final = frozenset("czDPRTWZv")
+VALUE_OPTIONS: Final = frozenset("Cwdnp12345tIFSsr")
+NUMERIC_OPTIONS: Final = frozenset("SsC12345tIF")
+MAX_DISKS = 3
+READ_TIMEOUT_SECONDS = 3.0
 """The timeout in seconds for reading an unresponsive disk."""
 
 
@@ -99,19 +99,19 @@ def _parse(arguments: Sequence[str], environment: str) -> SbdArgs:
             letter, letters = letters[0], letters[1:]
             if letter == "h":
                 raise SbdUsageError("help")
-            if letter in WITH_VALUE:
+            if letter in VALUE_OPTIONS:
                 if not letters and not queue:
                     raise SbdUsageError(f"sbd: option requires an argument -- '{letter}'")
                 _store_option(given, letter, letters or queue.pop(0))
                 break
-            if letter not in IDLE:
+            if letter not in IGNORED_OPTIONS:
                 raise SbdUsageError(f"sbd: invalid option -- '{letter}'")
     given.devices = given.devices or list(parse_devices(environment))
     return given
 
 
 def _store_option(given: SbdArgs, letter: str, value: str) -> None:
-    if letter in NUMBERS and not value.strip().isdecimal():
+    if letter in NUMERIC_OPTIONS and not value.strip().isdecimal():
         raise SbdUsageError(f'Invalid value "{value}" for option -{letter}')
     if letter == "d":
         if not value.startswith("/"):
@@ -129,7 +129,7 @@ def sbd(context: ProgramContext, arguments: list[str]) -> int:
         given = _parse(arguments, node.environment.get("SBD_DEVICE", ""))
         if any(not device.startswith("/") for device in given.devices):
             raise SbdUsageError(f"Invalid device line: {node.environment.get('SBD_DEVICE', '')}", usage=False)
-        if len(given.devices) > MOST_DISKS:
+        if len(given.devices) > MAX_DISKS:
             raise SbdUsageError("You can specify up to 3 devices via the -d option.", usage=False)
         if not given.words:
             raise SbdUsageError("Not enough arguments.")
@@ -168,7 +168,7 @@ def _read(context: NodeContext, path: str) -> SbdDisk | None:
     """Read the disk at a block device path; return None after a timeout if its storage does not respond."""
     disk = find_readable_disk(context.sim, context.node, path)
     if disk is None:
-        context.wait(READING)
+        context.wait(READ_TIMEOUT_SECONDS)
     return disk
 
 
@@ -191,9 +191,9 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
         if _read(context, path) is None:
             context.err(f"Failed to init device {path}\n")
             return False
-        disk = initialise(context.sim, context.node, path, times)
+        disk = initialize(context.sim, context.node, path, times)
         context.out(f"Creating version 2.1 header on device 3 (uuid: {disk.uuid})\n")
-        context.out(f"Initializing {SLOTS} slots on device 3\nDevice {path} is initialized.\n")
+        context.out(f"Initializing {SLOT_COUNT} slots on device 3\nDevice {path} is initialized.\n")
     context.out("Did you check sbd service down on all nodes before? If not do so now and restart afterwards.\n")
     return True
 
@@ -201,7 +201,7 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
 def _get_watchdog_timeout(context: NodeContext) -> int:
     """Return the watchdog's timeout from the environment, else the default."""
     text = context.environment.get("SBD_WATCHDOG_TIMEOUT", "")
-    return int(text) if text.isdecimal() else DEFAULT_WATCHDOG
+    return int(text) if text.isdecimal() else DEFAULT_WATCHDOG_SECONDS
 
 
 def _dump(context: NodeContext, given: SbdArgs) -> bool:
@@ -221,7 +221,7 @@ def _dump_one(context: NodeContext, path: str) -> bool:
     rows = {
         "Header version": "2.1",
         "UUID": disk.uuid,
-        "Number of slots": SLOTS,
+        "Number of slots": SLOT_COUNT,
         "Sector size": 512,
         "Timeout (watchdog)": disk.times.watchdog,
         "Timeout (allocate)": disk.times.allocate,

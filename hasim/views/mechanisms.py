@@ -28,7 +28,7 @@ from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
 
-_MIN_FENCE_DELAY: Final = 500
+_MIN_FENCE_DELAY_MS: Final = 500
 """The minimum wait (ms) that counts as a fencing delay. Shorter waits are pauses for a busy device."""
 
 
@@ -248,11 +248,11 @@ def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> I
             if operation.action == "on" or operation.target in seen:
                 continue
             seen.add(operation.target)
-            if not operation.ended or _is_still_out(sim, operation, report.nodes.get(operation.target, "")):
+            if not operation.ended or _explains_target_state(sim, operation, report.nodes.get(operation.target, "")):
                 yield _describe_fencing(sim, operation)
 
 
-def _is_still_out(sim: Simulation, operation: FenceOperation, state: str) -> bool:
+def _explains_target_state(sim: Simulation, operation: FenceOperation, state: str) -> bool:
     """Return whether a completed fencing operation still explains the state of its target."""
     if operation.phase is FencePhase.FAILED:
         return state == "unclean"
@@ -290,7 +290,7 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
     attempt = steps[0][0]
     if is_new and operation.delay >= 0 and (device := find_device(sim, attempt.peer, attempt.device)):
         left = operation.delay + device.delay(target, operation.id)
-    is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY
+    is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY_MS
     delay = Countdown("delay", left, sim.time + left - operation.begun) if is_delayed else None
     return FencingView(attempt.peer, target, "pending", "device", attempt.device, delay)
 

@@ -22,7 +22,7 @@ from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_fa
 from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib
 from hasim.cluster.daemons import events
-from hasim.cluster.settle import LIMIT
+from hasim.cluster.settle import SETTLE_TIMEOUT_MS
 from hasim.cluster.status.records import TransitionRecord
 from hasim.cluster.status.service_availability import ServiceMonitor, ServicePartKind, find_services
 from hasim.cluster.world import Simulation, World
@@ -130,7 +130,7 @@ def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) 
     exhaustive = inject_disturbance(world, event, services)
     assert detected is not None
     assert exhaustive is not None
-    assert detected.world.time < world.time + LIMIT <= exhaustive.world.time
+    assert detected.world.time < world.time + SETTLE_TIMEOUT_MS <= exhaustive.world.time
     assert [outcome.verdict for outcome in detected.outcomes] == [outcome.verdict for outcome in exhaustive.outcomes]
 
 

@@ -28,7 +28,11 @@ def get_state(cluster: WorkingSet) -> tuple[Role, list[str], bool]:
 
 
 def list_requested_actions(cluster: WorkingSet) -> list[str]:
-    return [request.kind.value for request in cluster.early if request.kind is not RequestedActionKind.STOPS_OPTIONAL]
+    return [
+        request.kind.value
+        for request in cluster.requested_actions
+        if request.kind is not RequestedActionKind.STOPS_OPTIONAL
+    ]
 
 
 STOPPED = (Role.STOPPED, [], False)
@@ -106,7 +110,7 @@ def test_failed_stop_fences_node() -> None:
     )
     cluster = unpack_cluster(document, NOW)
     assert cluster.nodes[0].unclean
-    assert [(each.kind.value, str(each.reason)) for each in cluster.early] == [("fence", "a failed there")]
+    assert [(each.kind.value, str(each.reason)) for each in cluster.requested_actions] == [("fence", "a failed there")]
 
 
 def test_expired_failure_is_ignored_and_fail_count_cleared() -> None:
@@ -195,7 +199,7 @@ def test_unrunnable_stop_fences_node() -> None:
     )
     cluster = unpack_cluster(document, NOW)
     assert cluster.nodes[1].unclean
-    assert [str(each.reason) for each in cluster.early if each.kind is RequestedActionKind.FENCE] == [
+    assert [str(each.reason) for each in cluster.requested_actions if each.kind is RequestedActionKind.FENCE] == [
         "stop is unrunnable"
     ]
 

@@ -48,7 +48,10 @@ def test_node_state_is_derived_with_fencing_enabled(change: dict[str, str | None
     cluster = unpack_node_state(state)
     (node,) = cluster.nodes
     words = [word for word in ("online", "unclean", "pending", "standby") if getattr(node, word)]
-    assert (" ".join(words), [str(each.reason) for each in cluster.early]) == (expected, [reason] if reason else [])
+    assert (" ".join(words), [str(each.reason) for each in cluster.requested_actions]) == (
+        expected,
+        [reason] if reason else [],
+    )
 
 
 @pytest.mark.parametrize(
@@ -75,7 +78,9 @@ def test_shutting_down_node_is_online_while_controller_runs(crmd: str, online: b
 
 def test_terminate_attribute_requests_fencing() -> None:
     terminate = '<nvpair id="s-t" name="terminate" value="true"/>'
-    assert [str(each.reason) for each in unpack_node_state(MEMBER, terminate).early] == ["fencing was requested"]
+    assert [str(each.reason) for each in unpack_node_state(MEMBER, terminate).requested_actions] == [
+        "fencing was requested"
+    ]
 
 
 @pytest.mark.parametrize(("fencing", "unclean"), [(True, True), (False, False)])
@@ -91,13 +96,13 @@ TOO_LONG = "peer pending timed out on joining the process group"
 def test_pending_node_is_fenced_after_timeout(since: int, reasons: list[str]) -> None:
     timeout = '<nvpair id="p" name="node-pending-timeout" value="1min"/>'
     cluster = unpack_node_state({"in_ccm": str(since), "crmd": "0", "expected": "down"}, options=timeout)
-    assert [str(each.reason) for each in cluster.early] == reasons
+    assert [str(each.reason) for each in cluster.requested_actions] == reasons
     assert cluster.recheck_by == (None if reasons else NOW + 1)
 
 
 def test_no_quorum_policy_fence_requests_fencing() -> None:
     policy = '<nvpair id="q" name="no-quorum-policy" value="fence"/>'
-    found = [str(each.reason) for each in unpack_node_state(MEMBER, options=policy, quorum="0").early]
+    found = [str(each.reason) for each in unpack_node_state(MEMBER, options=policy, quorum="0").requested_actions]
     assert found == ["cluster does not have quorum"]
 
 

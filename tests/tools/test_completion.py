@@ -50,7 +50,7 @@ def test_supported_options_are_offered_with_help(scene: NodeCompletionSource) ->
         }
         for option in spec.options:
             spellings = [f"--{long}" for long in option.spellings] + ([f"-{option.short}"] if option.short else [])
-            assert all((spelling in offered) is option.modelled for spelling in spellings), (spec.name, option)
+            assert all((spelling in offered) is option.simulated for spelling in spellings), (spec.name, option)
         assert all(offered.values()), spec.name
 
 

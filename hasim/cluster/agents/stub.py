@@ -21,7 +21,7 @@ from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.agents.promotion_score import has_imported_score, set_promotion_score
 from hasim.cluster.agents.storage_prerequisites import check_prerequisites, find_dependent_processes
 from hasim.cluster.daemons import attributes
-from hasim.cluster.remote.guest import INSIDE, read_container_spec, read_guest_spec
+from hasim.cluster.remote.guest import GUEST_SPEC_KEY, read_container_spec, read_guest_spec
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.core.scheduler.unpack.bundle_config import read_bundle
 from hasim.core.scheduler.unpack.upgrade import upgrade_resource
@@ -92,7 +92,7 @@ class StubAgent(ResourceAgent):
     def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
         """Return the guest that the process runs, which is a guest node's virtual machine or a bundle's container."""
         guest = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
-        return {INSIDE: guest, MOVED: call.request.operation == "migrate_from"} if guest is not None else {}
+        return {GUEST_SPEC_KEY: guest, MOVED: call.request.operation == "migrate_from"} if guest is not None else {}
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED or OK if the process is alive, else NOT_RUNNING."""

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
-from hasim.cluster.remote.guest import INSIDE, read_guest_spec
+from hasim.cluster.remote.guest import GUEST_SPEC_KEY, read_guest_spec
 from hasim.cluster.status.records import DoubleMountRecord
 from hasim.linux.machine import Machine
 from hasim.linux.services import libvirt
@@ -69,7 +69,7 @@ class VirtualDomain(ResourceAgent):
             return lacking or ActionResult(OK, after=CHECK_MS)
         try:
             guest = read_guest_spec(call.request.meta)
-            inside = {INSIDE: guest} if guest is not None else {}
+            inside = {GUEST_SPEC_KEY: guest} if guest is not None else {}
             libvirt.start(call.sim, call.node, self._xml(call.machine, call.parameters), inside)
         except DomainError:
             return ActionResult(ERROR, f"Failed to start virtual domain {self._name(call)}.", START_MS)

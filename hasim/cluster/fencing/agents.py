@@ -14,7 +14,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.controller import get_cluster_option
 from hasim.cluster.fencing import hardware
-from hasim.cluster.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initialised_disk, is_majority, send
+from hasim.cluster.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initialized_disk, is_majority, send
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.linux.os_profile import DEFAULT_PROFILE
@@ -277,7 +277,7 @@ class SbdFenceAgent(FenceAgent):
         return parse_devices(paths.replace(",", ";") if paths else read_sysconfig(files).get("SBD_DEVICE", ""))
 
     def _readable(self, use: FenceCall) -> list[SbdDisk]:
-        disks = (find_initialised_disk(use.sim, use.node, path) for path in self.disks(use))
+        disks = (find_initialized_disk(use.sim, use.node, path) for path in self.disks(use))
         return [disk for disk in disks if disk is not None]
 
     def find_problem(self, use: FenceCall) -> str:

@@ -23,7 +23,7 @@ from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceE
 from hasim.linux.network.reachability import can_ping, resolve
 from hasim.util.fast_replace import replace
 
-KDUMP_TIMEOUT: Final = 60
+KDUMP_TIMEOUT_SECONDS: Final = 60
 """The default time in seconds for which fence_kdump listens."""
 HOST_PARAMETERS: Final = ("hostlist", "HOSTLIST", "hostname", "nodename")
 """The parameters in which cluster-glue plugins name their targets."""
@@ -131,7 +131,7 @@ class CrashKernelStub(PassiveStub):
 
     def evaluate(self, use: FenceCall) -> FenceResult:
         """Fail after the agent's timeout. The cluster-glue plugin has no timeout."""
-        wait = HANG_MS if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT)
+        wait = HANG_MS if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT_SECONDS)
         return FenceResult(wait, f"{use.target} is not running a crash kernel")
 
 

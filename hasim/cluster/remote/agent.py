@@ -20,12 +20,12 @@ from hasim.util.fast_replace import replace
 
 TIMED_OUT, FAILED = 2, 4
 """The execution statuses for a timeout and for an operation that could not be completed."""
-HANDSHAKE = 550
+HANDSHAKE_MS = 550
 """The measured duration of the connection handshake, in milliseconds."""
-RETRY = 1000
-LAST_TRY = 3000
+RETRY_INTERVAL_MS = 1000
+RETRY_CUTOFF_MS = 3000
 """A failed connection attempt is not retried if at most this many milliseconds remain until the start times out."""
-UNLIMITED = 60_000
+DEFAULT_START_TIMEOUT_MS = 60_000
 """The timeout in milliseconds for a start that has no configured timeout."""
 UNKNOWN_HOST = "Name or service not known"
 
@@ -44,7 +44,7 @@ class RemoteConnectionAgent(ResourceAgent):
         """Return False, because a connection exists only in the controller."""
         return False
 
-    def _problem(self, call: AgentCall) -> str:
+    def _find_connection_error(self, call: AgentCall) -> str:
         """Return why a connection cannot be established, or an empty string if it can."""
         name = call.request.resource
         address = resolve(call.sim, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
@@ -66,13 +66,13 @@ class RemoteConnectionAgent(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Connect to the remote node, retrying until the timeout is nearly reached."""
         name = call.request.resource
-        reason = self._problem(call)
+        reason = self._find_connection_error(call)
         if reason:
-            if call.elapsed + LAST_TRY < (call.request.timeout or UNLIMITED):
-                return ActionPending("", RETRY)
+            if call.elapsed + RETRY_CUTOFF_MS < (call.request.timeout or DEFAULT_START_TIMEOUT_MS):
+                return ActionPending("", RETRY_INTERVAL_MS)
             return ActionResult(ERROR, f"{reason} without enough time to retry", 0, TIMED_OUT)
         if call.phase != "trusted":
-            return ActionPending("trusted", HANDSHAKE)
+            return ActionPending("trusted", HANDSHAKE_MS)
         connection.connect(call.sim, call.node, name)
         if call.request.operation == "start":
             connection.mark_node_up(call.sim, call.node, name)
@@ -96,7 +96,7 @@ class RemoteConnectionAgent(ResourceAgent):
         name = call.request.resource
         known = connection.get_connection(call.sim, call.node, name)
         if known is not None and known.awaited and call.elapsed < call.request.timeout // 2:
-            return ActionPending("", RETRY)
+            return ActionPending("", RETRY_INTERVAL_MS)
         connection.close(call.sim, call.node, name)
         if known is None or not known.taken:
             connection.mark_node_down(call.sim, call.node, name)
@@ -113,7 +113,7 @@ class RemoteConnectionAgent(ResourceAgent):
         if is_linked(call.sim, call.node, name):
             return ActionResult(OK, after=1)
         if call.elapsed < call.request.timeout:
-            return ActionPending("asked", min(RETRY, call.request.timeout - call.elapsed))
+            return ActionPending("asked", min(RETRY_INTERVAL_MS, call.request.timeout - call.elapsed))
         connection.drop_unresponsive(call.sim, call.node, name)
         return ActionResult(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
 

@@ -29,7 +29,7 @@ from hasim.util.fast_replace import replace
 NOT_CONNECTED = 8
 """The execution status of operations whose results were lost with the connection."""
 DROPPED = "Action was pending when executor connection was dropped"
-LATE = 30
+FAIL_COUNT_DELAY_MS = 30
 """The measured delay in milliseconds between an operation's result and the fail count update in the CIB."""
 
 
@@ -224,7 +224,7 @@ def schedule_late_abort(sim: Simulation, event: ScheduledEvent[events.OperationR
     request = outcome.request
     dc = find_dc(sim, event.node)
     if dc and (request.provider, request.type, request.operation) == ("pacemaker", "remote", "start") and outcome.rc:
-        sim.schedule(LATE, events.LateFailCountDue(), dc)
+        sim.schedule(FAIL_COUNT_DELAY_MS, events.LateFailCountDue(), dc)
 
 
 @on(events.LateFailCountDue)

@@ -13,11 +13,11 @@ from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
-NAMES = ("pacemaker-remoted", "pacemaker_remoted")
+PROCESS_NAMES = ("pacemaker-remoted", "pacemaker_remoted")
 """The current program name and the name in Pacemaker 1.1."""
 PORT = 3121
-KEY = "/etc/pacemaker/authkey"
-EXIT = 20
+AUTHKEY_PATH = "/etc/pacemaker/authkey"
+EXIT_DELAY_MS = 20
 """The delay in milliseconds before the process exits, after the last disconnect or a signal while disconnected."""
 
 
@@ -31,21 +31,21 @@ def read_environment(sim: Simulation, node: str) -> dict[str, str]:
 
 def read_authkey(sim: Simulation, node: str) -> str:
     """Return the contents of a machine's authkey file, or an empty string if it does not exist."""
-    file = sim.machines[node].find_file(read_environment(sim, node).get("PCMK_authkey_location") or KEY)
+    file = sim.machines[node].find_file(read_environment(sim, node).get("PCMK_authkey_location") or AUTHKEY_PATH)
     return str(file.content) if file is not None else ""
 
 
 def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
     """Write a pacemaker-remoted log message."""
     remoted = sim.stacks[node].remoted
-    name = NAMES[sim.dialect.uses_legacy_daemon_names]
+    name = PROCESS_NAMES[sim.dialect.uses_legacy_daemon_names]
     log_pacemaker(sim, node, name, remoted.pid if remoted else 0, function, text, severity)
 
 
 @on(ProcessStarted)
 def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     """Initialize a new pacemaker-remoted process with no registered resources."""
-    if event.data.name not in NAMES:
+    if event.data.name not in PROCESS_NAMES:
         return
     node, pid = event.node, event.data.pid
     text = read_environment(sim, node).get("PCMK_remote_port", "")
@@ -83,7 +83,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
         return
     host = find_router_node(sim, event.node)
     if not remoted.client or remoted.client != host or not is_linked(sim, host, event.node):
-        sim.schedule(EXIT, events.RemotedExitDue(remoted.pid), event.node)
+        sim.schedule(EXIT_DELAY_MS, events.RemotedExitDue(remoted.pid), event.node)
         return
     log(sim, event.node, "handle_shutdown_ack", "Sending shutdown request to cluster", "info")
     update_stack(sim, event.node, remoted=replace(remoted, leaving=True))
@@ -109,11 +109,11 @@ def on_disconnect(sim: Simulation, node: str) -> None:
     cancel_recurring(sim, node)
     update_stack(sim, node, remoted=replace(remoted, client=""))
     if remoted.leaving:
-        sim.schedule(EXIT, events.RemotedExitDue(remoted.pid), node)
+        sim.schedule(EXIT_DELAY_MS, events.RemotedExitDue(remoted.pid), node)
 
 
 @on(events.RemotedExitDue)
-def leave(sim: Simulation, event: ScheduledEvent[events.RemotedExitDue]) -> None:
+def on_exit_due(sim: Simulation, event: ScheduledEvent[events.RemotedExitDue]) -> None:
     """Exit the process cleanly."""
     remoted = sim.stacks[event.node].remoted
     if remoted is not None and remoted.pid == event.data.pid:

@@ -24,12 +24,12 @@ from hasim.linux.process import Process, finish
 from hasim.linux.services.libvirt import MOVED
 from hasim.util.fast_replace import replace
 
-INSIDE = "inside"
+GUEST_SPEC_KEY = "inside"
 """The process data key for the :class:`GuestMachineSpec`."""
-VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
+VM_BOOT_MS, CONTAINER_BOOT_MS = 8000, 300
 """The delay in milliseconds between the process start and the start of the guest's services."""
-WANTED = "/etc/systemd/system/multi-user.target.wants"
-FIRST_FREE = 230
+WANTS_DIRECTORY = "/etc/systemd/system/multi-user.target.wants"
+FIRST_GUEST_OCTET = 230
 _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
 
 
@@ -76,7 +76,7 @@ def find_guest_process(sim: Simulation, name: str) -> tuple[str, Process] | None
 
 
 def _get_guest_spec(process: Process) -> GuestMachineSpec | None:
-    spec = process.data.get(INSIDE)
+    spec = process.data.get(GUEST_SPEC_KEY)
     return spec if isinstance(spec, GuestMachineSpec) else None
 
 
@@ -104,7 +104,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     carriers = {**network.carriers, inside.name: event.node}
     sim.network = replace(network, carriers=carriers, forwards=forwards)
     if sim.machines[inside.name].power is PowerState.OFF:
-        power_on(sim, inside.name, CONTAINER_BOOT if inside.container else VIRTUAL_BOOT)
+        power_on(sim, inside.name, CONTAINER_BOOT_MS if inside.container else VM_BOOT_MS)
 
 
 def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
@@ -112,12 +112,12 @@ def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
     image = without_power(sim.machines[host])
     files = image.files
     for unit in ("corosync", "pacemaker"):
-        link = f"{WANTED}/{unit}.service"
+        link = f"{WANTS_DIRECTORY}/{unit}.service"
         files = files.remove(link) if files.find(link, follow=False) is not None else files
     machine = install(replace(image, name=inside.name, files=files), ("pacemaker-remote",), sim.now)
-    if machine.files.find(f"{WANTED}/pacemaker_remote.service", follow=False) is None:
+    if machine.files.find(f"{WANTS_DIRECTORY}/pacemaker_remote.service", follow=False) is None:
         unit = "/usr/lib/systemd/system/pacemaker_remote.service"
-        machine = replace(machine, files=machine.files.link(f"{WANTED}/pacemaker_remote.service", unit))
+        machine = replace(machine, files=machine.files.link(f"{WANTS_DIRECTORY}/pacemaker_remote.service", unit))
     machine = machine.with_file("/etc/hostname", f"{inside.name}\n", now=sim.now)
     if inside.port:
         machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=sim.now)
@@ -164,7 +164,7 @@ def _choose_address(sim: Simulation, host: str, inside: GuestMachineSpec) -> str
         return known
     network = "10.88.0" if inside.container else "192.168.0"
     taken = {*sim.network.addresses.values(), *sim.network.hosts}
-    numbers = (*range(FIRST_FREE, 255), *range(2, FIRST_FREE))
+    numbers = (*range(FIRST_GUEST_OCTET, 255), *range(2, FIRST_GUEST_OCTET))
     return next(candidate for n in numbers if (candidate := f"{network}.{n}") not in taken)
 
 

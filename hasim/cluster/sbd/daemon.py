@@ -6,8 +6,8 @@ from typing import Any
 
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_state import update_stack
-from hasim.cluster.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeouts, find_initialised_disk, write
-from hasim.cluster.sbd.state import NONE, SbdDaemon, SbdSettings, read_settings
+from hasim.cluster.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeouts, find_initialized_disk, write
+from hasim.cluster.sbd.state import NO_WATCHDOG, SbdDaemon, SbdSettings, read_settings
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
@@ -19,8 +19,8 @@ from hasim.linux.process import TERM, finish, spawn
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.util.fast_replace import replace
 
-STARTUP = 50
-RETRY, PATIENCE = 1000, 120_000
+STARTUP_MS = 50
+DISK_RETRY_MS, DISK_WAIT_TIMEOUT_MS = 1000, 120_000
 """The retry interval and the timeout for reading a disk at startup, in milliseconds."""
 PID_FILE = "/run/sbd.pid"
 NO_SYNC = (
@@ -60,7 +60,7 @@ def launch(sim: linux.MutableWorld, node: str, request: LaunchRequest) -> Launch
     settings = read_settings(request.environment, request.words)
     update_stack(sim, node, sbd=SbdDaemon(pid, settings, sim.time, fed=sim.time))
     sim.machines[node] = sim.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=sim.now)
-    sim.schedule(STARTUP, events.SbdStartDue(pid), node)
+    sim.schedule(STARTUP_MS, events.SbdStartDue(pid), node)
     return LaunchResult(pid, ready=False)
 
 
@@ -82,12 +82,14 @@ def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
     if not settings.pacemaker and not sim.dialect.uses_legacy_daemon_names:
         exit_with_error(sim, node, NO_SYNC)
         return
-    disks = [disk for path in settings.devices if (disk := find_initialised_disk(sim, node, path)) is not None]
+    disks = [disk for path in settings.devices if (disk := find_initialized_disk(sim, node, path)) is not None]
     if settings.devices and not disks:
-        if sim.time - sbd.began >= PATIENCE:
-            exit_with_error(sim, node, f"No devices were available at start-up within {PATIENCE // 1000} seconds.")
+        if sim.time - sbd.began >= DISK_WAIT_TIMEOUT_MS:
+            exit_with_error(
+                sim, node, f"No devices were available at start-up within {DISK_WAIT_TIMEOUT_MS // 1000} seconds."
+            )
         else:
-            sim.schedule(RETRY, events.SbdStartDue(sbd.pid), node)
+            sim.schedule(DISK_RETRY_MS, events.SbdStartDue(sbd.pid), node)
         return
     times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(sim, node, times=times)
@@ -113,7 +115,7 @@ def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocati
         write(sim, node, path, disk.with_slot(MessageSlot(name)))
     pause = 1000 * sbd.times.allocate if None in slots.values() else 0
     number = sim.schedule(pause, events.SbdPollDue(sbd.pid), node)
-    set_sbd(sim, node, look=number, fed=sim.time + pause)
+    set_sbd(sim, node, poll_event=number, fed=sim.time + pause)
 
 
 def get_slot_name(node: str, settings: SbdSettings) -> str:
@@ -123,7 +125,7 @@ def get_slot_name(node: str, settings: SbdSettings) -> str:
 
 def find_usable_disk(sim: Simulation, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
     """Return the disk at a path if it is readable and its timeouts match those of the first disk."""
-    disk = find_initialised_disk(sim, node, path)
+    disk = find_initialized_disk(sim, node, path)
     return disk if disk is not None and disk.times == sbd.times else None
 
 
@@ -132,7 +134,7 @@ def arm(sim: Simulation, node: str) -> bool:
     sbd = sim.stacks[node].sbd
     assert sbd is not None
     path = sbd.settings.watchdog
-    if path != NONE and not has_watchdog(sim.machines[node], path):
+    if path != NO_WATCHDOG and not has_watchdog(sim.machines[node], path):
         log(sim, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
         exit_with_error(sim, node, "Not enough votes to proceed. Aborting start-up.")
         return False
@@ -141,7 +143,7 @@ def arm(sim: Simulation, node: str) -> bool:
     ):  # Resume feeding the watchdog that a killed sbd left open.
         if event.node == node and not event.data.watchers:
             sim.cancel(event.number)
-    log(sim, node, f"Using watchdog device '{path}'" if path != NONE else "Watchdog disabled.")
+    log(sim, node, f"Using watchdog device '{path}'" if path != NO_WATCHDOG else "Watchdog disabled.")
     set_sbd(sim, node, armed=True, fed=sim.time)
     sim.emit(ProcessReady(sbd.pid), node)
     return True
@@ -157,14 +159,14 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     sbd = sim.stacks[event.node].sbd
     if sbd is None or event.data.pid != sbd.pid:
         return
-    sim.cancel(sbd.look)
+    sim.cancel(sbd.poll_event)
     sim.cancel(sbd.reset)
     update_stack(sim, event.node, sbd=None)
     orderly = event.data.signal in (None, TERM)
     if orderly or not sbd.armed:
         return
     sim.record(KillRecord(sim.time, event.node, f"sbd on {event.node} was killed", process="sbd"))
-    fed = sim.time if sbd.asleep else sbd.fed
+    fed = sim.time if sbd.dormant else sbd.fed
     left = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - sim.time)
     booted = sim.machines[event.node].booted
     watchers = bool(sbd.settings.devices)
@@ -176,7 +178,7 @@ def on_pacemaker_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> N
     """Keep feeding the watchdog after Pacemaker shuts down cleanly."""
     sbd = sim.stacks[event.node].sbd
     if sbd is not None and event.data.name == "pacemakerd" and event.data.status == 0:
-        set_sbd(sim, event.node, appeared=False, quorate=False, seen={**sbd.seen, "pcmk": NEVER})
+        set_sbd(sim, event.node, cluster_seen=False, quorate=False, seen={**sbd.seen, "pcmk": NEVER})
 
 
 NEVER = -(10**12)

@@ -21,16 +21,16 @@ from hasim.util.fast_replace import replace
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
-STORAGES: Final[Mapping[str, str]] = {
+STORAGE_HOSTS: Final[Mapping[str, str]] = {
     "/dev/sde": "192.168.0.241",
     "/dev/sdf": "192.168.0.242",
     "/dev/sdg": "192.168.0.243",
 }
 """The storage host address of each shared SBD disk. Every world has these disks."""
-SLOTS: Final = 255
+SLOT_COUNT: Final = 255
 CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP = "clear", "test", "reset", "off", "exit", "crashdump"
 MESSAGES: Final = (CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP)
-FENCING: Final = frozenset({RESET, OFF, CRASHDUMP})
+FENCING_MESSAGES: Final = frozenset({RESET, OFF, CRASHDUMP})
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class SbdDisk:
 
 def create_shared_disks() -> dict[str, SbdDisk]:
     """Create the uninitialized disks of a new world."""
-    return {path: SbdDisk(storage) for path, storage in STORAGES.items()}
+    return {path: SbdDisk(storage) for path, storage in STORAGE_HOSTS.items()}
 
 
 def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
@@ -96,7 +96,7 @@ def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
 
 def get_disk(sim: Simulation, path: str) -> SbdDisk:
     """Return the disk at a resolved path. A data disk not yet used by SBD is on the first storage host."""
-    return sim.disks.get(path) or SbdDisk(STORAGES["/dev/sde"])
+    return sim.disks.get(path) or SbdDisk(STORAGE_HOSTS["/dev/sde"])
 
 
 def find_readable_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
@@ -108,7 +108,7 @@ def find_readable_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
     return disk if sim.network.is_host_reachable(node, disk.storage) else None
 
 
-def find_initialised_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
+def find_initialized_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
     """Return the disk at a path, or None if it is unreachable or has no SBD header."""
     disk = find_readable_disk(sim, node, path)
     return disk if disk is not None and disk.uuid else None
@@ -122,7 +122,7 @@ def write(sim: Simulation, node: str, path: str, disk: SbdDisk) -> None:
     sim.emit(events.SbdDiskWritten(), node)
 
 
-def initialise(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> SbdDisk:
+def initialize(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> SbdDisk:
     """Write a new header and empty slots. The disk must be reachable from the node."""
     old = find_readable_disk(sim, node, path)
     assert old is not None, path
@@ -135,7 +135,7 @@ def initialise(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> Sbd
 
 def send(sim: Simulation, node: str, path: str, target: str, message: str, sender: str = "") -> bool:
     """Write a message to the target's slot on one disk, and return whether the write succeeded."""
-    disk = find_initialised_disk(sim, node, path)
+    disk = find_initialized_disk(sim, node, path)
     slot = disk.slot(target) if disk is not None else None
     if disk is None or slot is None or message not in MESSAGES:
         return False

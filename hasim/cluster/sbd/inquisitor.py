@@ -16,7 +16,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.daemons.backlog import is_frozen
 from hasim.cluster.daemons.controller import get_cluster_option
 from hasim.cluster.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, get_slot_name, log, set_sbd
-from hasim.cluster.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, MessageSlot, write
+from hasim.cluster.sbd.disk import CLEAR, EXIT, FENCING_MESSAGES, OFF, TEST, MessageSlot, write
 from hasim.cluster.sbd.state import SbdDaemon
 from hasim.cluster.status.cluster_status import ClusterStatus, read_cib_status
 from hasim.cluster.status.records import PanicRecord, WatchdogRecord
@@ -28,7 +28,7 @@ from hasim.linux.process import finish, spawn
 
 PACEMAKER, CLUSTER = "pcmk", "cluster"
 """The names of the Pacemaker and Corosync watchers. Disk watchers are named after their device paths."""
-SELF_FENCING: Final = frozenset({"suicide", "fence"})
+SELF_FENCING_POLICIES: Final = frozenset({"suicide", "fence"})
 """The values of no-quorum-policy with which a node without quorum has to be reset immediately."""
 
 
@@ -64,7 +64,7 @@ def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, seen: ClusterStat
     if not sbd.quorate:  # The node has not had quorum since startup, so it cannot be running resources.
         return HealthStatus.GOOD
     policy = get_cluster_option(sim, node, "no-quorum-policy", "stop")
-    return HealthStatus.BAD if policy in SELF_FENCING else HealthStatus.SILENT
+    return HealthStatus.BAD if policy in SELF_FENCING_POLICIES else HealthStatus.SILENT
 
 
 def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
@@ -78,7 +78,7 @@ def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
         return HealthStatus.BAD
     if is_frozen(sim, node, "corosync"):  # The watcher's query blocks.
         return HealthStatus.SILENT
-    if corosync.conf.two_node and sbd.together and len(list_protected_nodes(sim, node)) == 1:
+    if corosync.conf.two_node and sbd.both_nodes_seen and len(list_protected_nodes(sim, node)) == 1:
         return HealthStatus.BAD
     device = corosync.conf.device
     late = device is not None and device.sync_timeout > sbd.timeout
@@ -91,9 +91,9 @@ def list_protected_nodes(sim: Simulation, node: str) -> list[str]:
     return [name for name in corosync.members if sim.stacks[name].sbd is not None] if corosync else []
 
 
-PERIOD = 1000
+POLL_INTERVAL_MS = 1000
 """Polling interval in ms."""
-FRESH = 4000
+REPORT_VALIDITY_MS = 4000
 """How long a healthy report is valid, in milliseconds: the disk read timeout plus one polling interval."""
 
 
@@ -101,10 +101,10 @@ FRESH = 4000
 def poll(sim: Simulation, event: ScheduledEvent[events.SbdPollDue]) -> None:
     """Process messages, poll the watchers, and feed the watchdog if enough of them report good health."""
     node, sbd = event.node, get_active_sbd(sim, event)
-    if sbd is None or sbd.look != event.number:
+    if sbd is None or sbd.poll_event != event.number:
         return
-    if sbd.asleep and not sbd.reset:  # Nothing changed while dormant, so the watchdog was fed at the last interval.
-        sbd = set_sbd(sim, node, fed=max(sbd.fed, sim.time - PERIOD))
+    if sbd.dormant and not sbd.reset:  # Nothing changed while dormant, so the watchdog was fed at the last interval.
+        sbd = set_sbd(sim, node, fed=max(sbd.fed, sim.time - POLL_INTERVAL_MS))
     if _is_frozen(sim, node, sbd):
         if sbd.armed and not sbd.reset:
             _stop_feeding(sim, node, sbd, "killed")
@@ -113,17 +113,22 @@ def poll(sim: Simulation, event: ScheduledEvent[events.SbdPollDue]) -> None:
     if _process_messages(sim, node, sbd):
         return
     sbd, reports = _poll_watchers(sim, node, sbd)
-    fresh = {name for name, time in sbd.seen.items() if sim.time - time < FRESH}
+    fresh = {name for name, time in sbd.seen.items() if sim.time - time < REPORT_VALIDITY_MS}
     sbd = set_sbd(sim, node, seen={name: time if name in fresh else NEVER for name, time in sbd.seen.items()})
     feeding = _should_feed(sbd, fresh)
     if feeding and not sbd.armed and _can_arm(sbd, fresh) and not arm(sim, node):
         return
     if PACEMAKER in fresh and CLUSTER in fresh:
-        set_sbd(sim, node, appeared=True)
+        set_sbd(sim, node, cluster_seen=True)
     if feeding:
         _feed(sim, node, sbd, bool(sbd.settings.devices) and not _has_enough_disks(sbd, fresh))
     elif sbd.armed and not sbd.reset:
-        log(sim, node, f"Latency: No liveness for {PERIOD // 1000}s (healthy servants: {len(fresh)})", "warning")
+        log(
+            sim,
+            node,
+            f"Latency: No liveness for {POLL_INTERVAL_MS // 1000}s (healthy servants: {len(fresh)})",
+            "warning",
+        )
         _stop_feeding(sim, node, sbd, _find_reset_reason(sim, node, sbd, fresh))
     _start_watchers(sim, node, sbd)
     _sleep(sim, node, all(report is HealthStatus.GOOD or name not in fresh for name, report in reports.items()))
@@ -146,14 +151,14 @@ def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemo
         reports[PACEMAKER], now_quorate = check_pacemaker(sim, node, sbd)
         reports[CLUSTER] = check_corosync(sim, node, sbd)
         quorate = quorate or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
-    last = sim.time - PERIOD
-    before = {name: max(time, last) if sbd.asleep and time > NEVER else time for name, time in sbd.seen.items()}
+    last = sim.time - POLL_INTERVAL_MS
+    before = {name: max(time, last) if sbd.dormant and time > NEVER else time for name, time in sbd.seen.items()}
     seen = {}
     for name, report in reports.items():
         kept = before.get(name, NEVER) if report is HealthStatus.SILENT else NEVER
         seen[name] = sim.time if report is HealthStatus.GOOD else kept
-    together = sbd.together or len(list_protected_nodes(sim, node)) > 1
-    return set_sbd(sim, node, seen=seen, quorate=quorate, together=together), reports
+    both_nodes_seen = sbd.both_nodes_seen or len(list_protected_nodes(sim, node)) > 1
+    return set_sbd(sim, node, seen=seen, quorate=quorate, both_nodes_seen=both_nodes_seen), reports
 
 
 def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
@@ -165,7 +170,7 @@ def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
     cluster = fresh & {PACEMAKER, CLUSTER}
     if sbd.settings.devices:
         return _has_enough_disks(sbd, fresh) or len(cluster) == 2
-    return len(cluster) == 2 or (not sbd.appeared and (bool(cluster) or not sbd.armed))
+    return len(cluster) == 2 or (not sbd.cluster_seen and (bool(cluster) or not sbd.armed))
 
 
 def _has_enough_disks(sbd: SbdDaemon, fresh: set[str]) -> bool:
@@ -179,13 +184,13 @@ def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
     return bool(sbd.settings.devices) or CLUSTER in fresh
 
 
-def _feed(sim: Simulation, node: str, sbd: SbdDaemon, outvoted: bool) -> None:
-    """Feed the watchdog. ``outvoted`` means that too few disks remain and the node depends on Pacemaker's health."""
+def _feed(sim: Simulation, node: str, sbd: SbdDaemon, too_few_disks: bool) -> None:
+    """Feed the watchdog. With ``too_few_disks``, the node stays up only while Pacemaker is healthy."""
     if sbd.reset:
         sim.cancel(sbd.reset)
-    if outvoted and not sbd.outvoted:
+    if too_few_disks and not sbd.too_few_disks:
         log(sim, node, "Majority of devices lost - surviving on pacemaker", "warning")
-    set_sbd(sim, node, fed=sim.time, reset=0, outvoted=outvoted)
+    set_sbd(sim, node, fed=sim.time, reset=0, too_few_disks=too_few_disks)
 
 
 def _stop_feeding(sim: Simulation, node: str, sbd: SbdDaemon, why: str) -> None:
@@ -204,12 +209,12 @@ def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
     if sbd is None or not sbd.armed:
         return None
     if _is_frozen(sim, node, sbd):
-        return (sim.time if sbd.asleep else sbd.fed) + sbd.timeout, "killed"
-    if sbd.settings.devices or not (sbd.appeared and sbd.quorate) or corosync is None or corosync.quorate:
+        return (sim.time if sbd.dormant else sbd.fed) + sbd.timeout, "killed"
+    if sbd.settings.devices or not (sbd.cluster_seen and sbd.quorate) or corosync is None or corosync.quorate:
         return None
     # Without quorum, sbd feeds the watchdog until the last healthy Pacemaker report expires.
-    reported = sim.time if sbd.asleep else sbd.seen.get(PACEMAKER, NEVER)
-    return max(reported + FRESH - PERIOD, sbd.fed) + sbd.timeout, "quorum"
+    reported = sim.time if sbd.dormant else sbd.seen.get(PACEMAKER, NEVER)
+    return max(reported + REPORT_VALIDITY_MS - POLL_INTERVAL_MS, sbd.fed) + sbd.timeout, "quorum"
 
 
 def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
@@ -251,7 +256,7 @@ def _process_messages(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
         elif slot.message == EXIT:
             finish(sim, node, sbd.pid, 0)
             return True
-        elif slot.message in FENCING:
+        elif slot.message in FENCING_MESSAGES:
             _self_fence(sim, node, path, slot)
             return True
     return False
@@ -288,10 +293,10 @@ def _sleep(sim: Simulation, node: str, steady: bool) -> None:
     if sbd is None:
         return
     if steady:
-        number = sim.schedule_dormant(PERIOD, events.SbdPollDue(sbd.pid), node, first=PERIOD)
+        number = sim.schedule_dormant(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node, first=POLL_INTERVAL_MS)
     else:
-        number = sim.schedule(PERIOD, events.SbdPollDue(sbd.pid), node)
-    set_sbd(sim, node, look=number, asleep=steady)
+        number = sim.schedule(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node)
+    set_sbd(sim, node, poll_event=number, dormant=steady)
 
 
 @on(events.SbdDiskWritten)
@@ -309,5 +314,5 @@ def on_membership_change(sim: Simulation, event: ScheduledEvent[events.Membershi
 
 def _wake(sim: Simulation, node: str) -> None:
     sbd = sim.stacks[node].sbd
-    if sbd is not None and sbd.asleep:
+    if sbd is not None and sbd.dormant:
         sim.wake_dormant(node)

@@ -18,10 +18,10 @@ if TYPE_CHECKING:
     from hasim.cluster.world import World
 
 PATH = "/etc/sysconfig/sbd"
-NONE = "/dev/null"
+NO_WATCHDOG = "/dev/null"
 """The value of SBD_WATCHDOG_DEV for no watchdog."""
-DEFAULT_WATCHDOG = 5
-USUAL = SbdTimeouts()
+DEFAULT_WATCHDOG_SECONDS = 5
+DEFAULT_TIMEOUTS = SbdTimeouts()
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class SbdSettings:
     clean: bool = False
     delay: int | None = 0
     watchdog: str = WATCHDOG
-    timeout: int = DEFAULT_WATCHDOG
+    timeout: int = DEFAULT_WATCHDOG_SECONDS
     name: str = ""
 
 
@@ -57,7 +57,7 @@ def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> 
         clean=environment.get("SBD_STARTMODE", "").strip() == "clean",
         delay=None if is_delayed else 0 if is_delayed is False else parse_duration(pause),
         watchdog=environment.get("SBD_WATCHDOG_DEV", "").strip() or WATCHDOG,
-        timeout=parse_duration(environment.get("SBD_WATCHDOG_TIMEOUT")) // 1000 or DEFAULT_WATCHDOG,
+        timeout=parse_duration(environment.get("SBD_WATCHDOG_TIMEOUT")) // 1000 or DEFAULT_WATCHDOG_SECONDS,
     )
     pairs = list(itertools.pairwise(words))
     devices = tuple(value for name, value in pairs if name == "-d")
@@ -84,28 +84,28 @@ class SbdDaemon:
 
     There is one watcher per disk, one for Pacemaker, and one for Corosync. ``seen`` holds the time (ms) of each
     watcher's last healthy report. ``fed`` is when the watchdog was last fed, and ``armed`` is true once it is open.
-    ``appeared`` is true once the cluster stack has been fully up since Pacemaker started, ``together`` once both nodes
-    of a two-node cluster have been present, and ``quorate`` once the node has had quorum.
+    ``cluster_seen`` is true once the cluster stack has been fully up since Pacemaker started, ``both_nodes_seen`` once
+    both nodes of a two-node cluster have been present, and ``quorate`` once the node has had quorum.
 
-    ``look`` is the event number of the next poll, and ``asleep`` is true if nothing has changed since the last poll.
-    ``reset`` is the event number of the watchdog reset, or 0 while the watchdog is being fed. ``outvoted`` is true if
-    too few disks are readable, so that the node stays up only while Pacemaker is healthy.
+    ``poll_event`` is the event number of the next poll, and ``dormant`` is true if nothing has changed since the last
+    poll. ``reset`` is the event number of the watchdog reset, or 0 while the watchdog is being fed. ``too_few_disks``
+    is true if too few disks are readable, so that the node stays up only while Pacemaker is healthy.
     """
 
     pid: int
     settings: SbdSettings
     began: int
-    times: SbdTimeouts = USUAL
+    times: SbdTimeouts = DEFAULT_TIMEOUTS
     seen: Mapping[str, int] = field(default_factory=dict)
     fed: int = 0
     armed: bool = False
-    appeared: bool = False
-    together: bool = False
+    cluster_seen: bool = False
+    both_nodes_seen: bool = False
     quorate: bool = False
-    look: int = 0
-    asleep: bool = False
+    poll_event: int = 0
+    dormant: bool = False
     reset: int = 0
-    outvoted: bool = False
+    too_few_disks: bool = False
 
     @property
     def timeout(self) -> int:

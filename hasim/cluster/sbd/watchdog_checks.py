@@ -18,14 +18,14 @@ from hasim.cluster.status.records import FatalErrorRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 
-OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
+PROPERTY_NAMES = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
 """The old name of the cluster property and its name in Pacemaker 3."""
 
 
 def read_configured_timeout(cib: Cib) -> str:
     """Return the value of stonith-watchdog-timeout in a CIB, or an empty string if it is not set."""
     pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
-    return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
+    return next((pair.get("value") or "" for pair in pairs if pair.get("name") in PROPERTY_NAMES), "")
 
 
 def get_watchdog_timeout(sim: Simulation, node: str) -> int:

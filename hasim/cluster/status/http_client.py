@@ -24,13 +24,13 @@ from hasim.util.fast_replace import replace
 if TYPE_CHECKING:
     from hasim.cluster.world import World
 
-INTERVAL = 1000
+REQUEST_INTERVAL_MS = 1000
 """The interval between requests, in milliseconds."""
 ADDRESS = "192.168.0.10"
 """The client's IP address."""
 PORT, PATH = 80, "/"
 OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
-AGENTS = ("IPaddr2", "IPaddr")
+ADDRESS_AGENTS = ("IPaddr2", "IPaddr")
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +58,9 @@ def start_client(world: World) -> World:
     address = find_floating_address(sim)
     first = request_page(sim, address) if address else None
     served = first if first is not None and first.seen == OK else None
-    sim.schedule_dormant(INTERVAL, events.ClientRequestDue(last=served), "", first=INTERVAL, wide=True)
+    sim.schedule_dormant(
+        REQUEST_INTERVAL_MS, events.ClientRequestDue(last=served), "", first=REQUEST_INTERVAL_MS, wide=True
+    )
     return sim.freeze()
 
 
@@ -80,7 +82,9 @@ def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> Non
     new = answer if answer is not None and (last is not None or answer.seen == OK) else last
     if new is not None and new != last:
         _record_response(sim, new)
-    sim.schedule_dormant(INTERVAL, events.ClientRequestDue(last=new), "", first=INTERVAL, wide=True)
+    sim.schedule_dormant(
+        REQUEST_INTERVAL_MS, events.ClientRequestDue(last=new), "", first=REQUEST_INTERVAL_MS, wide=True
+    )
 
 
 def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientResponse | None:
@@ -103,7 +107,7 @@ def find_floating_address(sim: Simulation) -> str:
     for node in sim.nodes:
         cib = sim.stacks[node].cib
         for primitive in list_primitives(cib) if cib is not None else ():
-            if primitive.get("type") in AGENTS:
+            if primitive.get("type") in ADDRESS_AGENTS:
                 addresses = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
                          if p.get("name") == "ip")  # fmt: skip
                 return next(addresses, None) or ""

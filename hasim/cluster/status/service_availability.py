@@ -23,19 +23,29 @@ from hasim.core.roles import Role
 from hasim.linux.machine import Machine
 from hasim.linux.network.state import Network
 
-WATCHERS: Final = frozenset(
+MONITORING_AGENTS: Final = frozenset(
     {
         *("ping", "pingd", "ifspeed", "attribute", "SysInfo", "ClusterMon", "MailTo"),
         *("HealthCPU", "HealthIOWait", "HealthSMART"),
     }
 )
 """Agent types that only report to the cluster or its administrators."""
-ADDRESSES: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
-STORAGE: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
+ADDRESS_AGENTS: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
+STORAGE_AGENTS: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
 """Agent types that give a machine write access to a disk that may be shared."""
-ASIDE: Final = ("/var/log/", "/var/lib/pacemaker/")
+IGNORED_DIRECTORIES: Final = ("/var/log/", "/var/lib/pacemaker/")
 """Directories whose files change frequently and do not affect any resource."""
-DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", "sybase", "sapdatabase", "mongod")
+DATABASE_AGENT_PREFIXES: Final = (
+    "mysql",
+    "mariadb",
+    "pgsql",
+    "postgresql",
+    "oracle",
+    "db2",
+    "sybase",
+    "sapdatabase",
+    "mongod",
+)
 """The name prefixes of agent types whose programs write their own data."""
 
 
@@ -198,15 +208,15 @@ def read_part(primitive: Element, stub_agents: Collection[str], instances: Itera
     )
     if agent is None:
         return None
-    has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
+    has_clients = standard != "stonith" and type_ not in MONITORING_AGENTS and not agent.in_executor
     return ServicePart(primitive.id, agent, parameters, _classify_part(type_, parameters[0]), has_clients)
 
 
 def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:
-    if type_ in ADDRESSES:
+    if type_ in ADDRESS_AGENTS:
         return ServicePartKind.ADDRESS
     shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
-    if (type_ in STORAGE and not shared) or type_.lower().startswith(DATABASES):
+    if (type_ in STORAGE_AGENTS and not shared) or type_.lower().startswith(DATABASE_AGENT_PREFIXES):
         return ServicePartKind.DATA
     return ServicePartKind.PROGRAM
 
@@ -276,7 +286,7 @@ def has_same_resources(old: Machine, new: Machine) -> bool:
         and old.processes is new.processes
         and old.interfaces is new.interfaces
         and old.units is new.units
-        and old.files.has_same_entries(new.files, *ASIDE)
+        and old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES)
     )
 
 

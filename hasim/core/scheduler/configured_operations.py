@@ -11,7 +11,7 @@ from hasim.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive
 from hasim.core.roles import OnFail, Role
 
-_VALUES = {
+_ON_FAIL_VALUES = {
     "block": OnFail.BLOCK,
     "fence": OnFail.FENCE,
     "standby": OnFail.STANDBY,
@@ -55,11 +55,11 @@ def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
     """Return the failure policy for an operation. `interval` is in milliseconds."""
     fencing = resource.cluster.options.fencing_enabled
     options = operation_options(resource, task, interval)
-    value = _valid(resource, task, interval, options)
+    value = _get_valid_on_fail(resource, task, interval, options)
     is_probe = task == "monitor" and interval == 0
     resets = resource.is_remote_connection and resource.launcher is None and not is_probe and task != "start"
     if value is not None and not (resets and not resource.managed):
-        chosen = _VALUES.get(value.lower())
+        chosen = _ON_FAIL_VALUES.get(value.lower())
         if chosen is OnFail.FENCE and not fencing:
             return OnFail.STOP
         if chosen is not None and not (chosen is OnFail.RESTART_CONTAINER and resource.launcher is None):
@@ -80,20 +80,20 @@ def role_after_failure(resource: Primitive, task: str, response: OnFail) -> Role
     return Role.UNPROMOTED if task == "promote" else Role.STARTED
 
 
-def _valid(resource: Primitive, task: str, interval: int, options: dict[str, str]) -> str | None:
+def _get_valid_on_fail(resource: Primitive, task: str, interval: int, options: dict[str, str]) -> str | None:
     """Return the configured ``on-fail``, or None if it is unset or not allowed for the operation."""
     value = options.get("on-fail")
     if task == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         return None
     if task == "demote" and value is None:
-        return _of_promoted_monitor(resource)
+        return _get_promoted_monitor_on_fail(resource)
     if value is not None and value.lower() == "demote" and task != "promote":
         promoted_monitor = task == "monitor" and interval > 0 and Role.parse(options.get("role")) is Role.PROMOTED
         return value if promoted_monitor else None
     return value
 
 
-def _of_promoted_monitor(resource: Primitive) -> str | None:
+def _get_promoted_monitor_on_fail(resource: Primitive) -> str | None:
     """Return the last ``on-fail`` value other than ``demote`` among the recurring monitors for the promoted role."""
     response = None
     for (name, interval), element in resource.operation_by_key.items():

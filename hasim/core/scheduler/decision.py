@@ -35,7 +35,7 @@ from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import RequestedAction, WorkingSet
 from hasim.core.scores import ScoreRecord
 
-_DEEP = 20_000
+_RECURSION_LIMIT = 20_000
 """The recursion limit during scheduling. Ordering edges are followed recursively, and chains can be long."""
 
 
@@ -109,8 +109,8 @@ def schedule(
 def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all scheduling phases on a freshly unpacked working set, modifying it in place."""
     plan = ActionPlan(cluster, sanitized=sanitized)
-    create_requested_actions(plan, list(cluster.early))
-    known = len(cluster.early)
+    create_requested_actions(plan, list(cluster.requested_actions))
+    known = len(cluster.requested_actions)
     prepare(cluster)
     for entry in cluster.constraint_log:
         if isinstance(entry, RequestedAction):
@@ -120,7 +120,7 @@ def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
                 order_anti_colocated(plan, entry)
         else:
             order_configured(plan, entry.element)
-    create_requested_actions(plan, cluster.early[known:])
+    create_requested_actions(plan, cluster.requested_actions[known:])
     for resource in cluster.resources:
         order_internally(plan, resource)
     handle_changes(plan)
@@ -149,7 +149,7 @@ def _plan_actions(plan: ActionPlan) -> None:
 @contextmanager
 def _deep_recursion() -> Iterator[None]:
     before = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(before, _DEEP))
+    sys.setrecursionlimit(max(before, _RECURSION_LIMIT))
     try:
         yield
     finally:

@@ -17,7 +17,7 @@ from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.working_set import WorkingSet
 
 _CONNECTION = {"class": "ocf", "provider": "pacemaker", "type": "remote"}
-_COPIED = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}
+_INHERITED_META = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}
 """Maps the launcher's meta-attributes to the corresponding meta-attributes of its connection."""
 
 
@@ -67,7 +67,7 @@ def _implied_connection(launcher: Element) -> Element | None:
     name = meta.get("remote-node")
     if name is None:
         return None
-    options = {option: meta[meta_name] for meta_name, option in _COPIED.items() if meta_name in meta}
+    options = {option: meta[meta_name] for meta_name, option in _INHERITED_META.items() if meta_name in meta}
     parameters = {name: meta[f"remote-{name}"] for name in ("addr", "port") if f"remote-{name}" in meta}
     return connection_element(
         name, launcher.id, options, parameters, start_timeout=meta.get("remote-connect-timeout", "")

@@ -28,7 +28,7 @@ def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -
         yield f"Fence ({fence.operation}) {fence.node}{launcher} '{fence.reason}'"
     id_width, detail_width = column_widths(summary, known)
     for row in summary.resources:
-        why = _why(row)
+        why = _format_reason(row)
         line = f"{row.verb:<8}   {row.resource:<{id_width}}   ( {_details(row):>{detail_width}} )"
         yield f"{line}  {why}" if why else line
 
@@ -52,7 +52,7 @@ def _details(row: ResourceRow) -> str:
     return f"{before} {origin} -> {after} {destination}"
 
 
-def _why(row: ResourceRow) -> str:
+def _format_reason(row: ResourceRow) -> str:
     if row.reason:
         return f"due to {row.reason}" + ("" if row.runnable else " (blocked)")
     return "" if row.runnable else "blocked"

@@ -17,7 +17,7 @@ def request_fencing(
 ) -> RequestedAction | None:
     """Mark `node` as unclean and request its fencing because of `reason`.
 
-    Returns the request, which is also added to `WorkingSet.early`, or None if no fencing action is needed
+    Returns the request, which is also added to `WorkingSet.requested_actions`, or None if no fencing action is needed
     (see `mark_unclean`).
     """
     if not mark_unclean(cluster, node, reason):
@@ -25,7 +25,7 @@ def request_fencing(
     request = RequestedAction(
         RequestedActionKind.FENCE, node=node, reason=reason, priority_delay=priority_delay and not node.is_remote
     )
-    cluster.early.append(request)
+    cluster.requested_actions.append(request)
     return request
 
 
@@ -68,7 +68,7 @@ def _is_newly_unclean(node: Node) -> bool:
 
 def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
     """Request a stop of `resource` on `node`, and the fencing of the node if the stop cannot be run there."""
-    cluster.early.append(RequestedAction(RequestedActionKind.STOP, resource, node))
+    cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOP, resource, node))
     if resource.managed and not node.online and not node.unclean and not is_unstarted_guest(node):
         request_fencing(cluster, node, Reason(ReasonKind.STOP_UNRUNNABLE))
 

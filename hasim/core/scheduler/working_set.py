@@ -163,7 +163,7 @@ class WorkingSet:
     failures: list[FailedOperation] = field(default_factory=list)
     diagnostics: list[Diagnostic] = field(default_factory=list)
     """The diagnostics to log, in the order in which they were found."""
-    early: list[RequestedAction] = field(default_factory=list)
+    requested_actions: list[RequestedAction] = field(default_factory=list)
     containers_to_stop: list[Primitive] = field(default_factory=list)
     """Containers whose connection failed; they are stopped on their current node once all histories have been read."""
     clearing: set[tuple[Resource, Node]] = field(default_factory=set)

@@ -170,7 +170,7 @@ class _Injector:
         if spec is None:
             fields = _count_fields(text)
             short = f"Invalid operation spec: {text}.  Only found {fields} fields"
-            self.problems.append(short if fields < _ALL_FIELDS else "Invalid resource name: (null)")
+            self.problems.append(short if fields < _FIELD_COUNT else "Invalid resource name: (null)")
             return
         resource = self.cluster.resource(spec.resource)
         if not isinstance(resource, Primitive):
@@ -192,7 +192,7 @@ class _Injector:
         record_result(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, reason, with_digest=False)
 
 
-_ALL_FIELDS = 3
+_FIELD_COUNT = 3
 
 
 def _count_fields(text: str) -> int:

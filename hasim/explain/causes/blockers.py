@@ -12,7 +12,7 @@ from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import Requires, Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.action import Action
-from hasim.core.scheduler.history.mark_active import is_on_several
+from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
@@ -153,7 +153,7 @@ class BlockerSearch:
     def find_multiple_active(self, leaf: Primitive) -> Iterator[Cause]:
         """Yield a cause if a resource or a member of its group is active on several nodes."""
         group = leaf.parent if isinstance(leaf.parent, Group) else None
-        members = [member for member in (group or leaf).leaves() if is_on_several(member)]
+        members = [member for member in (group or leaf).leaves() if is_multiply_active(member)]
         if not members:
             return
         first = leaf if leaf in members else members[0]

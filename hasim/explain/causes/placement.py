@@ -9,7 +9,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
-from hasim.core.scheduler.history.mark_active import is_on_several
+from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scheduler.placement.node_criteria import failures
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scores import CauseKind, ScoreCause
@@ -60,7 +60,7 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     ]
     if row.verb == "Recover" and failed:
         return search.failures.blame_operation(failed[0], "failed").describe(lang)
-    if is_on_several(leaf):
+    if is_multiply_active(leaf):
         return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
     if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
         return translate("placement_reason.reason", lang, reason=translate("reason.unfinished-migration", lang))
@@ -202,7 +202,7 @@ def _explain_multiple_active(
 ) -> tuple[str, dict[str, str], list[Cause]] | None:
     """Explain the recovery of a multiple-active resource; None otherwise, including partial migrations."""
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
-    if leaf.assigned is None or migrating or not is_on_several(leaf):
+    if leaf.assigned is None or migrating or not is_multiply_active(leaf):
         return None
     stops = [
         action

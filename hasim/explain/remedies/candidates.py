@@ -320,7 +320,7 @@ class CandidateGenerator:
         for other in blockers:
             for part in other.leaves():
                 for node in self.cluster.nodes:
-                    if part.assigned is None or part.coming_role is Role.STOPPED:
+                    if part.assigned is None or part.effective_next_role is Role.STOPPED:
                         yield from self.suggest_for_resource(part, node)
         for ordering in self.cib.constraints.all("rsc_order"):
             names = {ordering.get("first"), ordering.get("then")}

@@ -11,7 +11,7 @@ from hasim.cluster.agents.simple import DelayAgent
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.configured_operations import operation_options
 from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT, operation_parameters
+from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, operation_parameters
 from hasim.core.scheduler.resource_attributes import parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
@@ -66,7 +66,7 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
     if not isinstance(agent, DelayAgent):
         return False
     for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
-        timeout = parse_duration(operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT
+        timeout = parse_duration(operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
         if name not in parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
             return True
     return False

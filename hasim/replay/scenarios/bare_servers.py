@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cluster.daemons.daemon_state import NodeDaemonStates
-from hasim.cluster.sbd.disk import STORAGES, create_shared_disks
+from hasim.cluster.sbd.disk import STORAGE_HOSTS, create_shared_disks
 from hasim.cluster.world import World
 from hasim.linux.machine import Machine
 from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
@@ -33,7 +33,7 @@ def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
             second_prefix=network.second_prefix,
             now=options.start,
         )
-        for path in STORAGES:
+        for path in STORAGE_HOSTS:
             machine = with_device(machine, path)
         machines[name] = prepare_disks(machine, options.system_vg, options.start)
     return machines

@@ -11,8 +11,8 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.corosync.conf import DeviceConf
 from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
-from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
+from hasim.cluster.sbd.disk import STORAGE_HOSTS, SbdDisk, SbdTimeouts
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG_SECONDS, PATH, parse_devices
 from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
 from hasim.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.linux.machine import Machine
@@ -21,7 +21,7 @@ from hasim.linux.storage.mount_table import with_device
 
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
-DEFAULT_DISK = next(iter(STORAGES))
+DEFAULT_DISK = next(iter(STORAGE_HOSTS))
 """The disk for a fence device that does not specify one and relies on /etc/sysconfig/sbd."""
 SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
 """The variables of /etc/sysconfig/sbd that an imported cluster can set."""
@@ -32,7 +32,7 @@ class SbdSetup:
     """The SBD disks (none for diskless SBD), the watchdog timeout in seconds, and the other variables."""
 
     disks: tuple[str, ...] = ()
-    timeout: int = DEFAULT_WATCHDOG
+    timeout: int = DEFAULT_WATCHDOG_SECONDS
     variables: tuple[tuple[str, str], ...] = ()
 
     def needs_tie_breaker(self, nodes: int) -> bool:
@@ -42,7 +42,7 @@ class SbdSetup:
     def build_disks(self) -> dict[str, SbdDisk]:
         """Return the initialized disks, each on its own storage host."""
         uuid = "0badcafe-5bd0-4d15-8000-00000000000"
-        pairs = zip(self.disks, STORAGES.values(), strict=False)
+        pairs = zip(self.disks, STORAGE_HOSTS.values(), strict=False)
         return {path: SbdDisk(host, f"{uuid}{number}", SbdTimeouts()) for number, (path, host) in enumerate(pairs)}
 
 
@@ -69,18 +69,18 @@ def infer_sbd_setup(
         others = dict(variables)
         disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
         seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
-        return SbdSetup(disks[: len(STORAGES)], seconds or DEFAULT_WATCHDOG, tuple(others.items()))
+        return SbdSetup(disks[: len(STORAGE_HOSTS)], seconds or DEFAULT_WATCHDOG_SECONDS, tuple(others.items()))
     paths = dict.fromkeys(path for item in devices for path in _list_disk_paths(item) if path.startswith("/"))
     if devices:
-        return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
+        return SbdSetup(tuple(paths)[: len(STORAGE_HOSTS)] or (DEFAULT_DISK,))
     timeout = read_configured_timeout(cib)
     # sbd ignores a quorum device that is slower than the watchdog.
     least = 0 if device is None else -(-device.sync_timeout // 1000)
-    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG, least))
+    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, least))
     if timeout.startswith("-"):
         return default
     if seconds := parse_duration(timeout) // 1000:
-        return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2), min(least, seconds)))
+        return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG_SECONDS, seconds // 2), min(least, seconds)))
     options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
     needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
     return default if needs_watchdog and is_true(options.get("have-watchdog")) else None

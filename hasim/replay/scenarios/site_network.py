@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Any, Final
 
 from hasim.cluster.fencing.hardware import get_bmc_address
-from hasim.cluster.sbd.disk import STORAGES
+from hasim.cluster.sbd.disk import STORAGE_HOSTS
 from hasim.i18n import translate
 from hasim.linux.network.reachability import is_address
 from hasim.linux.network.state import GATEWAY, HYPERVISOR, POWER_SWITCH, Network
@@ -71,7 +71,14 @@ class SiteNetwork:
     def build_network(self, second_addresses: Mapping[str, str]) -> Network:
         """Return the network without faults."""
         addresses, bmcs = dict(self.addresses), dict(self.bmcs)
-        hosts = {self.gateway, self.power_switch, self.hypervisor, QNETD_ADDRESS, *bmcs.values(), *STORAGES.values()}
+        hosts = {
+            self.gateway,
+            self.power_switch,
+            self.hypervisor,
+            QNETD_ADDRESS,
+            *bmcs.values(),
+            *STORAGE_HOSTS.values(),
+        }
         name = self.second_interface or SECOND_INTERFACE
         second = Network(dict(second_addresses), interface=name, prefix=self.second_prefix)
         return Network(
@@ -136,7 +143,7 @@ def parse_site_network(
         raise ValueError(translate("environment.second_interface", lang, value=interface))
     addresses = [str(machine.ip) for machine in machines]
     devices = _parse_power_switch(header.get("power_switch"), len(names), lang)
-    taken = {*addresses, *STORAGES.values()}
+    taken = {*addresses, *STORAGE_HOSTS.values()}
     for device in devices:
         if device in taken or device in names:
             raise ValueError(translate("environment.power_switch_taken", lang, value=device))
@@ -212,7 +219,7 @@ def _parse_address(text: object, lang: str) -> IPv4Interface:
     special = machine.ip.is_loopback or machine.ip.is_multicast or machine.ip.is_reserved
     if special or machine.ip in (machine.network.network_address, machine.network.broadcast_address):
         raise ValueError(translate("environment.address", lang, value=text))
-    if str(machine.ip) in STORAGES.values():
+    if str(machine.ip) in STORAGE_HOSTS.values():
         raise ValueError(translate("environment.storage", lang, value=machine.ip))
     return machine
 

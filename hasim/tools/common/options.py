@@ -28,19 +28,19 @@ class Option:
     long: str = ""
     takes: OptionArity = OptionArity.NOTHING
     help: str = ""
-    more: tuple[str, ...] = ()
+    aliases: tuple[str, ...] = ()
     """Additional long spellings."""
-    old: tuple[str, ...] = ()
+    legacy_aliases: tuple[str, ...] = ()
     """Additional long spellings that only Pacemaker 1.1 accepts."""
-    modelled: bool = True
+    simulated: bool = True
     """False for an option of the real program that is not simulated."""
-    idle: bool = False
+    ignored: bool = False
     """Whether the option is accepted but has no effect in the simulation."""
 
     @property
     def spellings(self) -> tuple[str, ...]:
         """All long spellings, except those specific to Pacemaker 1.1."""
-        return tuple(spelling for spelling in (self.long, *self.more) if spelling)
+        return tuple(spelling for spelling in (self.long, *self.aliases) if spelling)
 
 
 @dataclass(slots=True)
@@ -81,7 +81,7 @@ def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
     ]
     return tuple(
         Option(
-            name, name if len(name) == 1 else "", name if len(name) > 1 else "", takes, "not simulated", modelled=False
+            name, name if len(name) == 1 else "", name if len(name) > 1 else "", takes, "not simulated", simulated=False
         )
         for name, takes in names
     )
@@ -101,7 +101,7 @@ def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviat
         )
     }
     parsed = ParsedArgs(*read_options(known, arguments, getopt=abbreviate), typed=list(arguments))
-    unsupported = {option.name for option in options if not option.modelled}
+    unsupported = {option.name for option in options if not option.simulated}
     for name, _ in parsed.given:
         if name in unsupported:
             raise Unsupported(f"the option {'-' if len(name) == 1 else '--'}{name}", "command", name)
@@ -112,7 +112,7 @@ def format_usage(program: str, summary: str, options: Sequence[Option]) -> str:
     """Return the usage text, listing every option with its help."""
     lines = ["Usage:", f"  {program} [OPTION…]", "", summary, "", "Options:"]
     for option in options:
-        if not option.modelled:
+        if not option.simulated:
             continue
         spellings = [f"-{option.short}"] if option.short else []
         spellings += [f"--{option.long}"] if option.long else []

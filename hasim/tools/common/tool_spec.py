@@ -22,16 +22,16 @@ from hasim.tools.common.xml_output import render_xml_result
 
 _USAGE = 64
 VERSION = Option("version", "$", "version", help="show the version")
-VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", idle=True)
+VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", ignored=True)
 QUIET = Option("quiet", "q", "quiet", help="print less output")
-HELP = Option("help", "?", "help", help="show this help", more=("help-all",))
+HELP = Option("help", "?", "help", help="show this help", aliases=("help-all",))
 FORMAT = (
     Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: text or xml"),
     Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
-    Option("text-fancy", "", "text-fancy", help="text with additional colors", modelled=False),
+    Option("text-fancy", "", "text-fancy", help="text with additional colors", simulated=False),
 )
 """The options for formatted output that many tools have in common."""
-PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", modelled=True, idle=True))
+PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", simulated=True, ignored=True))
 """The output options for tools that print no lists, where `--text-fancy` has no effect."""
 _EARLY_OPTIONS = {
     "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
@@ -73,7 +73,7 @@ class ToolSpec:
     """The message for an unknown output format, and the exit status."""
     refused_forms: tuple[str, ...] = ()
     """Output formats of the real tool that are not simulated."""
-    errors_apart: bool = False
+    errors_to_stderr: bool = False
     """Whether errors go to standard error even in formatted output, instead of into the document."""
 
     @property
@@ -85,7 +85,7 @@ class ToolSpec:
         """Return the tool's options with the spellings of one dialect."""
         if not dialect.accepts_legacy_options:
             return self.options
-        return tuple(replace(option, more=option.more + option.old) for option in self.options)
+        return tuple(replace(option, aliases=option.aliases + option.legacy_aliases) for option in self.options)
 
 
 def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[str]) -> ParsedArgs | int:
@@ -196,7 +196,7 @@ def _run_formatted(
     inner, _, err = context.capture_output()
     status = body(inner, parsed)
     errors = [message.removesuffix("\n") for message in err if message.strip()]
-    if tool.errors_apart:
+    if tool.errors_to_stderr:
         context.err("".join(err))
         errors = []
     context.out(

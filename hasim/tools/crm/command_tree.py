@@ -32,7 +32,7 @@ class CrmCommand:
     help: str = ""
     newer: tuple[str, ...] = ()
     """The names and aliases that crmsh lacks in dialect 1.1."""
-    modelled: bool = True
+    simulated: bool = True
     """False for a real crm command that is not simulated."""
 
     def check_argument_count(self, arguments: list[str]) -> None:
@@ -71,13 +71,13 @@ class CommandLevel:
         waits: bool = False,
         newer: tuple[str, ...] = (),
         help: str = "",
-        modelled: bool = True,
+        simulated: bool = True,
     ) -> Callable[[Function], Function]:
         """Return a decorator that registers a command at this level. `help` defaults to the function's docstring."""
 
         def register(function: Function) -> Function:
             text = help or (function.__doc__ or "").strip()
-            self.commands[name] = CrmCommand(name, usage, function, aliases, waits, text, newer, modelled)
+            self.commands[name] = CrmCommand(name, usage, function, aliases, waits, text, newer, simulated)
             return function
 
         return register

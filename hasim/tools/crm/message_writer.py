@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.crm.language.diagnostics import Diagnostic, Severity
 
-_COLOURS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
+_COLORS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
 
 
 class CrmMessageWriter:
@@ -52,7 +52,7 @@ class CrmMessageWriter:
     def write_message(self, message: Diagnostic) -> None:
         """Write a message with its severity and, if known, its input line number."""
         colour = self.coloured and not message.line
-        level = f"\x1b[{_COLOURS[message.level]}m{message.level}\x1b[0m" if colour else message.level
+        level = f"\x1b[{_COLORS[message.level]}m{message.level}\x1b[0m" if colour else message.level
         place = f"{message.line}: " if message.line else ""
         aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out

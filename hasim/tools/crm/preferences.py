@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 TRUE = ("yes", "true", "on", "1")
 FALSE = ("no", "false", "off", "0")
-_COLOURS = (
+_COLORS = (
     *("black", "blue", "green", "cyan", "red", "magenta", "yellow", "white"),
     *("bold", "blink", "dim", "reverse", "underline", "normal"),
 )
@@ -37,7 +37,7 @@ def _make_multi_choice_check(*known: str) -> Check:
 
 
 def _check_colour(value: str) -> str:
-    return "" if all(part in _COLOURS for part in value.split(" ")) else f"Invalid color {value}"
+    return "" if all(part in _COLORS for part in value.split(" ")) else f"Invalid color {value}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Preference:
     check: Check = _check_any
 
 
-KNOWN: dict[str, Preference] = {
+PREFERENCES: dict[str, Preference] = {
     "color.attr_name": Preference("cyan", _check_colour),
     "color.attr_value": Preference("red", _check_colour),
     "color.error": Preference("red bold", _check_colour),
@@ -91,7 +91,7 @@ KNOWN: dict[str, Preference] = {
 }
 """All preferences as ``section.name``, as in crmsh 4.4.1, in the order in which they are listed."""
 
-GIVEN = {
+PACKAGE_DEFAULTS = {
     "core.debug": "false",
     "core.wait": "false",
     "core.force": "false",
@@ -106,19 +106,19 @@ GIVEN = {
 class Preferences:
     """The current values, set by options of the command line or by ``crm options``."""
 
-    values: dict[str, str] = field(default_factory=lambda: dict(GIVEN))
+    values: dict[str, str] = field(default_factory=lambda: dict(PACKAGE_DEFAULTS))
 
     def get(self, name: str) -> str:
         """Return the value of a preference."""
-        return self.values.get(name, KNOWN[name].default)
+        return self.values.get(name, PREFERENCES[name].default)
 
     def set(self, name: str, value: str) -> str:
         """Set a preference. If the name or value is invalid, change nothing and return an error message."""
-        if name not in KNOWN:
+        if name not in PREFERENCES:
             section = name.split(".")[0]
-            known = any(known_name.startswith(f"{section}.") for known_name in KNOWN)
+            known = any(known_name.startswith(f"{section}.") for known_name in PREFERENCES)
             return f"Setting invalid option {name}" if known else f"Setting invalid section {section}"
-        problem = KNOWN[name].check(value)
+        problem = PREFERENCES[name].check(value)
         if not problem:
             self.values[name] = value
         return problem

@@ -68,12 +68,12 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
     return code == 0 and not error
 
 
-@ROOT.command("report", "[args ...]", help="collect logs and settings from all nodes", modelled=False)
-@ROOT.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
-@configure.LEVEL.command("history", "[args ...]", help="examine the logs of all nodes", modelled=False)
-@ROOT.command("site", "[args ...]", help="manage the tickets of a multi-site cluster", modelled=False)
-@configure.LEVEL.command("assist", "[args ...]", help="make several related changes at once", modelled=False)
-@configure.LEVEL.command("graph", "[args ...]", help="export the configuration as a graph", modelled=False)
+@ROOT.command("report", "[args ...]", help="collect logs and settings from all nodes", simulated=False)
+@ROOT.command("history", "[args ...]", help="examine the logs of all nodes", simulated=False)
+@configure.LEVEL.command("history", "[args ...]", help="examine the logs of all nodes", simulated=False)
+@ROOT.command("site", "[args ...]", help="manage the tickets of a multi-site cluster", simulated=False)
+@configure.LEVEL.command("assist", "[args ...]", help="make several related changes at once", simulated=False)
+@configure.LEVEL.command("graph", "[args ...]", help="export the configuration as a graph", simulated=False)
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Serve as a placeholder for unsupported commands; never called."""
 

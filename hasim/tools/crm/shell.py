@@ -258,7 +258,7 @@ class CrmShell:
 
     def _execute(self, command: CrmCommand, arguments: list[str]) -> bool:
         command.check_argument_count(arguments)
-        if not command.modelled:
+        if not command.simulated:
             raise Unsupported(" ".join(["crm", *(level.name for level in self.stack[1:]), command.name]))
         return command.function(self, arguments) is not False
 

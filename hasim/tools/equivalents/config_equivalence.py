@@ -24,7 +24,7 @@ from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crm.language.normalize import normalize_element
 
 SET_TAGS = ("cluster_property_set", "instance_attributes", "meta_attributes", "utilization")
-_NAMELESS = frozenset(
+_TAGS_WITH_IGNORED_IDS = frozenset(
     (
         *SET_TAGS,
         *("nvpair", "op", "rule", "expression", "date_expression", "date_spec", "duration", "resource_set"),
@@ -33,7 +33,7 @@ _NAMELESS = frozenset(
 )
 _UNORDERED = ("configuration", "constraints", "nodes", "tags", "alerts", "acls", "operations", "fencing-topology")
 
-Meaning = tuple[Any, ...]
+NormalForm = tuple[Any, ...]
 
 
 def is_equivalent_config(first: Cib, other: Cib) -> bool:
@@ -41,7 +41,7 @@ def is_equivalent_config(first: Cib, other: Cib) -> bool:
     return first.configuration is other.configuration or normalize_config(first) == normalize_config(other)
 
 
-def normalize_config(cib: Cib) -> Meaning:
+def normalize_config(cib: Cib) -> NormalForm:
     """Return a normal form that is equal for equivalent configurations."""
     return _ConfigNormalizer(cib).normalize(normalize_element(cib.configuration))
 
@@ -71,9 +71,9 @@ class _ConfigNormalizer:
         self.all_plain = all(is_plain(nvset) for nvset in cib.rsc_defaults.all("meta_attributes"))
         self.ancestors = _index_ancestors(cib.resources)
 
-    def normalize(self, element: Element) -> Meaning:
+    def normalize(self, element: Element) -> NormalForm:
         attributes = dict(element.attributes)
-        if element.tag in _NAMELESS and element.id not in self.referenced:
+        if element.tag in _TAGS_WITH_IGNORED_IDS and element.id not in self.referenced:
             attributes.pop("id", None)
         for name, value in _iter_implied_attributes(element):
             if attributes.get(name) == value:
@@ -97,10 +97,10 @@ class _ConfigNormalizer:
             if child.tag != "#comment" and not empty and not self._is_merged(child):
                 yield child
 
-    def _merge_values(self, element: Element) -> Iterator[Meaning]:
+    def _merge_values(self, element: Element) -> Iterator[NormalForm]:
         """Yield the values of all plain sets, merged by the kind of set."""
         for tag in SET_TAGS:
-            values: dict[str, Meaning] = {}
+            values: dict[str, NormalForm] = {}
             for nvset in element.all(tag):
                 for pair in nvset.all("nvpair") if self._is_merged(nvset) else ():
                     attributes = {

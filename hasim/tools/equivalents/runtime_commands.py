@@ -86,7 +86,7 @@ ROWS: Sequence[Row] = (
     (["crm corosync reload"], ["pcs cluster reload corosync"], ["corosync-cfgtool -R"]),
 )
 """The crm, pcs, and low-level forms of each command. All forms are recognized, and the first is displayed."""
-_IDLE = frozenset({"quiet", "quieter", "verbose", "force", "sync", "as-html"})
+_IGNORED_OPTIONS = frozenset({"quiet", "quieter", "verbose", "force", "sync", "as-html"})
 """The options that are ignored when matching commands."""
 _TOOLS = ("crm_mon", "crm_resource", "crm_failcount", "crm_node", "crm_verify", "cibadmin", "stonith_admin")
 
@@ -152,12 +152,16 @@ def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
     if known is None:
         return None
     # Also accept options that are not simulated.
-    options = [replace(option, modelled=True) for option in known.options]
+    options = [replace(option, simulated=True) for option in known.options]
     try:
         parsed = parse_args(options, arguments)
     except (UsageError, CibError):
         return None
-    given = {("node" if option == "host" else option): value for option, value in parsed.given if option not in _IDLE}
+    given = {
+        ("node" if option == "host" else option): value
+        for option, value in parsed.given
+        if option not in _IGNORED_OPTIONS
+    }
     return ("program", name), *sorted(given.items()), *((str(index), word) for index, word in enumerate(parsed.words))
 
 

@@ -16,7 +16,7 @@ TOOL = ToolSpec(
     "Query and set transient node attributes.",
     (
         Option("name", "n", "name", OptionArity.VALUE, help="attribute name"),
-        Option("update", "U", "update", OptionArity.VALUE, help="set the value", old=("value",)),
+        Option("update", "U", "update", OptionArity.VALUE, help="set the value", legacy_aliases=("value",)),
         Option("value", "v", "", OptionArity.VALUE, help="set the value"),
         Option(
             "update-both", "B", "update-both", OptionArity.VALUE, help="set the value and the dampening delay (with -d)"
@@ -28,8 +28,8 @@ TOOL = ToolSpec(
         Option("delay", "d", "delay", OptionArity.VALUE, help="time to wait for further changes (dampening)"),
         Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),
         Option("all", "A", "all", help="show the values of all nodes (with -Q)"),
-        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="has no effect, as in the real tool", idle=True),
-        *(replace(QUIET, idle=True), VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
+        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="has no effect, as in the real tool", ignored=True),
+        *(replace(QUIET, ignored=True), VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
         *make_unsupported_options("s=", "set=", "p", "private"),
     ),
 )

@@ -17,11 +17,11 @@ from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_i
 
 _VALUE = OptionArity.VALUE
 _OPTIONS = (
-    Option("name", "n", "name", _VALUE, help="attribute name", more=("attr-name",)),
+    Option("name", "n", "name", _VALUE, help="attribute name", aliases=("attr-name",)),
     Option("pattern", "P", "pattern", _VALUE, help="select all attributes whose names match (with -N and -l reboot)"),
-    Option("query", "G", "query", help="show the value", more=("get-value",)),
-    Option("update", "v", "update", _VALUE, help="set the value", more=("attr-value",)),
-    Option("delete", "D", "delete", help="delete the attribute", more=("delete-attr",)),
+    Option("query", "G", "query", help="show the value", aliases=("get-value",)),
+    Option("update", "v", "update", _VALUE, help="set the value", aliases=("attr-value",)),
+    Option("delete", "D", "delete", help="delete the attribute", aliases=("delete-attr",)),
     Option("node", "N", "node", _VALUE, help="node that the attribute belongs to"),
     Option("node", "U", "node-uname", _VALUE, help="node that the attribute belongs to (legacy option)"),
     Option(
@@ -31,10 +31,10 @@ _OPTIONS = (
     Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
     Option("utilization", "z", "utilization", help="use a utilization attribute"),
     Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
-    Option("id", "i", "id", _VALUE, help="ID of the attribute", more=("attr-id",)),
-    Option("quiet", "q", "quiet", help="print only the value", old=("Quiet",)),
+    Option("id", "i", "id", _VALUE, help="ID of the attribute", aliases=("attr-id",)),
+    Option("quiet", "q", "quiet", help="print only the value", legacy_aliases=("Quiet",)),
     Option("quiet", "Q", "", help="print only the value"),
-    Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", idle=True),
+    Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", ignored=True),
     Option("promotion", "p", "promotion", OptionArity.MAYBE, help="use the promotion score of this resource"),
     *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
 )

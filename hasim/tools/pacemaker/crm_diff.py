@@ -23,7 +23,7 @@ TOOL = ToolSpec(
         *(VERSION, VERBOSE, HELP),
     ),
 )
-_DATA = 65
+_EXIT_DATA_ERROR = 65
 _VERSION_2 = (3, 0, 9)
 """The first feature set that uses version 2 of the patch format."""
 
@@ -39,7 +39,7 @@ def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
         old = _read_input(context, parsed, "first", "original", "original-string", stdin="stdin" in parsed)
         new = _read_input(context, parsed, "second", "patch" if "patch" in parsed else "new", "new-string")
     except _InputError as error:
-        return context.fail(f"Could not parse the {error} XML fragment", _DATA)
+        return context.fail(f"Could not parse the {error} XML fragment", _EXIT_DATA_ERROR)
     if "patch" in parsed:
         return _patch(context, old, new)
     patch = _compare(old, new, parsed)

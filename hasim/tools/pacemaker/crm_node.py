@@ -21,10 +21,10 @@ TOOL = ToolSpec(
         Option("name-for-id", "N", "name-for-id", OptionArity.VALUE, help="show the name of the node with this ID"),
         Option("remove", "R", "remove", OptionArity.VALUE, help="remove a node that has left the cluster permanently"),
         Option("force", "f", "force", help="force the action"),
-        *(replace(QUIET, short="Q", idle=True), VERBOSE, VERSION, HELP),
+        *(replace(QUIET, short="Q", ignored=True), VERBOSE, VERSION, HELP),
     ),
 )
-_LARGEST = 2**31 - 1
+_INT32_MAX = 2**31 - 1
 _COMMANDS = ("list", "partition", "quorum", "name", "cluster-id", "name-for-id", "remove")
 
 
@@ -76,14 +76,14 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 
 def _format_node_id(context: ProgramContext, member: ClusterMember) -> int:
     """Return the id of a node as the tool prints it: 2.1.5 prints -1 for ids of more than 31 bits."""
-    return -1 if context.dialect.misreads_large_node_ids and member.node_id > _LARGEST else member.node_id
+    return -1 if context.dialect.misreads_large_node_ids and member.node_id > _INT32_MAX else member.node_id
 
 
 def _print_name_for_id(context: ProgramContext, members: list[ClusterMember], id: str) -> int:
     name = next((member.name for member in members if str(member.node_id) == id), None)
     if context.dialect.misreads_large_node_ids:
         number = int(id) if id.isdecimal() else 0
-        name = context.node if not number else None if number > _LARGEST else name
+        name = context.node if not number else None if number > _INT32_MAX else name
         if name is None:
             return context.fail("Node is not known to cluster", 68)
     if name is None:

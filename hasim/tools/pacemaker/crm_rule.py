@@ -23,8 +23,12 @@ TOOL = ToolSpec(
         Option("rule", "r", "rule", OptionArity.VALUE, help="rule ID (can be given more than once)"),
     ),
 )
-_OK, _EXPIRED, _EARLY, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3
-_IN_WORDS = {_EXPIRED: "is expired", _EARLY: "has not yet taken effect", 113: "does not satisfy conditions"}
+_OK, _EXPIRED, _NOT_YET_IN_EFFECT, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3
+_STATUS_MESSAGES = {
+    _EXPIRED: "is expired",
+    _NOT_YET_IN_EFFECT: "has not yet taken effect",
+    113: "does not satisfy conditions",
+}
 
 
 class _UndeterminedError(Exception):
@@ -90,7 +94,7 @@ def _evaluate_rule(cib: Cib, id: str, now: datetime) -> tuple[int, str]:
     if dates[0].get("operation") == "date_spec":
         return _evaluate_years(dates[0], now)
     status = _evaluate_dates(dates[0], now)
-    return status, _IN_WORDS.get(status, "is still in effect")
+    return status, _STATUS_MESSAGES.get(status, "is still in effect")
 
 
 def _evaluate_dates(expression: Element, now: datetime) -> int:
@@ -102,11 +106,11 @@ def _evaluate_dates(expression: Element, now: datetime) -> int:
         end = add_period(start, duration)
     operation = expression.get("operation") or "in_range"
     if operation == "gt":
-        return _OK if start is not None and now > start else _EARLY
+        return _OK if start is not None and now > start else _NOT_YET_IN_EFFECT
     if operation == "lt":
         return _OK if end is not None and now < end else _EXPIRED
     if start is not None and now < start:
-        return _EARLY
+        return _NOT_YET_IN_EFFECT
     return _EXPIRED if end is not None and now > end else _OK
 
 
@@ -119,7 +123,7 @@ def _evaluate_years(expression: Element, now: datetime) -> tuple[int, str]:
         )
     numbers = [int(year) for year in re.findall(r"\d+", years)]
     if numbers and now.year < numbers[0]:
-        return _EARLY, _IN_WORDS[_EARLY]
+        return _NOT_YET_IN_EFFECT, _STATUS_MESSAGES[_NOT_YET_IN_EFFECT]
     if numbers and now.year > numbers[-1] and not years.endswith("-"):
-        return _EXPIRED, _IN_WORDS[_EXPIRED]
+        return _EXPIRED, _STATUS_MESSAGES[_EXPIRED]
     return _OK, "satisfies conditions"

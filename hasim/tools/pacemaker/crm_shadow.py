@@ -31,7 +31,7 @@ TOOL = ToolSpec(
         Option("reset", "r", "reset", _VALUE, help="re-create a shadow copy from the live configuration"),
         Option("switch", "s", "switch", _VALUE, help="switch to another shadow copy"),
         Option("force", "f", "force", help="force the action"),
-        Option("batch", "b", "batch", help="do not start a new shell (always the case in hasim)", idle=True),
+        Option("batch", "b", "batch", help="do not start a new shell (always the case in hasim)", ignored=True),
         Option("all", "a", "all", help="also commit the status section (with -C)"),
         Option("validate-with", "v", "validate-with", _VALUE, help="schema to use (with -e)"),
         *(VERBOSE, VERSION, HELP),

@@ -13,7 +13,7 @@ TOOL = ToolSpec(
     "crm_standby",
     "Put nodes in standby or take them out of it.",
     (
-        Option("query", "G", "query", help="show the setting (the default)", idle=True),
+        Option("query", "G", "query", help="show the setting (the default)", ignored=True),
         Option("update", "v", "update", OptionArity.VALUE, help="set standby to on or off"),
         Option("delete", "D", "delete", help="remove the setting"),
         Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),

@@ -34,9 +34,9 @@ TOOL = ToolSpec(
         Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
         Option("force", "f", "force", help="force the action"),
         Option("ticket", "t", "ticket", _VALUE, help="ticket ID"),
-        Option("set-name", "n", "set-name", _VALUE, help="no longer has any effect", idle=True),
-        Option("nvpair", "i", "nvpair", _VALUE, help="no longer has any effect", idle=True),
-        Option("quiet", "Q", "quiet", help="no longer has any effect", idle=True),
+        Option("set-name", "n", "set-name", _VALUE, help="no longer has any effect", ignored=True),
+        Option("nvpair", "i", "nvpair", _VALUE, help="no longer has any effect", ignored=True),
+        Option("quiet", "Q", "quiet", help="no longer has any effect", ignored=True),
         *(VERSION, VERBOSE, HELP),
     ),
 )

@@ -18,7 +18,7 @@ from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, T
 from hasim.tools.crm.language.duration import parse_milliseconds
 from hasim.tools.pacemaker.verify_config import verify_configuration
 
-MORE_WORDS = replace(VERBOSE, help="show errors; repeat to also show warnings", idle=False)
+VERIFY_VERBOSE = replace(VERBOSE, help="show errors; repeat to also show warnings", ignored=False)
 TOOL = ToolSpec(
     "crm_verify",
     "Check a configuration for errors.",
@@ -28,9 +28,9 @@ TOOL = ToolSpec(
         Option("text", "X", "xml-text", OptionArity.VALUE, help="check this XML"),
         Option("pipe", "p", "xml-pipe", help="check the XML from standard input"),
         Option("save", "S", "save-xml", OptionArity.VALUE, help="write the checked XML to a file"),
-        *(MORE_WORDS, VERSION, HELP, *PLAIN_FORMAT),
+        *(VERIFY_VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
     ),
-    errors_apart=True,
+    errors_to_stderr=True,
 )
 
 

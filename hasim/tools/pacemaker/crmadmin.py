@@ -26,7 +26,7 @@ TOOL = ToolSpec(
             "timeout",
             OptionArity.VALUE,
             help="maximum time to wait (hasim responds immediately)",
-            idle=True,
+            ignored=True,
         ),
         Option("bash", "B", "bash-export", help="print shell export commands (with -N)"),
         *(QUIET, VERBOSE, VERSION, HELP, *FORMAT),

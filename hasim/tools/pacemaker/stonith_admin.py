@@ -53,9 +53,13 @@ TOOL = ToolSpec(
             help="skip fencing if it succeeded within this many seconds",
         ),
         Option("tag", "T", "tag", OptionArity.VALUE, help="name that identifies the client"),
-        *(replace(QUIET, idle=True), replace(VERBOSE, help="show the full history", idle=False), VERSION, HELP),
+        *(replace(QUIET, ignored=True), replace(VERBOSE, help="show the full history", ignored=False), VERSION, HELP),
         Option(
-            "broadcast", "b", "broadcast", help="collect the history from all nodes first (with --history)", idle=True
+            "broadcast",
+            "b",
+            "broadcast",
+            help="collect the history from all nodes first (with --history)",
+            ignored=True,
         ),
         Option("as-node-id", "n", "as-node-id", help="specify the host by its node ID (with --last)"),
         Option("metadata", "M", "metadata", help="report whether the agent is missing (its metadata is not simulated)"),

@@ -182,7 +182,7 @@ def _check_set_members(constraint: Element, resources: set[str]) -> tuple[Elemen
     return None
 
 
-_COPIED = ("clone", "master", "bundle")
+_INSTANTIATED_TAGS = ("clone", "master", "bundle")
 
 
 def _collect_resource_ids(parent: Element) -> Iterator[str]:
@@ -193,7 +193,7 @@ def _collect_resource_ids(parent: Element) -> Iterator[str]:
     for child in parent.children:
         if child.tag in _RESOURCES:
             yield child.id
-        if child.tag not in _COPIED:
+        if child.tag not in _INSTANTIATED_TAGS:
             yield from _collect_resource_ids(child)
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 
 from hasim.cib import Cib, CibError, Element
 from hasim.cib.value_parsing import parse_boolean
-from hasim.core.scheduler.unpack.resources import MOST_INSTANCES
+from hasim.core.scheduler.unpack.resources import MAX_CLONE_INSTANCES
 
 Issue = tuple[str, str, str]
 """An issue as (Pacemaker function that logs it, severity, message)."""
@@ -20,7 +20,7 @@ _TIME = re.compile(r"\s*\d+\s*(us|usec|ms|msec|s|sec|m|min|h|hr)?|P.*", re.I)
 _NUMBER = re.compile(r"[+-]?\d+")
 _SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
 _COUNTS = ("clone-max", "clone-node-max", "promoted-max", "promoted-node-max")
-_READ = ("primitive", "group", "clone", "master")
+_CHECKED_TAGS = ("primitive", "group", "clone", "master")
 
 
 def is_duration(value: str) -> bool:
@@ -71,7 +71,7 @@ class _MetaValidator:
     def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         """Check the resources in an element; `instance` is an instance suffix such as ``:0``."""
         for child in parent.children:
-            if child.tag in _READ:
+            if child.tag in _CHECKED_TAGS:
                 yield from self._check_resource(child, inherited, instance)
             elif child.tag == "bundle":
                 yield from self.check_children(child, {}, "")
@@ -100,8 +100,8 @@ class _MetaValidator:
                 yield from check_number(meta[name])
         count = meta.get("clone-max", "")
         instances = int(count) if count.isdecimal() else self.nodes
-        if instances > MOST_INSTANCES:
-            raise CibError(f"clone {resource.id}: clone-max is {instances}, more than {MOST_INSTANCES}")
+        if instances > MAX_CLONE_INSTANCES:
+            raise CibError(f"clone {resource.id}: clone-max is {instances}, more than {MAX_CLONE_INSTANCES}")
         first = list(self.check_children(resource, passed, ":0"))
         yield from first
         if first:  # If the first instance has no issues, neither do the others.

@@ -31,7 +31,7 @@ class PcsCommand:
     help: str
     options: tuple[str, ...]
     function: Function
-    modelled: bool = True
+    simulated: bool = True
     """False for a real pcs command that is not simulated."""
 
 
@@ -98,7 +98,7 @@ NOUNS: dict[str, tuple[str, ...]] = {
     "alert": ("settings.alert",),
 }
 """Maps each top-level pcs command to the modules that define its subcommands, which are imported on first use."""
-NOT_MODELLED = ("booth", "dr")
+UNSUPPORTED_NOUNS = ("booth", "dr")
 
 
 def command(
@@ -162,7 +162,7 @@ def register_unsupported(path: str, help: str, options: str = "") -> None:
         def run_it(run: Invocation, words: list[str], full_path: tuple[str, ...] = full_path) -> None:
             raise Unsupported(f"pcs {' '.join(full_path)}")
 
-        _add(PcsCommand(full_path, "...", help, tuple(options.split()), run_it, modelled=False))
+        _add(PcsCommand(full_path, "...", help, tuple(options.split()), run_it, simulated=False))
 
 
 def _load(noun: str, release: PcsRelease) -> dict[tuple[str, ...], PcsCommand]:
@@ -215,7 +215,7 @@ def list_next_words(words: Sequence[str], release: PcsRelease) -> dict[str, str]
     return next_words
 
 
-_ABOUT = {
+_NOUN_SUMMARIES = {
     "resource": "resources: create, change, move, start and stop them",
     "cluster": "the cluster as a whole: set up, start and stop it, its configuration file",
     "stonith": "fence devices and fencing levels",
@@ -238,7 +238,7 @@ _ABOUT = {
 def format_main_usage(release: PcsRelease) -> str:
     """Return the top-level usage text of pcs."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
-    lines += ["Commands:", *(f"    {noun:<12}{_ABOUT[noun]}" for noun in list_nouns(release)), "", "Options:"]
+    lines += ["Commands:", *(f"    {noun:<12}{_NOUN_SUMMARIES[noun]}" for noun in list_nouns(release)), "", "Options:"]
     for option in list_options(release):
         names = ", ".join([f"-{option.short}"] * bool(option.short) + [f"--{option.long}"] * bool(option.long))
         lines.append(f"    {names:<26}{option.help}")

@@ -7,8 +7,8 @@ from collections.abc import Collection
 
 from hasim.cib import Cib, Element
 
-_NOT_FIRST = re.compile(r"[^a-zA-Z_]")
-_NOT_OTHER = re.compile(r"[^a-zA-Z0-9_.-]")
+_INVALID_FIRST_CHARACTER = re.compile(r"[^a-zA-Z_]")
+_INVALID_CHARACTER = re.compile(r"[^a-zA-Z0-9_.-]")
 _UNCOUNTED = ("acl_target", "obj_ref", "resource_ref", "role")
 
 
@@ -43,16 +43,16 @@ def find_id_error(text: str, description: str = "id") -> str:
     """Return why a string is not a valid ID, or an empty string if it is valid."""
     if not text:
         return f"{description} cannot be empty"
-    if _NOT_FIRST.match(text[0]):
+    if _INVALID_FIRST_CHARACTER.match(text[0]):
         return f"invalid {description} '{text}', '{text[0]}' is not a valid first character for a {description}"
-    bad = _NOT_OTHER.search(text, 1)
+    bad = _INVALID_CHARACTER.search(text, 1)
     return f"invalid {description} '{text}', '{bad[0]}' is not a valid character for a {description}" if bad else ""
 
 
 def sanitize_id(text: str) -> str:
     """Return the text without the characters that an id cannot contain."""
-    first = "" if _NOT_FIRST.match(text[:1]) else text[:1]
-    return first + _NOT_OTHER.sub("", text[1:])
+    first = "" if _INVALID_FIRST_CHARACTER.match(text[:1]) else text[:1]
+    return first + _INVALID_CHARACTER.sub("", text[1:])
 
 
 def make_child_id(parent: Element, name: str, used: Collection[str]) -> str:

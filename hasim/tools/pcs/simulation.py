@@ -9,7 +9,7 @@ from hasim.linux.programs.registry import run_program
 from hasim.tools.common.cib_file import MemoryFiles
 from hasim.tools.pcs.invocation import Invocation
 
-_WATCHED = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")
+_REPORTED_OPERATIONS = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ def _parse_operations(graph: Element) -> tuple[SimulatedOperation, ...]:
     operations: list[tuple[int, SimulatedOperation]] = []
     for element in graph.walk():
         kind = (element.get("operation") or "").lower()
-        if element.tag == "rsc_op" and kind in _WATCHED:
+        if element.tag == "rsc_op" and kind in _REPORTED_OPERATIONS:
             number, node = int(element.get("id") or 0), element.get("on_node") or ""
             inside = [(part.id, part.get("long-id") or part.id) for part in element.all("primitive")]
             operations += [(number, SimulatedOperation(id, name, kind, node)) for id, name in inside]

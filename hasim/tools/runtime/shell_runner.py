@@ -43,22 +43,22 @@ from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, limit_ex
 
 T = TypeVar("T")
 
-_SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
-_ENDING = {"crm": 0.12, "pcs": 0.07}
-_PREFIXES = ("attrd_", "cibadmin", "corosync-", "crm_", "crmadmin")
-_TOOL = 0.03
+_STARTUP_SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
+_EXIT_SECONDS = {"crm": 0.12, "pcs": 0.07}
+_TOOL_PREFIXES = ("attrd_", "cibadmin", "corosync-", "crm_", "crmadmin")
+_TOOL_STARTUP_SECONDS = 0.03
 
 
 def get_startup_latency(program: str) -> float:
     """Return the delay in seconds between starting a program and its first effect."""
-    if program in _SECONDS:
-        return _SECONDS[program]
-    return _TOOL if program.startswith(_PREFIXES) else 0.0
+    if program in _STARTUP_SECONDS:
+        return _STARTUP_SECONDS[program]
+    return _TOOL_STARTUP_SECONDS if program.startswith(_TOOL_PREFIXES) else 0.0
 
 
 def get_exit_latency(program: str) -> float:
     """Return the delay in seconds between a program's last effect and its exit."""
-    return _ENDING.get(program, 0.0)
+    return _EXIT_SECONDS.get(program, 0.0)
 
 
 REFUSED = 3
@@ -67,11 +67,11 @@ UNUSABLE = 78
 """The exit status of a tool that is given an unusable configuration."""
 CONNECTION_LOST = 255
 INTERRUPTED = 130
-_PROGRAM = 150
+_PROGRAM_COST = 150
 """The execution budget cost of running a program."""
-_CLUSTER_TOOL = 2_000
+_CLUSTER_TOOL_COST = 2_000
 """The additional execution budget cost of running a cluster tool."""
-_SHOWN = 10
+_COST_PER_CHARACTER = 10
 """The cost per printed character, so that a command with huge output is interrupted."""
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin"
 _ALIASES = {"ll": "ls -l"}
@@ -133,7 +133,9 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
     err: list[str] = []
     typed, line = line, expand_history(line, sim.machines[node].shell.history)
     state = _restore_state(sim, node, line)
-    streams = CommandStreams(InputStream(terminal=terminal), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
+    streams = CommandStreams(
+        InputStream(terminal=terminal), {1: collect(out, _COST_PER_CHARACTER), 2: collect(err, _COST_PER_CHARACTER)}
+    )
     if terminal is not None:
         streams.sinks = {number: _tee(sink, terminal.screen) for number, sink in streams.sinks.items()}
         terminal.outputs = [streams.out]
@@ -409,14 +411,14 @@ class MachineHost:
         state: ShellState,
     ) -> int:
         """Run a registered program and return its exit status."""
-        spend(_PROGRAM)
+        spend(_PROGRAM_COST)
         cluster, file = self._connect(environment, state, stdin)
         if isinstance(cluster, LiveClusterConnection):
             cluster.warn = lambda warning: streams.err(f"hasim: warning: {warning}\n")
         context = self.make_context(streams, stdin, environment, state, cluster)
         name = arguments[0].rpartition("/")[2]
         if seconds := get_startup_latency(name):
-            spend(_CLUSTER_TOOL)
+            spend(_CLUSTER_TOOL_COST)
             self.spend_latency(seconds)
         try:
             with use_node_agents(self.sim, self.node):

@@ -15,7 +15,7 @@ from hasim.cluster import Simulation, World
 from hasim.cluster.corosync.totem import count_links, is_link_up
 from hasim.cluster.daemons import events
 from hasim.cluster.status.cluster_status import read_statuses
-from hasim.cluster.status.http_client import INTERVAL, OK, find_client_outages
+from hasim.cluster.status.http_client import OK, REQUEST_INTERVAL_MS, find_client_outages
 from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
@@ -250,6 +250,6 @@ def _measure_downtime(narrative: Narrative) -> float:
     pending = (event.data for event in (*before.agenda, *before.dormant.values()))
     last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
     next_change = records[0].time if records else narrative.last.time
-    if last is not None and last.seen != OK and next_change - before.time > INTERVAL:
+    if last is not None and last.seen != OK and next_change - before.time > REQUEST_INTERVAL_MS:
         records.insert(0, ClientRecord(before.time, "", "", address="", seen=last.seen, servers=[]))
     return sum((outage.end or end) - outage.start for outage in find_client_outages(records))

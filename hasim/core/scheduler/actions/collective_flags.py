@@ -48,23 +48,23 @@ def collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int
     if isinstance(resource, Group):
         return _group_flags(plan, action, resource, node)
     if isinstance(resource, Clone):
-        return _flags_of(plan, action, resource.children, task_of_instance(action), node)
+        return _combine_instance_flags(plan, action, resource.children, task_of_instance(action), node)
     if isinstance(resource, Bundle):
         return _bundle_flags(plan, action, resource, node)
     return action.flags
 
 
-_INSIDE = frozenset({"notify", "notified", "promote", "promoted", "demote", "demoted"})
+_BUNDLED_RESOURCE_TASKS = frozenset({"notify", "notified", "promote", "promoted", "demote", "demoted"})
 """Tasks of a bundle that concern the bundled resource rather than the containers."""
 
 
 def _bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node | None) -> int:
-    if bundle.inner is not None and action.task in _INSIDE:
+    if bundle.inner is not None and action.task in _BUNDLED_RESOURCE_TASKS:
         instances = bundle.inner.children
     else:
         instances = bundle.instances
     task = task_of_member(instances[0], action.task) if instances else action.task
-    return _flags_of(plan, action, instances, task, node)
+    return _combine_instance_flags(plan, action, instances, task, node)
 
 
 def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
@@ -85,7 +85,9 @@ def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | No
     return flags
 
 
-def _flags_of(plan: ActionPlan, action: Action, instances: list[Resource], task: str, node: Node | None) -> int:
+def _combine_instance_flags(
+    plan: ActionPlan, action: Action, instances: list[Resource], task: str, node: Node | None
+) -> int:
     flags = OPTIONAL | PSEUDO
     for instance in instances:
         instance_node = node if isinstance(instance, Primitive) else None

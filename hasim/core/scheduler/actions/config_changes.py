@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
     from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
 
-_CHECKED = frozenset({"monitor", "start", "promote", "migrate_from"})
-_STARTED_BY = frozenset({"migrate_from", "promote"})
+_DIGEST_CHECKED_TASKS = frozenset({"monitor", "start", "promote", "migrate_from"})
+_START_EQUIVALENT_TASKS = frozenset({"migrate_from", "promote"})
 DEFINITION_CHANGE = Reason(ReasonKind.DEFINITION)
 
 
@@ -46,7 +46,7 @@ class DigestComparison(Enum):
 
 def handle_changes(plan: ActionPlan) -> None:
     """Check the history of every available or maintenance-mode node for configuration changes."""
-    known = _by_recorded_name(plan.cluster)
+    known = _index_by_history_name(plan.cluster)
     histories: dict[Node, list[ResourceHistory]] = {}
     for history in plan.cluster.histories:
         histories.setdefault(history.node, []).append(history)
@@ -59,7 +59,7 @@ def handle_changes(plan: ActionPlan) -> None:
                     _compare_history(plan, resource, node, history)
 
 
-def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
+def _index_by_history_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
     """Map each history name to the primitives that it may refer to, in list order."""
     by_name: dict[str, list[Primitive]] = {}
     for leaf in cluster.leaves():
@@ -98,7 +98,7 @@ def _agent_changed(resource: Primitive, history: Element) -> bool:
 def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
         _cancel(plan, resource, node, operation)
-    elif operation.interval_ms > 0 or operation.operation in _CHECKED:
+    elif operation.interval_ms > 0 or operation.operation in _DIGEST_CHECKED_TASKS:
         if is_addressed_by_host(resource):  # The address is unknown until the container is assigned.
             plan.deferred.append((resource, node, operation))
         else:
@@ -106,7 +106,7 @@ def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operat
 
 
 def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
-    if _react_to_change(plan, resource, node, operation) and get_fail_count(resource, node).count:
+    if _handle_definition_change(plan, resource, node, operation) and get_fail_count(resource, node).count:
         clear_failcount(plan, resource, node)
 
 
@@ -132,7 +132,7 @@ def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: Histor
     plan.order(resource, operation_key(resource.id, "stop"), resource, cancel, ORDERED)
 
 
-def _react_to_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Handle a change in the definition of a recorded operation, and return whether it changed."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
@@ -209,7 +209,7 @@ def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEnt
 
 
 def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: int) -> None:
-    if task in _STARTED_BY or (task == "monitor" and not interval):
+    if task in _START_EQUIVALENT_TASKS or (task == "monitor" and not interval):
         task = "start"
     action = plan.get(resource, task, None, optional=False, interval=interval)
     set_reason(action, DEFINITION_CHANGE, overwrite=True)

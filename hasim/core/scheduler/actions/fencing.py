@@ -117,7 +117,7 @@ def _order_around_fencing(plan: ActionPlan, node: Node, fence: Action) -> None:
     for leaf in plan.cluster.leaves():
         if leaf.managed:
             _order_starts(leaf, node, fence)
-            _order_ends(plan, leaf, node, fence)
+            _order_stops_after_fencing(plan, leaf, node, fence)
 
 
 def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
@@ -129,7 +129,7 @@ def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
                 connect(fence, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
-def _order_ends(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
+def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
     """Convert the stops and demotes on a fenced node to pseudo-actions, because fencing implies them."""
     implicit = leaf.needs_fencing or node.is_guest
     top = leaf.top
@@ -155,7 +155,7 @@ def priority_fencing_delay(cluster: WorkingSet) -> int:
     return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
 
 
-def delay_for(cluster: WorkingSet, target: Node) -> int:
+def compute_fencing_delay(cluster: WorkingSet, target: Node) -> int:
     """Return the delay in seconds before fencing a node.
 
     The delay applies only if the target has the highest priority, the node priorities are not all equal, and this

@@ -148,53 +148,57 @@ def send_notifications(plan: ActionPlan, clone: Clone) -> None:
     if notifications is None:
         return
     for task in _TASKS:
-        announcement = notifications.by_task.get(task)
-        if announcement is not None:
-            _send(plan, clone, announcement)
+        notify_actions = notifications.by_task.get(task)
+        if notify_actions is not None:
+            _send(plan, clone, notify_actions)
 
 
 def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
     """Schedule the notifications for an instance that is stopped by fencing."""
     instance = stop.resource
     assert instance is not None
-    announcement = create_notify_actions(plan, instance, "stop", None, fencing)
-    census = _collect_notify_data(instance)
-    keys = {name: value for name, value in _keys(plan, instance, census).items() if name.startswith("notify_stop_")}
+    notify_actions = create_notify_actions(plan, instance, "stop", None, fencing)
+    notify_data = _collect_notify_data(instance)
+    keys = {
+        name: value
+        for name, value in _build_notify_meta(plan, instance, notify_data).items()
+        if name.startswith("notify_stop_")
+    }
     for leaf in instance.top.leaves():
-        _notify_instances(plan, leaf, announcement, census, keys)
+        _notify_instances(plan, leaf, notify_actions, notify_data, keys)
 
 
-def _send(plan: ActionPlan, clone: Resource, announcement: NotifyActions) -> None:
-    census = _collect_notify_data(clone)
-    keys = _keys(plan, clone, census)
-    if census.lists[announcement.task]:
-        for milestone in announcement.milestones():
+def _send(plan: ActionPlan, clone: Resource, notify_actions: NotifyActions) -> None:
+    notify_data = _collect_notify_data(clone)
+    keys = _build_notify_meta(plan, clone, notify_data)
+    if notify_data.lists[notify_actions.task]:
+        for milestone in notify_actions.milestones():
             milestone.flags &= ~OPTIONAL
     for leaf in clone.leaves():
-        _notify_instances(plan, leaf, announcement, census, keys)
+        _notify_instances(plan, leaf, notify_actions, notify_data, keys)
 
 
 def _collect_notify_data(collective: Resource) -> _NotifyData:
-    census = _NotifyData()
+    notify_data = _NotifyData()
     for leaf in collective.leaves():
         node = leaf.active_on[0] if leaf.active_on else None
         if leaf.role is Role.STOPPED:
-            census.add("inactive", leaf, None)
+            notify_data.add("inactive", leaf, None)
         else:
-            census.add("active", leaf, node)
+            notify_data.add("active", leaf, node)
             if leaf.role is Role.UNPROMOTED:
-                census.add("unpromoted", leaf, node)
+                notify_data.add("unpromoted", leaf, node)
             elif leaf.role is Role.PROMOTED:
-                census.add("promoted", leaf, node)
+                notify_data.add("promoted", leaf, node)
         for action in reversed(leaf.actions):
             if action.optional or action.node is None:
                 continue
             if action.task in _TASKS and (action.runnable or (action.task == "stop" and action.node.unclean)):
-                census.add(action.task, leaf, action.node)
-    return census
+                notify_data.add(action.task, leaf, action.node)
+    return notify_data
 
 
-def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
+def _format_names(entries: list[_NotifyEntry]) -> tuple[str, str]:
     """Return the resource names and node names, without duplicates and sorted by resource ID."""
     ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
     resources: list[str] = []
@@ -210,14 +214,14 @@ def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
     return " ".join(resources) or " ", " ".join(nodes) or " "
 
 
-def _keys(plan: ActionPlan, collective: Resource, census: _NotifyData) -> dict[str, str]:
+def _build_notify_meta(plan: ActionPlan, collective: Resource, notify_data: _NotifyData) -> dict[str, str]:
     keys: dict[str, str] = {}
     for name, spellings in _SPELLINGS:
-        resources, nodes = _pair(census.lists[name])
+        resources, nodes = _format_names(notify_data.lists[name])
         for spelling in spellings:
             keys[f"notify_{spelling}_resource"] = resources
             keys[f"notify_{spelling}_uname"] = nodes
-    keys["notify_inactive_resource"] = _pair(census.lists["inactive"])[0]
+    keys["notify_inactive_resource"] = _format_names(notify_data.lists["inactive"])[0]
     allowed = sorted((entry.node for entry in collective.scores.values()), key=lambda node: node.name)
     keys["notify_available_uname"] = " ".join(node.name for node in allowed) or " "
     keys["notify_all_uname"] = " ".join(node.name for node in plan.cluster.nodes) or " "
@@ -227,24 +231,24 @@ def _keys(plan: ActionPlan, collective: Resource, census: _NotifyData) -> dict[s
 
 
 def _notify_instances(
-    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, census: _NotifyData, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, notify_data: _NotifyData, keys: dict[str, str]
 ) -> None:
     for action in leaf.actions:
         if action.required and action.node is not None and action.task in _TASKS:
             action.meta |= keys
-    task = announcement.task
-    if task in ("start", "promote", "demote") and not census.lists[task]:
+    task = notify_actions.task
+    if task in ("start", "promote", "demote") and not notify_data.lists[task]:
         return
     if task in ("stop", "demote"):
         if leaf.role is not Role.STOPPED:
             for node in list(leaf.active_on):
-                _notify_stop_or_demote(plan, leaf, announcement, node, keys)
+                _notify_stop_or_demote(plan, leaf, notify_actions, node, keys)
     elif leaf.next_role is not Role.STOPPED and leaf.assigned is not None and _can_be_notified(plan, leaf.assigned):
         starts = plan.find_exact(leaf, f"{leaf.id}_start_0", leaf.assigned)
         starting = any(start.required for start in starts)
         if task != "start" or not starting:
-            _notify(plan, leaf, leaf.assigned, announcement, "pre", keys)
-        _notify(plan, leaf, leaf.assigned, announcement, "post", keys)
+            _notify(plan, leaf, leaf.assigned, notify_actions, "pre", keys)
+        _notify(plan, leaf, leaf.assigned, notify_actions, "post", keys)
 
 
 def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
@@ -254,27 +258,29 @@ def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
 
 
 def _notify_stop_or_demote(
-    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, node: Node, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, node: Node, keys: dict[str, str]
 ) -> None:
     stop = plan.newest(leaf, "stop")
     if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
         return
-    if announcement.pre is not announcement.post:
-        _notify(plan, leaf, node, announcement, "pre", keys)
-    if announcement.task == "demote" or stop is None or stop.optional:
-        _notify(plan, leaf, node, announcement, "post", keys)
+    if notify_actions.pre is not notify_actions.post:
+        _notify(plan, leaf, node, notify_actions, "pre", keys)
+    if notify_actions.task == "demote" or stop is None or stop.optional:
+        _notify(plan, leaf, node, notify_actions, "post", keys)
 
 
 def _notify(
-    plan: ActionPlan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, node: Node, notify_actions: NotifyActions, kind: str, keys: dict[str, str]
 ) -> None:
     """Notify one instance. Its recurring operations are ordered after all post-notifications."""
     parent, done = (
-        (announcement.pre, announcement.pre_done) if kind == "pre" else (announcement.post, announcement.post_done)
+        (notify_actions.pre, notify_actions.pre_done)
+        if kind == "pre"
+        else (notify_actions.post, notify_actions.post_done)
     )
     if not parent.runnable or not node.online:
         return
-    about = parent.meta.get("notify_operation", announcement.task)
+    about = parent.meta.get("notify_operation", notify_actions.task)
     key = notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
     action = plan.get(leaf, "notify", node, optional=parent.optional, key=key)
     action.meta = parent.meta | action.meta | keys

@@ -97,7 +97,7 @@ class ActionPlan:
             assert resource is not None
             key = operation_key(resource.id, task, interval)
         existing = self.find(resource, key, node)
-        action = existing[0] if existing else self._make(resource, key, task, node, optional, interval)
+        action = existing[0] if existing else self._create_action(resource, key, task, node, optional, interval)
         self._update_optional(action, optional)
         self.update_runnable(action)
         return action
@@ -108,7 +108,7 @@ class ActionPlan:
         action.flags |= PSEUDO | RUNNABLE
         return action
 
-    def _make(
+    def _create_action(
         self, resource: Resource | None, key: str, task: str, node: Node | None, optional: bool, interval: int
     ) -> Action:
         flags = RUNNABLE | (OPTIONAL if optional else 0) | (ON_DC if task == "lrm_delete" else 0)
@@ -165,7 +165,7 @@ class ActionPlan:
             action.flags &= ~RUNNABLE
             set_reason(action, Reason(ReasonKind.NO_QUORUM), overwrite=True)
         elif policy == "freeze":
-            if not resource.is_active(fully=True) or resource.coming_role > resource.current_role:
+            if not resource.is_active(fully=True) or resource.effective_next_role > resource.current_role:
                 action.flags &= ~RUNNABLE
                 set_reason(action, Reason(ReasonKind.QUORUM_FREEZE), overwrite=True)
         else:
@@ -249,7 +249,7 @@ def set_reason(action: Action, reason: Reason | None, *, overwrite: bool = False
         action.reason = reason
 
 
-_WHY = {OPTIONAL: ReasonKind.REQUIRED, RUNNABLE: ReasonKind.UNRUNNABLE, MIGRATABLE: ReasonKind.UNMIGRATEABLE}
+_REASON_BY_FLAG = {OPTIONAL: ReasonKind.REQUIRED, RUNNABLE: ReasonKind.UNRUNNABLE, MIGRATABLE: ReasonKind.UNMIGRATEABLE}
 
 
 def clear(action: Action, flag: int, because: Action) -> bool:
@@ -260,7 +260,7 @@ def clear(action: Action, flag: int, because: Action) -> bool:
     if not action.flags & flag:
         return False
     action.flags &= ~flag
-    if action.resource is not because.resource and flag in _WHY:
+    if action.resource is not because.resource and flag in _REASON_BY_FLAG:
         who = because.resource.id if because.resource is not None else ""
-        set_reason(action, Reason(_WHY[flag], who, because.task))
+        set_reason(action, Reason(_REASON_BY_FLAG[flag], who, because.task))
     return True

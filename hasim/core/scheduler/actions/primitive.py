@@ -33,13 +33,13 @@ if TYPE_CHECKING:
     from hasim.core.resource import Primitive
     from hasim.core.scheduler.actions.plan import ActionPlan
 
-_S, _R, _U, _P = Role.STOPPED, Role.STARTED, Role.UNPROMOTED, Role.PROMOTED
+_STOPPED, _STARTED, _UNPROMOTED, _PROMOTED = Role.STOPPED, Role.STARTED, Role.UNPROMOTED, Role.PROMOTED
 
-_NEXT_STEP = {
-    _S: {_R: _R, _U: _U, _P: _U},
-    _R: {_S: _S, _U: _U, _P: _P},
-    _U: {_S: _S, _R: _S, _P: _P},
-    _P: {_S: _U, _R: _U, _U: _U},
+_NEXT_ROLE = {
+    _STOPPED: {_STARTED: _STARTED, _UNPROMOTED: _UNPROMOTED, _PROMOTED: _UNPROMOTED},
+    _STARTED: {_STOPPED: _STOPPED, _UNPROMOTED: _UNPROMOTED, _PROMOTED: _PROMOTED},
+    _UNPROMOTED: {_STOPPED: _STOPPED, _STARTED: _STOPPED, _PROMOTED: _PROMOTED},
+    _PROMOTED: {_STOPPED: _UNPROMOTED, _STARTED: _UNPROMOTED, _UNPROMOTED: _UNPROMOTED},
 }
 """The next intermediate role, keyed by the current role and then by the target role."""
 
@@ -88,7 +88,7 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
     if not moving:
         _need_of_staying(plan, resource, need, current)
     _restart(plan, resource, current, need)
-    _walk(plan, resource, resource.role, resource.next_role, target, optional=False)
+    _schedule_role_changes(plan, resource, resource.role, resource.next_role, target, optional=False)
     create_recurring(plan, resource)
     if need.migrate:
         assert current is not None
@@ -139,32 +139,32 @@ def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: 
     role = resource.role
     while role is not Role.STOPPED:
         following = _step(role, Role.STOPPED)
-        _act(plan, resource, role, following, current, optional=not need.stop)
+        _schedule_role_change(plan, resource, role, following, current, optional=not need.stop)
         role = following
     while resource.role <= resource.next_role and role is not resource.role and not resource.blocked:
         following = _step(role, resource.role)
         required = need.stop or (following is Role.PROMOTED and need.promote)
-        if not _act(plan, resource, role, following, resource.assigned, optional=not required):
+        if not _schedule_role_change(plan, resource, role, following, resource.assigned, optional=not required):
             break
         role = following
     plan.restarting.discard(resource)
 
 
-def _walk(
+def _schedule_role_changes(
     plan: ActionPlan, resource: Primitive, role: Role, wanted: Role, node: Node | None, *, optional: bool
 ) -> None:
     while role is not wanted:
         following = _step(role, wanted)
-        if not _act(plan, resource, role, following, node, optional=optional):
+        if not _schedule_role_change(plan, resource, role, following, node, optional=optional):
             break
         role = following
 
 
 def _step(role: Role, wanted: Role) -> Role:
-    return _NEXT_STEP[role].get(wanted, wanted) if role in _NEXT_STEP else Role.STOPPED
+    return _NEXT_ROLE[role].get(wanted, wanted) if role in _NEXT_ROLE else Role.STOPPED
 
 
-def _act(
+def _schedule_role_change(
     plan: ActionPlan, resource: Primitive, role: Role, following: Role, node: Node | None, *, optional: bool
 ) -> bool:
     """Create the action for one role change. Return False if there is no such action."""
@@ -181,7 +181,7 @@ def _act(
     return True
 
 
-def _is_expected(plan: ActionPlan, resource: Primitive, node: Node | None) -> bool:
+def _is_expected_node(plan: ActionPlan, resource: Primitive, node: Node | None) -> bool:
     """Return whether a multiply active resource should keep running on `node` without a restart."""
     return (
         resource in plan.stop_unexpected
@@ -193,7 +193,7 @@ def _is_expected(plan: ActionPlan, resource: Primitive, node: Node | None) -> bo
 
 def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
     for node in resource.active_on:
-        if _is_expected(plan, resource, node):
+        if _is_expected_node(plan, resource, node):
             continue
         if resource.partial_target is not None:
             if node is resource.partial_target and node is resource.assigned:
@@ -216,7 +216,7 @@ def _start(plan: ActionPlan, resource: Primitive, node: Node | None, *, optional
     order_unfencing(plan, resource, node, start, FIRST_IMPLIES_THEN)
     if start.runnable and not optional:
         start.flags &= ~OPTIONAL
-    if _is_expected(plan, resource, node):
+    if _is_expected_node(plan, resource, node):
         start.flags |= PSEUDO
 
 
@@ -224,7 +224,7 @@ def _promote(plan: ActionPlan, resource: Primitive, node: Node | None, *, option
     starts = plan.find_exact(resource, f"{resource.id}_start_0", node)
     if all(start.runnable for start in starts):
         promote = plan.get(resource, "promote", node, optional=optional)
-        if _is_expected(plan, resource, node):
+        if _is_expected_node(plan, resource, node):
             promote.flags |= PSEUDO
         return
     for promote in plan.find_exact(resource, f"{resource.id}_promote_0", node):
@@ -233,5 +233,5 @@ def _promote(plan: ActionPlan, resource: Primitive, node: Node | None, *, option
 
 def _demote(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
     for node in resource.active_on:
-        if not _is_expected(plan, resource, node):
+        if not _is_expected_node(plan, resource, node):
             plan.get(resource, "demote", node, optional=optional)

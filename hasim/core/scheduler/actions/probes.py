@@ -80,10 +80,10 @@ def _probe_replica(plan: ActionPlan, replica: Replica, node: Node) -> bool:
 
 def _discovery(resource: Resource, node: Node) -> ResourceDiscovery:
     entry = resource.scores.get(node)
-    return entry.discovery if entry is not None else node.master.discovery
+    return entry.discovery if entry is not None else node.default_entry.discovery
 
 
-def _is_probed(resource: Primitive, node: Node) -> bool:
+def _should_skip_probe(resource: Primitive, node: Node) -> bool:
     """Return whether to skip a probe because the state is already known or probing is not allowed."""
     if resource.removed or node in resource.known_on:
         return True
@@ -118,7 +118,7 @@ def _guest_is_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
 
 
 def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
-    if _is_probed(resource, node) or (node.is_guest and _guest_is_down(plan, resource, node)):
+    if _should_skip_probe(resource, node) or (node.is_guest and _guest_is_down(plan, resource, node)):
         return False
     probe = plan.get(resource, "monitor", node, optional=False)
     probe.flags &= ~OPTIONAL  # Probe even if the resource is unmanaged.

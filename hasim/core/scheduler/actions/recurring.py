@@ -75,24 +75,24 @@ def create_recurring(plan: ActionPlan, resource: Primitive) -> None:
     for operation in recurring_operations(resource):
         if operation.role is not Role.STOPPED:
             if start is not None:
-                _recurring_where_active(plan, resource, operation, start)
+                _schedule_on_active_node(plan, resource, operation, start)
         elif resource.unique:
-            _recurring_where_inactive(plan, resource, operation)
+            _schedule_on_inactive_nodes(plan, resource, operation)
 
 
-def _fits_role(resource: Primitive, operation: RecurringOperation) -> bool:
+def _matches_role(resource: Primitive, operation: RecurringOperation) -> bool:
     if operation.role is Role.UNKNOWN:
         return resource.next_role is not Role.PROMOTED
     return operation.role is resource.next_role
 
 
-def _recurring_where_active(
+def _schedule_on_active_node(
     plan: ActionPlan, resource: Primitive, operation: RecurringOperation, start: Action
 ) -> None:
     node = resource.assigned
     existing = plan.find_exact(resource, operation.key, node)
     is_optional = start.optional and bool(existing) and not any(action.flags & RESCHEDULE for action in existing)
-    if not _fits_role(resource, operation):
+    if not _matches_role(resource, operation):
         if is_optional:
             assert node is not None
             _cancel_for_role(plan, resource, operation, node)
@@ -139,7 +139,7 @@ def _cancel_for_role(plan: ActionPlan, resource: Primitive, operation: Recurring
         plan.order(resource, cancel, resource, operation_key(resource.id, then), UNRUNNABLE_FIRST_BLOCKS)
 
 
-def _recurring_where_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation) -> None:
+def _schedule_on_inactive_nodes(plan: ActionPlan, resource: Primitive, operation: RecurringOperation) -> None:
     for node in plan.cluster.nodes:
         if node is resource.assigned:
             _cancel_inactive(plan, resource, operation, node)

@@ -59,7 +59,7 @@ def is_failed_remote(node: Node) -> bool:
     return connection_state(node) is ConnectionState.FAILED
 
 
-_BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_to"})
+_TASKS_BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_to"})
 
 
 def find_router_node(action: Action) -> Node | None:
@@ -76,4 +76,4 @@ def find_router_node(action: Action) -> Node | None:
         return before if before is not None else after
     partial = connection.launcher is None and connection.partial_target is not None
     task = action.meta.get("notify_operation", "") if action.task == "notify" else action.task
-    return before if task in _BEFORE_MOVE and not partial else after
+    return before if task in _TASKS_BEFORE_MOVE and not partial else after

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.action import connect
-from hasim.core.scheduler.actions.fencing import delay_for, priority_fencing_delay
+from hasim.core.scheduler.actions.fencing import compute_fencing_delay, priority_fencing_delay
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind
 
@@ -25,16 +25,16 @@ if TYPE_CHECKING:
 def create_requested_actions(plan: ActionPlan, requests: Iterable[RequestedAction]) -> None:
     """Create the requested actions, in the order of the requests."""
     for request in requests:
-        _make(plan, request)
+        _create_requested_action(plan, request)
 
 
-def _make(plan: ActionPlan, request: RequestedAction) -> None:
+def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None:
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # Only fencing requests have no resource.
         fence = plan.fence_action(node, optional=True, reason=request.reason)
         if request.priority_delay and priority_fencing_delay(plan.cluster):
-            fence.meta["priority-fencing-delay"] = str(delay_for(plan.cluster, node))
+            fence.meta["priority-fencing-delay"] = str(compute_fencing_delay(plan.cluster, node))
         return
     if kind is RequestedActionKind.RECURRING:
         plan.get(resource, request.task, node, optional=True, interval=request.interval)

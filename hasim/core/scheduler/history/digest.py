@@ -10,7 +10,7 @@ from functools import lru_cache
 from hashlib import md5
 from xml.sax.saxutils import escape
 
-_LEFT_OUT = frozenset({"id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"})
+_EXCLUDED_ATTRIBUTES = frozenset({"id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"})
 _QUOTES = {'"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"}
 
 
@@ -37,12 +37,12 @@ def _digest(
     attributes: tuple[tuple[str, str], ...], recurring: bool, only: tuple[str, ...] | None, without: tuple[str, ...]
 ) -> str:
     """Compute a digest. Results are cached, because every scheduler run checks every recorded operation."""
-    kept = sorted((name, value) for name, value in attributes if _counts(name, recurring) and name not in without)
+    kept = sorted((name, value) for name, value in attributes if _is_digested(name, recurring) and name not in without)
     text = "".join(f' {name}="{escape(value, _QUOTES)}"' for name, value in kept if only is None or name in only)
     return md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()
 
 
-def _counts(name: str, recurring: bool) -> bool:
+def _is_digested(name: str, recurring: bool) -> bool:
     if name.startswith("CRM_meta_"):
         return recurring and name == "CRM_meta_timeout"
-    return name not in _LEFT_OUT
+    return name not in _EXCLUDED_ATTRIBUTES

@@ -16,18 +16,18 @@ from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKin
 from hasim.core.scores import CauseDetail, CauseKind
 
 
-def finalize_state(reading: HistoryState) -> None:
+def finalize_state(state: HistoryState) -> None:
     """Determine whether the resource is active or failed on the node, and apply its failure policy."""
-    resource, node, cluster = reading.resource, reading.node, reading.cluster
+    resource, node, cluster = state.resource, state.node, state.cluster
     if resource.role is not Role.UNKNOWN:
-        _mark_known(reading)
+        _mark_known(state)
     active = resource.role > Role.STOPPED
     if active and not node.online and not node.maintenance and resource.managed:
-        _active_where_offline(reading)
-    response = OnFail.IGNORE if node.unclean else reading.worst
+        _fence_offline_node(state)
+    response = OnFail.IGNORE if node.unclean else state.worst_on_fail
     failed = response is not OnFail.IGNORE
     if failed:
-        _apply_on_fail(reading, response)
+        _apply_on_fail(state, response)
     if resource.failed and resource.is_remote_connection:
         remote = cluster.node(resource.id)
         if remote is not None and remote.unclean:
@@ -42,15 +42,15 @@ def finalize_state(reading: HistoryState) -> None:
         cluster.by_history_name.pop(resource.history_name, None)
         resource.history_name = None
     else:
-        cluster.early.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
+        cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
     if resource.partial_source is node and resource.partial_target is not None:
         if resource.active_on and resource.role is Role.STOPPED:
             resource.role = Role.STARTED
 
 
-def _active_where_offline(reading: HistoryState) -> None:
+def _fence_offline_node(state: HistoryState) -> None:
     """Mark an offline node for fencing, because the history shows the resource as active there."""
-    resource, node, cluster = reading.resource, reading.node, reading.cluster
+    resource, node, cluster = state.resource, state.node, state.cluster
     kind = ReasonKind.THOUGHT_ACTIVE
     if node.is_guest:  # Recovering the guest erases its history.
         resource.failed = resource.stop_if_failed = True
@@ -62,19 +62,19 @@ def _active_where_offline(reading: HistoryState) -> None:
     request_fencing(cluster, node, Reason(kind, resource.id))
 
 
-def _mark_known(reading: HistoryState) -> None:
-    ancestor: Resource | None = reading.resource
+def _mark_known(state: HistoryState) -> None:
+    ancestor: Resource | None = state.resource
     while ancestor is not None:
-        ancestor.known_on.add(reading.node)
+        ancestor.known_on.add(state.node)
         ancestor = None if ancestor.unique else ancestor.parent
 
 
-def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
-    resource, node, cluster = reading.resource, reading.node, reading.cluster
+def _apply_on_fail(state: HistoryState, response: OnFail) -> None:
+    resource, node, cluster = state.resource, state.node, state.cluster
     match response:
         case OnFail.DEMOTE:
             resource.failed = True
-            cluster.early.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
+            cluster.requested_actions.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
         case OnFail.FENCE:
             request_fencing(cluster, node, Reason(ReasonKind.FAILED_THERE, resource.id))
         case OnFail.STANDBY:
@@ -90,7 +90,7 @@ def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
             resource.failed = resource.stop_if_failed = True
             request_stop(cluster, resource, node)
         case OnFail.RESET_REMOTE:
-            _reset_remote(reading)
+            _reset_remote(state)
         case OnFail.RESTART_CONTAINER:
             resource.failed = resource.stop_if_failed = True
             stopped = resource.launcher or (resource if resource.role > Role.STOPPED else None)
@@ -100,15 +100,15 @@ def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
                 request_stop(cluster, stopped, node)
 
 
-def _reset_remote(reading: HistoryState) -> None:
+def _reset_remote(state: HistoryState) -> None:
     """Handle a lost connection by fencing its node and keeping it stopped for its reconnect_interval."""
-    resource, cluster = reading.resource, reading.cluster
+    resource, cluster = state.resource, state.cluster
     resource.failed = resource.stop_if_failed = True
     remote = cluster.node(resource.id)
     if cluster.options.fencing_enabled and remote is not None and remote.is_remote and not remote.is_guest:
         if not remote.remote_was_fenced:
             request_fencing(cluster, remote, Reason(ReasonKind.CONNECTION))
     if resource.role > Role.STOPPED:
-        request_stop(cluster, resource, reading.node)
+        request_stop(cluster, resource, state.node)
     if resource.reconnect_interval:
         resource.next_role = Role.STOPPED

@@ -18,7 +18,7 @@ from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
 from hasim.core.scheduler.configured_operations import on_fail, role_after_failure
 from hasim.core.scheduler.diagnostics import FailureDiagnostic, FailureEffect
-from hasim.core.scheduler.history.migrations import after_failed_migration, after_migrate_to
+from hasim.core.scheduler.history.migrations import unpack_failed_migration, unpack_successful_migration
 from hasim.core.scheduler.history.parameter_changes import definition_changed
 from hasim.core.scheduler.history.result_codes import (
     RECORDED_TASKS,
@@ -42,10 +42,10 @@ from hasim.core.scores import CauseDetail, CauseKind
 _KNOWN_STATUSES = frozenset(
     {ExecutionStatus.PENDING, ExecutionStatus.DONE, *range(ExecutionStatus.TIMEOUT, ExecutionStatus.NO_SECRETS + 1)}
 )
-_EXPECTED_OF_PROBES = frozenset(
+_EXPECTED_PROBE_RESULTS = frozenset(
     {ExitStatus.OK, ExitStatus.NOT_RUNNING, ExitStatus.PROMOTED, ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED}
 )
-_FORGIVABLE = frozenset({OnFail.BLOCK, OnFail.IGNORE, OnFail.DEMOTE, OnFail.RESTART, OnFail.RESTART_CONTAINER})
+_CLEARED_BY_SUCCESS = frozenset({OnFail.BLOCK, OnFail.IGNORE, OnFail.DEMOTE, OnFail.RESTART, OnFail.RESTART_CONTAINER})
 """The failure policies that a later successful operation cancels."""
 
 
@@ -55,7 +55,7 @@ class HistoryState:
 
     resource: Primitive
     history: ResourceHistory
-    worst: OnFail = OnFail.IGNORE
+    worst_on_fail: OnFail = OnFail.IGNORE
     """The most severe failure policy among the failures seen so far."""
     last_failure: HistoryEntry | None = None
 
@@ -70,38 +70,38 @@ class HistoryState:
         return self.resource.cluster
 
 
-def read_operation(reading: HistoryState, operation: HistoryEntry) -> None:
+def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
     """Update the history state with one history entry."""
     if operation.operation not in RECORDED_TASKS or operation.status not in _KNOWN_STATUSES:
         return
-    if not 0 <= operation.rc <= 255 and not reading.cluster.policy.takes_any_exit_status:
+    if not 0 <= operation.rc <= 255 and not state.cluster.policy.takes_any_exit_status:
         return
     result = read_result(operation)
-    result.masked = result.masked and reading.resource.bundle is None
-    expired = operation.status != ExecutionStatus.NOT_INSTALLED and _check_expiry(reading, operation)
-    _remap_result(reading, result, expired)
-    if expired and _is_ignored(reading, result):
+    result.masked = result.masked and state.resource.bundle is None
+    expired = operation.status != ExecutionStatus.NOT_INSTALLED and _check_expiry(state, operation)
+    _remap_result(state, result, expired)
+    if expired and _is_ignored(state, result):
         return
     if result.masked:
-        _update(reading, result, result.expected)
-        record_failure(reading, operation)
-        victim = reading.resource if reading.resource.unique else reading.resource.top
-        ban(victim, reading.node, CauseKind.FAILURE, id=operation.id, through=_through(reading, victim))
+        _update_role(state, result, result.expected)
+        record_failure(state, operation)
+        victim = state.resource if state.resource.unique else state.resource.top
+        ban(victim, state.node, CauseKind.FAILURE, id=operation.id, through=_through(state, victim))
     elif result.status == ExecutionStatus.PENDING:
-        _handle_pending(reading, operation)
+        _handle_pending(state, operation)
     elif result.status == ExecutionStatus.DONE:
-        _update(reading, result, result.rc)
+        _update_role(state, result, result.rc)
     else:
-        _handle_failure(reading, result)
+        _handle_failure(state, result)
 
 
 # Expired failures
 
 
-def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
+def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
     """Return whether an entry is older than failure-timeout, and request that expired fail counts be cleared."""
-    resource, node = reading.resource, reading.history.node
-    expired = _outlived(resource, operation) and not _must_be_remembered(resource, operation)
+    resource, node = state.resource, state.history.node
+    expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
     kind: ReasonKind | None = None
     if expired:
         if get_fail_count(resource, node, effective=False, entry=operation).count:
@@ -114,21 +114,21 @@ def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
     if not expired and operation.id.endswith("_last_failure_0") and operation.operation in ("start", "monitor"):
         if definition_changed(resource, node, operation):
             kind = ReasonKind.PARAMETERS
-    if kind is not None and (resource, node) not in reading.cluster.clearing:
-        reading.cluster.clearing.add((resource, node))
-        reading.cluster.early.append(
+    if kind is not None and (resource, node) not in state.cluster.clearing:
+        state.cluster.clearing.add((resource, node))
+        state.cluster.requested_actions.append(
             RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(kind))
         )
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
-    return expired and not (is_probe and operation.rc in _EXPECTED_OF_PROBES)
+    return expired and not (is_probe and operation.rc in _EXPECTED_PROBE_RESULTS)
 
 
-def _outlived(resource: Primitive, operation: HistoryEntry) -> bool:
+def _is_past_failure_timeout(resource: Primitive, operation: HistoryEntry) -> bool:
     changed, timeout = operation.last_rc_change, resource.failure_timeout
     return timeout > 0 and changed > 0 and resource.cluster.now >= changed + timeout
 
 
-def _must_be_remembered(resource: Primitive, operation: HistoryEntry) -> bool:
+def _is_exempt_from_expiry(resource: Primitive, operation: HistoryEntry) -> bool:
     """Return whether an entry must not expire because it is a connection monitor whose node is not fenced yet."""
     if not resource.reconnect_interval or not resource.cluster.options.fencing_enabled:
         return False
@@ -137,19 +137,19 @@ def _must_be_remembered(resource: Primitive, operation: HistoryEntry) -> bool:
     return recurring and node is not None and not node.remote_was_fenced
 
 
-def _is_ignored(reading: HistoryState, result: RecordedResult) -> bool:
+def _is_ignored(state: HistoryState, result: RecordedResult) -> bool:
     """Return whether an expired entry is to be ignored."""
     operation = result.operation
     if result.masked and operation.rc != result.expected:
-        if reading.resource.role <= Role.STOPPED:
-            reading.resource.role = Role.UNKNOWN
+        if state.resource.role <= Role.STOPPED:
+            state.resource.role = Role.UNKNOWN
         return True
     if result.rc == result.expected:
         return False
     if operation.interval_ms == 0:
         return True
-    if reading.node.online and not reading.node.unclean:
-        _force_reschedule(reading.history, operation)
+    if state.node.online and not state.node.unclean:
+        _force_reschedule(state.history, operation)
         return True
     return False
 
@@ -173,13 +173,13 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
 # Result interpretation
 
 
-def _remap_result(reading: HistoryState, result: RecordedResult, expired: bool) -> None:
+def _remap_result(state: HistoryState, result: RecordedResult, expired: bool) -> None:
     """Determine whether an operation succeeded, based on its type and exit status."""
     if result.rc in (ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED):
-        if result.operation.operation == "monitor" or not reading.cluster.policy.only_monitors_find_degraded:
+        if result.operation.operation == "monitor" or not state.cluster.policy.only_monitors_find_degraded:
             result.rc = ExitStatus.OK if result.rc == ExitStatus.DEGRADED else ExitStatus.PROMOTED
             if not expired:
-                record_failure(reading, result.operation)
+                record_failure(state, result.operation)
     if result.masked and not (result.status == ExecutionStatus.DONE and result.rc == ExitStatus.NOT_RUNNING):
         result.status, result.rc = ExecutionStatus.DONE, ExitStatus.NOT_RUNNING
     if result.status in (ExecutionStatus.NO_FENCE_DEVICE, ExecutionStatus.NO_SECRETS):
@@ -188,11 +188,11 @@ def _remap_result(reading: HistoryState, result: RecordedResult, expired: bool) 
         result.status = (
             ExecutionStatus.DONE if result.rc == result.expected and result.expected >= 0 else ExecutionStatus.ERROR
         )
-        _by_exit_status(reading, result, expired)
+        _remap_by_exit_status(state, result, expired)
 
 
-def _by_exit_status(reading: HistoryState, result: RecordedResult, expired: bool) -> None:
-    resource = reading.resource
+def _remap_by_exit_status(state: HistoryState, result: RecordedResult, expired: bool) -> None:
+    resource = state.resource
     match result.rc:
         case ExitStatus.OK:
             if result.is_probe and result.expected == ExitStatus.NOT_RUNNING:
@@ -201,7 +201,7 @@ def _by_exit_status(reading: HistoryState, result: RecordedResult, expired: bool
             if result.is_probe or result.expected == ExitStatus.NOT_RUNNING or not resource.managed:
                 result.status = ExecutionStatus.DONE
                 resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
-                reading.worst = OnFail.IGNORE
+                state.worst_on_fail = OnFail.IGNORE
         case ExitStatus.PROMOTED:
             if result.is_probe and result.rc != result.expected:
                 result.status = ExecutionStatus.DONE
@@ -216,35 +216,35 @@ def _by_exit_status(reading: HistoryState, result: RecordedResult, expired: bool
         case ExitStatus.UNIMPLEMENTED if result.operation.interval_ms > 0:
             result.status = ExecutionStatus.NOT_SUPPORTED
         case ExitStatus.UNIMPLEMENTED | ExitStatus.INVALID_PARAM | ExitStatus.PERMISSION | ExitStatus.NOT_INSTALLED:
-            if not expired or reading.cluster.policy.expired_stops_block:
-                _block_if_unrecoverable(reading, result.operation)
+            if not expired or state.cluster.policy.expired_stops_block:
+                _block_if_unrecoverable(state, result.operation)
             result.status = ExecutionStatus.HARD
         case _:
             if result.status == ExecutionStatus.DONE:
                 result.status = ExecutionStatus.ERROR
 
 
-def _block_if_unrecoverable(reading: HistoryState, operation: HistoryEntry) -> None:
+def _block_if_unrecoverable(state: HistoryState, operation: HistoryEntry) -> None:
     """Block the resource if a stop failed on a node that cannot be fenced."""
-    if operation.operation == "stop" and not can_fence(reading.cluster, reading.node):
-        reading.resource.managed = False
-        reading.resource.blocked = True
-        _report(reading, operation, FailureEffect.UNRECOVERABLE)
+    if operation.operation == "stop" and not can_fence(state.cluster, state.node):
+        state.resource.managed = False
+        state.resource.blocked = True
+        _report(state, operation, FailureEffect.UNRECOVERABLE)
 
 
-def _report(reading: HistoryState, operation: HistoryEntry, effect: FailureEffect) -> None:
-    reading.cluster.diagnostics.append(FailureDiagnostic(effect, reading.resource, reading.node, operation))
+def _report(state: HistoryState, operation: HistoryEntry, effect: FailureEffect) -> None:
+    state.cluster.diagnostics.append(FailureDiagnostic(effect, state.resource, state.node, operation))
 
 
 def _set_active(resource: Primitive) -> None:
     resource.role = Role.UNPROMOTED if resource.top.promotable else Role.STARTED
 
 
-def _handle_pending(reading: HistoryState, operation: HistoryEntry) -> None:
-    failure, resource = reading.last_failure, reading.resource
+def _handle_pending(state: HistoryState, operation: HistoryEntry) -> None:
+    failure, resource = state.last_failure, state.resource
     if (
         failure is not None
-        and not reading.cluster.policy.pending_outranks_failure
+        and not state.cluster.policy.pending_outranks_failure
         and (failure.operation, failure.interval_ms) == (operation.operation, operation.interval_ms)
         and failure.last_rc_change >= operation.last_rc_change
     ):
@@ -254,18 +254,18 @@ def _handle_pending(reading: HistoryState, operation: HistoryEntry) -> None:
         _set_active(resource)
     elif operation.operation == "promote":
         resource.role = Role.PROMOTED
-    elif operation.operation == "migrate_to" and reading.node.unclean:
-        target = reading.cluster.node(operation.other.get("migrate_target", ""))
+    elif operation.operation == "migrate_to" and state.node.unclean:
+        target = state.cluster.node(operation.other.get("migrate_target", ""))
         if target is not None:
-            request_stop(reading.cluster, resource, target)
+            request_stop(state.cluster, resource, target)
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     if not resource.pending_task and not is_probe:
-        resource.pending_task, resource.pending_node = operation.operation, reading.node
+        resource.pending_task, resource.pending_node = operation.operation, state.node
 
 
-def _update(reading: HistoryState, result: RecordedResult, rc: int) -> None:
+def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
     """Update the resource's role after a successful operation with exit status `rc`."""
-    resource, task = reading.resource, result.operation.operation
+    resource, task = state.resource, result.operation.operation
     clears = True
     if rc == ExitStatus.NOT_INSTALLED or result.masked:
         resource.role = Role.STOPPED
@@ -280,80 +280,80 @@ def _update(reading: HistoryState, result: RecordedResult, rc: int) -> None:
         resource.role = Role.PROMOTED
     elif task == "demote":
         resource.role = Role.UNPROMOTED
-        clears = reading.worst is OnFail.DEMOTE
+        clears = state.worst_on_fail is OnFail.DEMOTE
     elif task == "migrate_to":
-        after_migrate_to(resource, reading.node, result.operation)
+        unpack_successful_migration(resource, state.node, result.operation)
         clears = False
     else:
-        clears = task == "monitor" and _same_key(reading.last_failure, result.operation)
+        clears = task == "monitor" and _same_key(state.last_failure, result.operation)
         if resource.role < Role.STARTED:
             _set_active(resource)
     if clears:
-        _clear(reading)
+        _clear(state)
 
 
 def _same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
     return left is not None and (left.operation_key or left.id) == (right.operation_key or right.id)
 
 
-def _clear(reading: HistoryState) -> None:
-    forgivable = reading.worst in _FORGIVABLE
-    if forgivable or (reading.worst is OnFail.RESET_REMOTE and not reading.resource.reconnect_interval):
-        reading.worst = OnFail.IGNORE
-        reading.resource.next_role = Role.UNKNOWN
+def _clear(state: HistoryState) -> None:
+    forgivable = state.worst_on_fail in _CLEARED_BY_SUCCESS
+    if forgivable or (state.worst_on_fail is OnFail.RESET_REMOTE and not state.resource.reconnect_interval):
+        state.worst_on_fail = OnFail.IGNORE
+        state.resource.next_role = Role.UNKNOWN
 
 
 # Failure handling
 
 
-def _handle_failure(reading: HistoryState, result: RecordedResult) -> None:
-    resource, node, operation = reading.resource, reading.node, result.operation
+def _handle_failure(state: HistoryState, result: RecordedResult) -> None:
+    resource, node, operation = state.resource, state.node, result.operation
     if result.status == ExecutionStatus.NOT_CONNECTED and node.is_remote and node.connection is not None:
         if node.connection.managed:
             node.connection.failed = node.connection.stop_if_failed = True
     top = resource if resource.unique else resource.top
     response = on_fail(resource, operation.operation, operation.interval_ms)
-    through = _through(reading, top)
+    through = _through(state, top)
     if result.status == ExecutionStatus.NOT_INSTALLED:
         if response is OnFail.IGNORE:
-            reading.worst = OnFail.BAN
+            state.worst_on_fail = OnFail.BAN
         ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("not-installed"))
-        _fail(reading, result, response)
+        _fail(state, result, response)
         return
     restarts_container = response is OnFail.RESTART_CONTAINER and operation.operation == "stop"
     if response is OnFail.IGNORE or restarts_container:
-        _update(reading, result, result.expected)
+        _update_role(state, result, result.expected)
         resource.failure_ignored = True
-        record_failure(reading, operation, response)
-        if restarts_container and reading.worst <= OnFail.RESTART:
-            reading.worst = response
+        record_failure(state, operation, response)
+        if restarts_container and state.worst_on_fail <= OnFail.RESTART:
+            state.worst_on_fail = response
         return
-    _fail(reading, result, response)
+    _fail(state, result, response)
     if result.status == ExecutionStatus.HARD:
         ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("hard-error"))
-        _report(reading, operation, FailureEffect.BANNED_FROM_NODE)
+        _report(state, operation, FailureEffect.BANNED_FROM_NODE)
     elif result.status == ExecutionStatus.FATAL:
         ban_everywhere(top, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("fatal-error"))
-        _report(reading, operation, FailureEffect.BANNED_EVERYWHERE)
+        _report(state, operation, FailureEffect.BANNED_EVERYWHERE)
 
 
-def _through(reading: HistoryState, victim: Resource) -> str:
-    return "" if victim is reading.resource else reading.resource.name
+def _through(state: HistoryState, victim: Resource) -> str:
+    return "" if victim is state.resource else state.resource.name
 
 
-def _fail(reading: HistoryState, result: RecordedResult, response: OnFail) -> None:
-    resource, operation = reading.resource, result.operation
-    reading.last_failure = operation
+def _fail(state: HistoryState, result: RecordedResult, response: OnFail) -> None:
+    resource, operation = state.resource, result.operation
+    state.last_failure = operation
     # A missing agent is expected in an opt-in cluster.
-    if result.rc != ExitStatus.NOT_INSTALLED or reading.cluster.options.symmetric:
-        _report(reading, operation, FailureEffect.RECORDED)
-        record_failure(reading, operation, response)
-    reading.worst = max(reading.worst, response)
+    if result.rc != ExitStatus.NOT_INSTALLED or state.cluster.options.symmetric:
+        _report(state, operation, FailureEffect.RECORDED)
+        record_failure(state, operation, response)
+    state.worst_on_fail = max(state.worst_on_fail, response)
     match operation.operation:
         case "stop":
-            ban(resource, reading.node, CauseKind.FAILURE, id=operation.id, detail=CauseDetail.of("stop-failed"))
+            ban(resource, state.node, CauseKind.FAILURE, id=operation.id, detail=CauseDetail.of("stop-failed"))
         case "migrate_to" | "migrate_from":
-            after_failed_migration(resource, reading.node, operation)
+            unpack_failed_migration(resource, state.node, operation)
         case "promote":
             resource.role = Role.PROMOTED
         case "demote":
@@ -372,7 +372,7 @@ def _fail(reading: HistoryState, result: RecordedResult, response: OnFail) -> No
             table,
             CauseKind.FAILURE,
             id=operation.id,
-            through=_through(reading, table),
+            through=_through(state, table),
             detail=CauseDetail.of("on-fail", response="stop"),
         )
 
@@ -386,13 +386,12 @@ def _fail_demote(resource: Primitive, result: RecordedResult, response: OnFail) 
         resource.role = Role.UNPROMOTED
 
 
-def record_failure(reading: HistoryState, operation: HistoryEntry, response: OnFail = OnFail.IGNORE) -> None:
+def record_failure(state: HistoryState, operation: HistoryEntry, response: OnFail = OnFail.IGNORE) -> None:
     """Add a failure to those shown to the user, unless the node is offline or the operation is listed already."""
     key = operation.operation_key or operation.id
-    failures = reading.cluster.failures
-    if reading.node.online and not any(
-        other.node is reading.node and (other.operation.operation_key or other.operation.id) == key
-        for other in failures
+    failures = state.cluster.failures
+    if state.node.online and not any(
+        other.node is state.node and (other.operation.operation_key or other.operation.id) == key for other in failures
     ):
-        element = next((other for other in reading.history.element.children if other.id == operation.id), None)
-        failures.append(FailedOperation(reading.node, operation, reading.resource, response, element))
+        element = next((other for other in state.history.element.children if other.id == operation.id), None)
+        failures.append(FailedOperation(state.node, operation, state.resource, response, element))

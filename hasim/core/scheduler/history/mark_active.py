@@ -29,7 +29,7 @@ def add_running(resource: Resource, node: Node) -> None:
             resource.managed = False
             resource.maintenance = True
     if not resource.managed:
-        detail = _why_unmanaged(resource, node) if resource.cluster.explain else None
+        detail = _explain_unmanaged(resource, node) if resource.cluster.explain else None
         cause = resource.cluster.cause(CauseKind.UNMANAGED, INFINITY, detail=detail)
         for part in resource.walk():
             part.scores.add(node, INFINITY, cause)
@@ -38,13 +38,13 @@ def add_running(resource: Resource, node: Node) -> None:
             ancestor.active_on.append(node)
             ancestor = ancestor.parent
         return
-    if isinstance(resource, Primitive) and is_on_several(resource):
-        _react(resource)
+    if isinstance(resource, Primitive) and is_multiply_active(resource):
+        _apply_multiple_active(resource)
     if resource.parent is not None:
         add_running(resource.parent, node)
 
 
-def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
+def _explain_unmanaged(resource: Resource, node: Node) -> CauseDetail:
     """Return the options and attributes that make the resource unmanaged on the node."""
     meta, options = resource.meta, resource.cluster.options
     settings = {
@@ -57,7 +57,7 @@ def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
     return CauseDetail.of("unmanaged", by=", ".join(name for name, holds in settings.items() if holds) or "-")
 
 
-def is_on_several(resource: Primitive) -> bool:
+def is_multiply_active(resource: Primitive) -> bool:
     """Return whether a resource is multiply active. Offline and unclean nodes count only if it requires fencing."""
     places = resource.active_on
     if not resource.needs_fencing:
@@ -65,7 +65,7 @@ def is_on_several(resource: Primitive) -> bool:
     return len(places) > 1
 
 
-def _react(resource: Primitive) -> None:
+def _apply_multiple_active(resource: Primitive) -> None:
     if resource.multiple_active is MultipleActive.STOP_ONLY:
         reset_to_banned(resource, CauseKind.MULTIPLE_ACTIVE)
     elif resource.multiple_active is MultipleActive.BLOCK:

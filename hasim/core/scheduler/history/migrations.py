@@ -15,22 +15,22 @@ from hasim.core.scheduler.history.mark_active import add_running
 from hasim.core.scheduler.history.sorting import compare_age
 from hasim.core.scheduler.working_set import WorkingSet
 
-_MOVING = frozenset({"start", "stop", "migrate_to", "migrate_from"})
+_STATE_CHANGING_TASKS = frozenset({"start", "stop", "migrate_to", "migrate_from"})
 _UNKNOWN_RC = 193
 """The exit status of an operation whose result is unknown."""
 
 
-def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> None:
+def unpack_successful_migration(resource: Primitive, node: Node, done: HistoryEntry) -> None:
     """Determine where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
     cluster = resource.cluster
-    source, target = _ends(done)
+    source, target = _get_source_and_target(done)
     if source != node.name or not target:
         return
     left_since = _moved_after(cluster, resource, source, done, same_node=True)
     arrival = _find(cluster, resource, target, "migrate_from", source)
     if arrival is not None and left_since:
         return
-    changed_there = _newer_state(cluster, resource, target, done, arrival)
+    changed_there = _has_newer_state(cluster, resource, target, done, arrival)
     if left_since and changed_there:
         return
     if arrival is not None and (arrival.rc, arrival.status) == (0, 0):
@@ -41,19 +41,19 @@ def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> Non
     goal = cluster.node(target)
     arrived = goal if goal is not None and goal.online and not changed_there else None
     if arrival is not None and arrival.status != -1:  # The ``migrate_from`` operation failed.
-        _on(resource, arrived)
+        _mark_active_on(resource, arrived)
         return
-    if goal is not None and goal.online and not _known(cluster, resource, target):
+    if goal is not None and goal.online and not _has_known_result(cluster, resource, target):
         return  # The history was probably cleaned up, so a probe will determine the state.
     if arrived is not None:
         add_running(resource, arrived)
         if node.online:
             resource.partial_source, resource.partial_target = node, arrived
     elif not left_since:
-        _on(resource, None)
+        _mark_active_on(resource, None)
 
 
-def _on(resource: Primitive, node: Node | None) -> None:
+def _mark_active_on(resource: Primitive, node: Node | None) -> None:
     """Record that the resource is also active on `node`, or that the migration failed if `node` is None."""
     if node is not None:
         add_running(resource, node)
@@ -62,23 +62,27 @@ def _on(resource: Primitive, node: Node | None) -> None:
         resource.allow_migrate = False
 
 
-def after_failed_migration(resource: Primitive, node: Node, failed: HistoryEntry) -> None:
+def unpack_failed_migration(resource: Primitive, node: Node, failed: HistoryEntry) -> None:
     """Determine where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
     cluster = resource.cluster
-    source, target = _ends(failed)
+    source, target = _get_source_and_target(failed)
     own = source if failed.operation == "migrate_to" else target
     if not (source and target) or own.lower() != node.name.lower():
         return
     resource.role = Role.STARTED
     if failed.operation == "migrate_to":
         arrival = _find(cluster, resource, target, "migrate_from", source, rc=0)
-        if _known(cluster, resource, target) and not _newer_state(cluster, resource, target, failed, arrival):
+        if _has_known_result(cluster, resource, target) and not _has_newer_state(
+            cluster, resource, target, failed, arrival
+        ):
             _add_if_online(resource, cluster.node(target))
         elif not _moved_after(cluster, resource, source, failed, same_node=True):
             resource.dangling_sources.insert(0, node)
     else:
         leaving = _find(cluster, resource, source, "migrate_to", target, rc=0)
-        if _known(cluster, resource, source) and not _newer_state(cluster, resource, source, leaving, failed):
+        if _has_known_result(cluster, resource, source) and not _has_newer_state(
+            cluster, resource, source, leaving, failed
+        ):
             _add_if_online(resource, cluster.node(source))
 
 
@@ -87,7 +91,7 @@ def _add_if_online(resource: Primitive, node: Node | None) -> None:
         add_running(resource, node)
 
 
-def _ends(operation: HistoryEntry) -> tuple[str, str]:
+def _get_source_and_target(operation: HistoryEntry) -> tuple[str, str]:
     """Return the names of the source and the target of a migration."""
     return operation.other.get("migrate_source", ""), operation.other.get("migrate_target", "")
 
@@ -114,7 +118,7 @@ def _find(
     return matches[0]
 
 
-def _known(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
+def _has_known_result(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
     """Return whether an operation of `resource` with a known result is recorded on `node`."""
     return any(operation.rc != _UNKNOWN_RC for operation in _operations(cluster, resource, node))
 
@@ -122,7 +126,7 @@ def _known(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
 def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool) -> bool:
     """Return whether the resource was started, stopped or migrated on `node` after `event`."""
     return any(
-        operation.operation in _MOVING and compare_age(operation, event, same_node=same_node) > 0
+        operation.operation in _STATE_CHANGING_TASKS and compare_age(operation, event, same_node=same_node) > 0
         for operation in _operations(cluster, resource, node)
     )
 
@@ -139,7 +143,7 @@ def _found_stopped_after(
     )
 
 
-def _newer_state(
+def _has_newer_state(
     cluster: WorkingSet, resource: Primitive, node: str, leaving: HistoryEntry | None, arrival: HistoryEntry | None
 ) -> bool:
     """Return whether the history of the resource on `node` has a state that is newer than the migration.
@@ -148,7 +152,7 @@ def _newer_state(
     """
     event = leaving or arrival
     assert event is not None
-    own, other = (leaving, arrival) if _ends(event)[0] == node else (arrival, leaving)
+    own, other = (leaving, arrival) if _get_source_and_target(event)[0] == node else (arrival, leaving)
     event = own or other
     assert event is not None
     same_node = own is not None

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from hasim.core.node import Node
     from hasim.core.scheduler.working_set import WorkingSet
 
-DEFAULT_TIMEOUT = 20_000
+DEFAULT_TIMEOUT_MS = 20_000
 """The default operation timeout, in milliseconds."""
 
 
@@ -37,7 +37,7 @@ def operation_parameters(resource: Primitive, node: Node, name: str, interval: i
         unpack_nvpairs(element, "instance_attributes", context, into=values)
     if interval > 0:
         timeout = parse_duration(operation_options(resource, name, interval).get("timeout"))
-        values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT)
+        values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
     if is_addressed_by_host(resource):
         host = container_host(resource)
         if host is not None:
@@ -74,8 +74,8 @@ def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry)
 
 
 _NODE_ALL, _NODE_SECURE = "#digests-all", "#digests-secure"
-_PRIVATE = frozenset({"passwd", "password", "user"})
-_FENCER_COUNTS_SINCE = (3, 16, 0)
+_PRIVATE_PARAMETERS = frozenset({"passwd", "password", "user"})
+_FENCER_DIGEST_FEATURE_SET = (3, 16, 0)
 """The first feature set whose public digest includes the ``pcmk_`` parameters, which only the fencer uses."""
 
 
@@ -99,13 +99,13 @@ def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     everything, public = [], []
     changed = False
     features = cluster.cib.feature_set
-    old = bool(features) and features < _FENCER_COUNTS_SINCE
+    old = bool(features) and features < _FENCER_DIGEST_FEATURE_SET
     known = node.attributes.get(_NODE_ALL)
     known_public = node.attributes.get(_NODE_SECURE) or ""
     devices = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.meta.get("provides") == "unfencing"]
     for device in reversed(devices):
         values = parameters(device, node)
-        hidden = [name for name in values if name in _PRIVATE or (old and name.startswith("pcmk_"))]
+        hidden = [name for name in values if name in _PRIVATE_PARAMETERS or (old and name.startswith("pcmk_"))]
         head = f"{device.id}:{device.type}:"
         everything.append(f"{head}{parameter_digest(values)}")
         public.append(f"{head}{parameter_digest(values, without=hidden)}")

@@ -26,7 +26,7 @@ def read_lock(cluster: WorkingSet, resource: Primitive, node: Node, history: Ele
         return
     limit = cluster.options.shutdown_lock_limit
     if limit > 0 and cluster.now > since + limit:
-        cluster.early.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, node))
+        cluster.requested_actions.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, node))
         return
     resource.lock_node, resource.lock_time = node, since
     if limit > 0:

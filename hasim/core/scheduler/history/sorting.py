@@ -56,17 +56,17 @@ def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> 
     if same_node and min(left.call_id, right.call_id) >= 0 and left.call_id != right.call_id:
         return -1 if left.call_id < right.call_id else 1
     if left.call_id >= 0 and (not same_node or left.call_id == right.call_id):
-        return _by_time(left, right)
-    return _by_transition(left, right)
+        return _compare_by_time(left, right)
+    return _compare_by_transition(left, right)
 
 
-def _by_time(left: HistoryEntry, right: HistoryEntry) -> int:
+def _compare_by_time(left: HistoryEntry, right: HistoryEntry) -> int:
     if left.last_rc_change < 0 or right.last_rc_change < 0:
         return 0
     return (left.last_rc_change > right.last_rc_change) - (left.last_rc_change < right.last_rc_change)
 
 
-def _by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
+def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     """Compare by transition number for the same controller. Otherwise, treat the pending operation as newer."""
     first, second = _transition(left), _transition(right)
     if first is None or second is None:

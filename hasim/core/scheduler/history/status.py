@@ -17,7 +17,7 @@ from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
 from hasim.core.scheduler.history.end_state import finalize_state
-from hasim.core.scheduler.history.evaluation import HistoryState, read_operation
+from hasim.core.scheduler.history.evaluation import HistoryState, unpack_operation
 from hasim.core.scheduler.history.result_codes import UNREADABLE
 from hasim.core.scheduler.history.shutdown_lock import lock_time, read_lock
 from hasim.core.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
@@ -35,7 +35,7 @@ def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: st
     Prefer an instance that is already on the node, then the first inactive instance. Otherwise, create a new instance
     beyond clone-max.
     """
-    chosen = _known_or_spare(clone, node, base_id)
+    chosen = _find_known_or_inactive(clone, node, base_id)
     if chosen is not None and not chosen.needs_fencing and (not node.online or node.unclean):
         universal = clone.clone_max == len(clone.cluster.nodes)
         if not universal:
@@ -46,11 +46,11 @@ def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: st
     return chosen
 
 
-def _known_or_spare(clone: Clone, node: Node, base_id: str) -> Primitive | None:
+def _find_known_or_inactive(clone: Clone, node: Node, base_id: str) -> Primitive | None:
     spare: Primitive | None = None
     duplicate = False
     for instance in clone.children:
-        places = _places(instance)
+        places = _list_occupied_nodes(instance)
         if places and places[0] is node:
             member = _member(instance, base_id)
             if member is not None and not member.active_on:
@@ -63,7 +63,7 @@ def _known_or_spare(clone: Clone, node: Node, base_id: str) -> Primitive | None:
     return None if duplicate else spare
 
 
-def _places(instance: Resource) -> list[Node]:
+def _list_occupied_nodes(instance: Resource) -> list[Node]:
     """Return the nodes where a member is active or has a pending operation, in the order of members."""
     nodes: list[Node] = []
     for leaf in instance.leaves():
@@ -80,7 +80,7 @@ def _member(instance: Resource, base_id: str) -> Primitive | None:
     return None
 
 
-_INSTANCE = re.compile(r":[0-9]+$")
+_INSTANCE_SUFFIX = re.compile(r":[0-9]+$")
 
 
 def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
@@ -161,7 +161,7 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
         if resource is None:
             return
     history.resource = resource
-    _note_name(cluster, resource, element.id)
+    _record_history_name(cluster, resource, element.id)
     if cluster.options.shutdown_lock:
         read_lock(cluster, resource, node, element)
     if operations:
@@ -187,7 +187,7 @@ def read_entry(element: Element) -> HistoryEntry:
 def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """Return the configured resource that a history called `name` on `node` belongs to."""
     resource = cluster.resource(name)
-    base = _INSTANCE.sub("", name)
+    base = _INSTANCE_SUFFIX.sub("", name)
     if resource is None:
         first = cluster.by_id.get(f"{base}:0")
         if first is not None and not first.unique:
@@ -224,7 +224,7 @@ def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Eleme
     return resource
 
 
-def _note_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
+def _record_history_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
     if name != resource.id:
         resource.history_name = name
         cluster.by_history_name.setdefault(name, resource)
@@ -236,8 +236,8 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     resource.role = Role.UNKNOWN
     reading = HistoryState(resource, history)
     for operation in list(history.sorted_operations):
-        read_operation(reading, operation)
-    _note_recurring(cluster, resource, history)
+        unpack_operation(reading, operation)
+    _record_recurring(cluster, resource, history)
     finalize_state(reading)
     wanted = resource.target_role
     if wanted is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or wanted < resource.next_role):
@@ -245,7 +245,7 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     resource.role = max(resource.role, before)
 
 
-def _note_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+def _record_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
     operations = history.sorted_operations
     history.start_index, history.stop_index = find_active_range(operations)
     if not history.node.online:
@@ -253,6 +253,6 @@ def _note_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceH
     for operation in find_active_recurring(operations, history.start_index, history.stop_index):
         task, interval = operation.operation, operation.interval_ms
         key = f"{resource.id}_{task}_{interval}"
-        cluster.early.append(
+        cluster.requested_actions.append(
             RequestedAction(RequestedActionKind.RECURRING, resource, history.node, task, interval, key=key)
         )

@@ -49,12 +49,12 @@ def apply_orderings(plan: ActionPlan) -> None:
     _order_probes(plan)
     for action in reversed(plan.actions):
         updater.update(action)
-    _drop_illegal(plan)
+    _drop_invalid_edges(plan)
 
 
 def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
     if relation.first_resource is not None:
-        for first in _firsts(plan, relation):
+        for first in _find_first_actions(plan, relation):
             if relation.then_resource is None:
                 connect(first, relation.then_action, relation.flags)
             else:
@@ -73,7 +73,7 @@ def _actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
     return plan.find(resource, operation_key(resource.id, task, interval))
 
 
-def _firsts(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
+def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
     """Return the "first" actions of an ordering. A missing action may be created as optional, without a node."""
     resource = relation.first_resource
     assert resource is not None
@@ -125,11 +125,11 @@ def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
     for probe in _probes(plan, resource):
         visited: set[int] = set()
         for edge in reversed(probe.after):
-            _gate_instances(plan, probe, edge)
+            _block_inactive_instances(plan, probe, edge)
             _order_before_restarts(plan, probe, edge.action, visited)
 
 
-def _gate_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None:
+def _block_inactive_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None:
     """Prevent a clone's inactive instances from starting if a probe is unrunnable."""
     then = edge.action
     assert probe.resource is not None
@@ -144,7 +144,7 @@ def _gate_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None
             connect(probe, start.action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
-_DOWN = {"start": "stop", "promote": "demote"}
+_INVERSE_TASKS = {"start": "stop", "promote": "demote"}
 
 
 def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visited: set[int]) -> None:
@@ -152,17 +152,17 @@ def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visit
         return
     visited.add(after.id)
     resource = after.resource
-    if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _DOWN:
-        for down in plan.find(resource, operation_key(resource.id, _DOWN[after.task])):
+    if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _INVERSE_TASKS:
+        for down in plan.find(resource, operation_key(resource.id, _INVERSE_TASKS[after.task])):
             if not down.flags & PSEUDO:
                 connect(probe, down, ORDERED)
     for edge in reversed(after.after):
-        if not edge.flags & FIRST_IMPLIES_THEN and not _leads_into(probe, after, edge.action):
+        if not edge.flags & FIRST_IMPLIES_THEN and not _leads_to_child(probe, after, edge.action):
             continue
         _order_before_restarts(plan, probe, edge.action, visited)
 
 
-def _leads_into(probe: Action, after: Action, then: Action) -> bool:
+def _leads_to_child(probe: Action, after: Action, then: Action) -> bool:
     """Return whether an edge leads from a collective resource's action to an action of one of its children.
 
     The parent of the probed resource is excluded. For an interleaved clone, only the instance on the same node as the
@@ -222,16 +222,16 @@ def _then_task(relation: PendingOrdering) -> str:
 # Invalid edges
 
 
-def _drop_illegal(plan: ActionPlan) -> None:
+def _drop_invalid_edges(plan: ActionPlan) -> None:
     for action in reversed(plan.actions):
         resource = action.resource
         if resource is not None and (resource.launched or action.task == "migrate_to"):
             for edge in action.before:
-                if _is_illegal(edge, action, resource):
+                if _is_invalid_edge(edge, action, resource):
                     edge.flags = NONE
 
 
-def _is_illegal(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
+def _is_invalid_edge(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
     if resource.launched and edge.action.resource is not None and not edge.flags & GUEST_ALLOWED:
         node = edge.action.node
         if node is not None and node.connection is not None and node.connection in resource.launched:

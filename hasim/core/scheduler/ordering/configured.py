@@ -68,18 +68,18 @@ def order_anti_colocated(plan: ActionPlan, colocation: Colocation) -> None:
     dependent = (colocation.dependent, colocation.dependent_role)
     primary = (colocation.primary, colocation.primary_role)
     for (first, first_role), (then, then_role) in ((dependent, primary), (primary, dependent)):
-        for down in _losing(first_role):
-            for up in _gaining(then_role):
+        for down in _get_tasks_leaving_role(first_role):
+            for up in _get_tasks_entering_role(then_role):
                 plan.order_tasks(first, down, then, up, IF_REQUIRED_ON_SAME_NODE)
 
 
-def _losing(role: Role) -> Sequence[str]:
+def _get_tasks_leaving_role(role: Role) -> Sequence[str]:
     if role is Role.PROMOTED:
         return ("demote",)
     return ("stop", "promote") if role is Role.UNPROMOTED else ("stop",)
 
 
-def _gaining(role: Role) -> Sequence[str]:
+def _get_tasks_entering_role(role: Role) -> Sequence[str]:
     if role is Role.PROMOTED:
         return ("promote",)
     return ("start", "demote") if role is Role.UNPROMOTED else ("start",)
@@ -93,8 +93,8 @@ def order_configured(plan: ActionPlan, element: Element) -> None:
         _order_sets(plan, element, kind, symmetric=symmetric)
         return
     first, then = element.get("first") or "", element.get("then") or ""
-    first_set = _side(plan, first, element.get("first-action") or "")
-    then_set = _side(plan, then, element.get("then-action") or "")
+    first_set = _expand_side(plan, first, element.get("first-action") or "")
+    then_set = _expand_side(plan, then, element.get("then-action") or "")
     if not first_set.members or not then_set.members:
         return
     if first_set.expanded or then_set.expanded:
@@ -195,7 +195,7 @@ class _ResourceSet:
     kind: OrderKind | None = None
 
 
-def _side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
+def _expand_side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
     """Return one side of a simple ordering as a resource set, which is empty if `name` is unknown."""
     resource = find_resource(plan.cluster, name)
     if resource is not None:
@@ -288,14 +288,14 @@ def _order_set_pair(
             plan.order(None, counter, member, operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
         return
     inverse = mode is OrderSymmetry.INVERSE
-    firsts = _end(first, last=not inverse)
-    thens = _end(then, last=inverse)
+    firsts = _get_boundary_members(first, last=not inverse)
+    thens = _get_boundary_members(then, last=inverse)
     for first_resource in firsts:
         for then_resource in thens:
             plan.order_tasks(first_resource, first_task, then_resource, then_task, flags)
 
 
-def _end(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
+def _get_boundary_members(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
     """Return the last (or first) member of a set that is explicitly sequential, else all members."""
     if not resource_set.sequential:
         return resource_set.members

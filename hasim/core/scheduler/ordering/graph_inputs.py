@@ -27,7 +27,7 @@ from hasim.core.scheduler.actions.flags import (
     UNMIGRATABLE_THEN_BLOCKS,
 )
 
-_WEAK = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN_GRAPHED | ORDERED
+_NON_BLOCKING_FLAGS = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN_GRAPHED | ORDERED
 
 
 def is_eligible(action: Action) -> bool:
@@ -54,14 +54,14 @@ def is_input(action: Action, edge: OrderingEdge) -> bool:
     if meaning == NONE:
         return False
     if not predecessor.flags & RUNNABLE:
-        if not meaning & ~_WEAK or meaning & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
+        if not meaning & ~_NON_BLOCKING_FLAGS or meaning & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
             return False
     if predecessor.flags & MIGRATABLE and (
         meaning & IF_FIRST_UNMIGRATABLE or (meaning == ORDERED and predecessor.key.endswith("_stop_0"))
     ):
         return False
     if meaning == IF_ON_SAME_NODE_OR_TARGET:
-        if _is_void_for_capacity(action, predecessor):
+        if _frees_capacity_elsewhere(action, predecessor):
             edge.flags = NONE
             return False
     elif meaning == IF_REQUIRED_ON_SAME_NODE:
@@ -70,7 +70,7 @@ def is_input(action: Action, edge: OrderingEdge) -> bool:
             edge.flags = NONE
             return False
     else:
-        return not _is_lost_stop(action, predecessor) and _is_shown(predecessor)
+        return not _is_failed_unmanaged_stop(action, predecessor) and _is_shown(predecessor)
     return True
 
 
@@ -78,7 +78,7 @@ def _is_shown(action: Action) -> bool:
     return not action.flags & OPTIONAL or bool(action.flags & (FORCED | IN_GRAPH)) or is_eligible(action)
 
 
-def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
+def _frees_capacity_elsewhere(action: Action, predecessor: Action) -> bool:
     """Return whether a utilization ordering is irrelevant because `predecessor` frees capacity on another node.
 
     A live migration needs capacity on its target.
@@ -88,7 +88,7 @@ def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
     return predecessor.node is None or predecessor.node is not action.node or bool(predecessor.flags & OPTIONAL)
 
 
-def _is_lost_stop(action: Action, predecessor: Action) -> bool:
+def _is_failed_unmanaged_stop(action: Action, predecessor: Action) -> bool:
     """Return whether `predecessor` is the stop of a failed, unmanaged resource, which clone actions do not wait for."""
     resource = predecessor.resource
     if resource is None or resource is action.resource or predecessor.task != "stop":

@@ -52,7 +52,7 @@ def withdraw_instance(instance: Resource) -> bool:
     for leaf in instance.leaves():
         changed = changed or leaf.assigned is not None
         unassign(leaf)
-        leaf.decided = True
+        leaf.assignment_final = True
         leaf.next_role = Role.STOPPED
         adapt_to_no_node(leaf)
     return changed

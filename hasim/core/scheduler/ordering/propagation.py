@@ -59,27 +59,27 @@ def propagate(
     if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
         edge.flags = (edge.flags & ~FIRST_IMPLIES_SAME_NODE_THEN) | FIRST_IMPLIES_THEN
         node = first.node
-    meaning = edge.flags
+    edge_flags = edge.flags
     changed = 0
-    if meaning & FIRST_IMPLIES_THEN:
+    if edge_flags & FIRST_IMPLIES_THEN:
         if then.resource is not None:
             flags = first_flags & OPTIONAL
             changed |= apply(updater, first, then, node, flags, OPTIONAL, FIRST_IMPLIES_THEN, then.resource)
         elif not first_flags & OPTIONAL and clear(then, OPTIONAL, first):
             changed |= THEN
-    if meaning & INTERMEDIATE_STOP and then.resource is not None:
+    if edge_flags & INTERMEDIATE_STOP and then.resource is not None:
         changed |= apply(updater, first, then, node, first_flags, OPTIONAL | RUNNABLE, INTERMEDIATE_STOP, then.resource)
-    if meaning & THEN_IMPLIES_FIRST:
+    if edge_flags & THEN_IMPLIES_FIRST:
         if first.resource is not None:
             changed |= apply(updater, first, then, node, first_flags, OPTIONAL, THEN_IMPLIES_FIRST, first.resource)
         elif not first_flags & OPTIONAL and clear(first, RUNNABLE, then):
             changed |= FIRST
-    if meaning & PROMOTED_THEN_IMPLIES_FIRST and then.resource is not None:
+    if edge_flags & PROMOTED_THEN_IMPLIES_FIRST and then.resource is not None:
         flags = first_flags & OPTIONAL
         changed |= apply(updater, first, then, node, flags, OPTIONAL, PROMOTED_THEN_IMPLIES_FIRST, then.resource)
-    if meaning & MIN_RUNNABLE:
+    if edge_flags & MIN_RUNNABLE:
         changed |= _count(updater, first, then, first_flags, node)
-    if meaning & NESTED_REMOTE_PROBE:
+    if edge_flags & NESTED_REMOTE_PROBE:
         _resolve_nested_probe(first, first_flags, edge)
     changed |= _propagate_gates(updater, first, then, first_flags, edge.flags, node)
     if edge.flags & (FIRST_IMPLIES_THEN_GRAPHED | THEN_IMPLIES_FIRST_GRAPHED):
@@ -116,30 +116,30 @@ _GATES = (
 
 
 def _propagate_gates(
-    updater: ActionUpdater, first: Action, then: Action, first_flags: int, meaning: int, node: Node | None
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, edge_flags: int, node: Node | None
 ) -> int:
     changed = 0
-    if meaning & UNRUNNABLE_FIRST_BLOCKS:
+    if edge_flags & UNRUNNABLE_FIRST_BLOCKS:
         if then.resource is not None:
             changed |= apply(updater, first, then, node, first_flags, RUNNABLE, UNRUNNABLE_FIRST_BLOCKS, then.resource)
         elif not first_flags & RUNNABLE and clear(then, RUNNABLE, first):
             changed |= THEN
     if then.resource is not None:
         for step, wanted in _GATES:
-            if meaning & step:
+            if edge_flags & step:
                 changed |= apply(updater, first, then, node, first_flags, wanted, step, then.resource)
     return changed
 
 
-def _show(first: Action, then: Action, first_flags: int, then_flags: int, meaning: int) -> None:
-    if meaning & FIRST_IMPLIES_THEN_GRAPHED and first.flags & RUNNABLE and not first_flags & OPTIONAL:
+def _show(first: Action, then: Action, first_flags: int, then_flags: int, edge_flags: int) -> None:
+    if edge_flags & FIRST_IMPLIES_THEN_GRAPHED and first.flags & RUNNABLE and not first_flags & OPTIONAL:
         then.flags |= FORCED
-    if meaning & THEN_IMPLIES_FIRST_GRAPHED and not then_flags & OPTIONAL:
+    if edge_flags & THEN_IMPLIES_FIRST_GRAPHED and not then_flags & OPTIONAL:
         first.flags |= FORCED
 
 
-def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, meaning: int) -> int:
-    if not meaning & (FIRST_IMPLIES_THEN | THEN_IMPLIES_FIRST | INTERMEDIATE_STOP):
+def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, edge_flags: int) -> int:
+    if not edge_flags & (FIRST_IMPLIES_THEN | THEN_IMPLIES_FIRST | INTERMEDIATE_STOP):
         return 0
     stuck = not blocked.managed and not first.flags & RUNNABLE and first.task == "stop"
     if not stuck or not then.flags & RUNNABLE:
@@ -173,12 +173,12 @@ def apply(
 def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
     before = (first.flags, then.flags)
     if step == ASYMMETRIC:
-        _require_order(first, then)
+        _apply_asymmetric(first, then)
     elif step == THEN_IMPLIES_FIRST:
         if not before[1] & OPTIONAL:
-            _pull_first(first, then, flags, wanted, before[0])
+            _require_first(first, then, flags, wanted, before[0])
     elif step == PROMOTED_THEN_IMPLIES_FIRST:
-        _pull_first_of_promoted(first, then, wanted)
+        _require_first_if_promoted(first, then, wanted)
     elif wanted & OPTIONAL and step == UNMIGRATABLE_THEN_BLOCKS:
         if then.flags & (MIGRATABLE | RUNNABLE) != MIGRATABLE | RUNNABLE:
             clear(first, RUNNABLE, then)
@@ -196,7 +196,7 @@ def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags:
         if then.flags & OPTIONAL and not flags & OPTIONAL and not first.flags & MIGRATABLE:
             clear(then, OPTIONAL, first)
     elif step == INTERMEDIATE_STOP:
-        _join_restart(first, then, wanted)
+        _apply_restart(first, then, wanted)
     changed = 0
     if then.flags != before[1]:
         changed |= THEN
@@ -207,7 +207,7 @@ def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags:
     return changed
 
 
-def _require_order(first: Action, then: Action) -> None:
+def _apply_asymmetric(first: Action, then: Action) -> None:
     """Apply an asymmetric ordering. If `first` is unrunnable, so is `then`, unless its result is already in effect."""
     resource = then.resource
     if resource is None or first.flags & RUNNABLE:
@@ -223,14 +223,14 @@ def _require_order(first: Action, then: Action) -> None:
     clear(then, RUNNABLE, first)
 
 
-def _pull_first(first: Action, then: Action, flags: int, wanted: int, before: int) -> None:
+def _require_first(first: Action, then: Action, flags: int, wanted: int, before: int) -> None:
     if wanted & OPTIONAL and not flags & OPTIONAL and before & OPTIONAL:
         clear(first, OPTIONAL, then)
     if flags & MIGRATABLE and not then.flags & MIGRATABLE:
         clear(first, MIGRATABLE, then)
 
 
-def _pull_first_of_promoted(first: Action, then: Action, wanted: int) -> None:
+def _require_first_if_promoted(first: Action, then: Action, wanted: int) -> None:
     resource = then.resource
     if resource is None or resource.current_role is not Role.PROMOTED:
         return
@@ -240,7 +240,7 @@ def _pull_first_of_promoted(first: Action, then: Action, wanted: int) -> None:
             clear(first, MIGRATABLE, then)
 
 
-def _join_restart(first: Action, then: Action, wanted: int) -> None:
+def _apply_restart(first: Action, then: Action, wanted: int) -> None:
     """Link a stop (`first`) to the action after it.
 
     If `then` is required or cannot run, the stop is required. If a required stop cannot run, `then` cannot either.

@@ -24,7 +24,7 @@ from hasim.core.scheduler.reason import Reason, ReasonKind
 if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
 
-_DOWN = frozenset({"stop", "migrate_to", "migrate_from"})
+_STOPPING_TASKS = frozenset({"stop", "migrate_to", "migrate_from"})
 
 
 def order_remote_actions(plan: ActionPlan) -> None:
@@ -73,7 +73,7 @@ def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> 
     if action.task in ("start", "promote"):
         _after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
         _after_start(plan, connection, action)
-    elif action.task in _DOWN or action.task == "demote":
+    elif action.task in _STOPPING_TASKS or action.task == "demote":
         if not launcher.failed:  # Otherwise, the launcher's stop implies these actions.
             _before_stop(plan, action, connection)
     elif not _is_recurring(action):
@@ -87,7 +87,7 @@ def _order_on_remote(plan: ActionPlan, action: Action, connection: Primitive) ->
     state = connection_state(action.node)
     if action.task in ("start", "promote"):
         _after_start(plan, connection, action, FIRST_IMPLIES_THEN if state is ConnectionState.FAILED else 0)
-    elif action.task in _DOWN:
+    elif action.task in _STOPPING_TASKS:
         _order_end(plan, action, connection, state)
     elif action.task == "demote":
         if state in (ConnectionState.RESTING, ConnectionState.UNKNOWN):

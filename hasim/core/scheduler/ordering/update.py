@@ -59,7 +59,7 @@ class ActionUpdater:
 
     def _apply(self, edge: OrderingEdge, then: Action) -> int:
         first = edge.action
-        first_node, then_node = _place(first), _place(then)
+        first_node, then_node = _get_action_node(first), _get_action_node(then)
         if edge.flags & IF_ON_SAME_NODE and first_node is not None and then_node is not None:
             if first_node is not then_node:
                 edge.flags = NONE
@@ -75,7 +75,7 @@ class ActionUpdater:
             and first_resource is not then_resource
             and not first_resource.contains(then_resource)
         ):
-            first = self._remap(first)
+            first = self._get_completion_action(first)
         if first is edge.action:
             first_flags = flags_for_ordering(self.plan, first, then_node)
             then_flags = flags_for_ordering(self.plan, then, first_node)
@@ -84,7 +84,7 @@ class ActionUpdater:
         edge.flags = NONE
         return changed
 
-    def _remap(self, action: Action) -> Action:
+    def _get_completion_action(self, action: Action) -> Action:
         """Return the pseudo-action that completes a collective resource's task, or `action` itself otherwise."""
         resource = action.resource
         if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
@@ -135,7 +135,7 @@ class ActionUpdater:
         return withdraw_instance(instance)
 
 
-def _place(action: Action) -> Node | None:
+def _get_action_node(action: Action) -> Node | None:
     """Return an action's node. For a group start, return the group's assigned node."""
     if isinstance(action.resource, Group) and action.task == "start":
         nodes = action.resource.assigned_nodes

@@ -94,7 +94,7 @@ def _add_internal_colocations(cluster: WorkingSet, resource: Resource) -> None:
 
 def _sort_by_scores(cluster: WorkingSet) -> None:
     """Sort resources of equal priority so that those with the highest scores are assigned first."""
-    nodes = [entry.node for entry in sort_by_preference(cluster, (node.master for node in cluster.nodes))]
+    nodes = [entry.node for entry in sort_by_preference(cluster, (node.default_entry for node in cluster.nodes))]
     tables = {resource: _get_preferences(resource) for resource in cluster.resources}
 
     def compare(left: Resource, right: Resource) -> int:

@@ -18,26 +18,26 @@ from hasim.core.scheduler.placement.node_criteria import threshold_reached
 from hasim.core.scheduler.unpack.colocation import add_colocation
 from hasim.core.scores import CauseDetail, CauseKind
 
-FUNCTION = "pcmk__bundle_assign"
+SCORE_LABEL = "pcmk__bundle_assign"
 
 
 def assign_bundle(resource: Bundle, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign the containers like clone instances, then assign the rest of each replica accordingly."""
-    if resource.deciding:
+    if resource.assigning:
         return None
     # Record the scores even if the bundle was already assigned on behalf of a dependent.
-    record_tables(resource, FUNCTION)
-    if resource.decided:
+    record_tables(resource, SCORE_LABEL)
+    if resource.assignment_final:
         return None
-    resource.deciding = True
+    resource.assigning = True
     containers = sorted(resource.instances, key=cmp_to_key(InstanceOrder().compare))
     InstanceAssigner(resource, containers, len(resource.replicas), resource.per_host).run()
     for replica in resource.replicas:
         _assign_replica(replica, prefer, stop_if_fail)
     if resource.inner is not None:
-        _open_guests(resource, resource.inner)
+        _allow_on_guest_nodes(resource, resource.inner)
         assign(resource.inner, prefer, stop_if_fail)
-    resource.deciding, resource.decided = False, True
+    resource.assigning, resource.assignment_final = False, True
     return None
 
 
@@ -67,12 +67,12 @@ def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -
                     CauseKind.LAUNCHER, INFINITY, detail=CauseDetail.of("container", container=replica.container.id)
                 ),
             )
-    child.parent.deciding = True
+    child.parent.assigning = True
     assign(child, replica.node, stop_if_fail)
-    child.parent.deciding = False
+    child.parent.assigning = False
 
 
-def _open_guests(bundle: Bundle, clone: Clone) -> None:
+def _allow_on_guest_nodes(bundle: Bundle, clone: Clone) -> None:
     """Allow the bundled resource on the bundle's own guest nodes, and ban it from all others."""
     own = {replica.node for replica in bundle.replicas}
     for node, entry in clone.scores.items():

@@ -19,26 +19,26 @@ from hasim.core.scheduler.placement.promotable import add_promotion_scores, choo
 from hasim.core.scheduler.unpack.colocation import this_with, with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreTable
 
-FUNCTION = "pcmk__clone_assign"
+SCORE_LABEL = "pcmk__clone_assign"
 
 
 def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign the instances of a clone, and choose those to be promoted."""
-    if resource.decided or resource.deciding:
+    if resource.assignment_final or resource.assigning:
         return None
-    resource.deciding = True
+    resource.assigning = True
     if resource.promotable:
         add_promotion_scores(resource)
     for colocation in this_with(resource):
         assign(colocation.primary, prefer, stop_if_fail)
     for colocation in with_this(resource):
         add_dependent_scores(colocation, resource)
-    record_tables(resource, FUNCTION)
+    record_tables(resource, SCORE_LABEL)
     resource.children.sort(key=cmp_to_key(InstanceOrder().compare))
     InstanceAssigner(resource, resource.children, resource.clone_max, resource.clone_node_max).run()
     if resource.promotable:
         choose_promoted(resource)
-    resource.deciding, resource.decided = False, True
+    resource.assigning, resource.assignment_final = False, True
     return None
 
 
@@ -68,26 +68,26 @@ class InstanceAssigner:
                 break
             self._keep_in_place(instance, fair)
         for instance in self.instances:
-            if instance.decided:
+            if instance.assignment_final:
                 continue
             if self.assigned >= self.maximum:
                 ban_everywhere(instance, CauseKind.LIMIT, detail=CauseDetail.of("clone-max", most=self.maximum))
-            elif self._try(instance, None) is not None:
+            elif self._try_assign(instance, None) is not None:
                 self.assigned += 1
 
     def _keep_in_place(self, instance: Resource, fair: int) -> None:
         """Keep an active instance on its current node, unless that node would exceed its share of instances."""
-        if instance.decided or not instance.active_on or instance.failed:
+        if instance.assignment_final or not instance.active_on or instance.failed:
             return
         current = instance.current_node
-        if current is None or not current.available or current.master.score < 0:
+        if current is None or not current.available or current.default_entry.score < 0:
             return
         entry = self.collective.scores.get(current)
-        if entry is not None and entry.count < fair and self._early(instance, current):
+        if entry is not None and entry.count < fair and self._assign_to_current_node(instance, current):
             entry.count += 1
             self.assigned += 1
 
-    def _early(self, instance: Resource, current: Node) -> bool:
+    def _assign_to_current_node(self, instance: Resource, current: Node) -> bool:
         """Try to assign `instance` to its current node, and return whether that succeeded.
 
         If another node is chosen, a slot on that node is reserved for another instance and the assignment is retried.
@@ -100,25 +100,25 @@ class InstanceAssigner:
         self.collective.scores = table.copy()
         kept = False
         for _ in range(self.maximum - self.assigned):
-            chosen = self._try(instance, current)
+            chosen = self._try_assign(instance, current)
             if chosen is current:
                 kept = True
                 break
             for part, scores in before.items():
                 part.scores = scores.copy()
             if chosen is None:
-                instance.decided = False
+                instance.assignment_final = False
                 break
             unassign(instance)
         self.collective.scores = table
         return kept
 
-    def _try(self, instance: Resource, prefer: Node | None) -> Node | None:
-        if instance.deciding:
+    def _try_assign(self, instance: Resource, prefer: Node | None) -> Node | None:
+        if instance.assigning:
             return None
         limits = self.collective.scores
         for node, entry in instance.scores.items():
-            if not self._has_room(instance, node, limits):
+            if not self._is_below_node_limit(instance, node, limits):
                 limit = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
                 cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=limit)
                 behind = limits.get(node)
@@ -133,7 +133,7 @@ class InstanceAssigner:
             limits.entry(chosen).count += 1
         return chosen
 
-    def _has_room(self, instance: Resource, node: Node, limits: ScoreTable) -> bool:
+    def _is_below_node_limit(self, instance: Resource, node: Node, limits: ScoreTable) -> bool:
         entry = limits.get(node)
         if instance.removed or entry is None or not node.available:
             return False

@@ -13,7 +13,7 @@ from hasim.core.constraints import Colocation
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.placement.colocated_scores import place_value
+from hasim.core.scheduler.placement.colocated_scores import get_colocation_value
 from hasim.core.scheduler.placement.node_assignment import place
 from hasim.core.scheduler.placement.node_order import sort_by_preference
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause
@@ -34,18 +34,20 @@ def compatible_instance(
         nodes = [entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values())]
     for node in nodes:
         for instance in clone.instances:
-            if _fits(resource, instance, node, role, attribute):
+            if _is_compatible(resource, instance, node, role, attribute):
                 return instance
     return None
 
 
-def _fits(resource: Resource, instance: Resource, node: Node, role: Role, attribute: str) -> bool:
-    if (role is not Role.UNKNOWN and instance.coming_role is not role) or instance.is_blocked:
+def _is_compatible(resource: Resource, instance: Resource, node: Node, role: Role, attribute: str) -> bool:
+    if (role is not Role.UNKNOWN and instance.effective_next_role is not role) or instance.is_blocked:
         return False
     places = instance.assigned_nodes
     if len(places) != 1:
         return False
-    return places[0] is node or place_value(places[0], attribute, instance) == place_value(node, attribute, resource)
+    return places[0] is node or get_colocation_value(places[0], attribute, instance) == get_colocation_value(
+        node, attribute, resource
+    )
 
 
 class ColocationEffect(Enum):
@@ -60,13 +62,13 @@ def get_colocation_effect(
     dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False
 ) -> ColocationEffect:
     """Return what `colocation` affects. With `preview`, ignore whether the resources have been assigned."""
-    if not preview and not primary.decided:
+    if not preview and not primary.assignment_final:
         return ColocationEffect.NOTHING
-    dependent_with_role, primary_with_role = _with_role(dependent), _with_role(primary)
+    dependent_with_role, primary_with_role = _get_role_resource(dependent), _get_role_resource(primary)
     by_role = colocation.dependent_role >= Role.UNPROMOTED and dependent_with_role.parent is not None
-    if by_role and dependent_with_role.top.promotable and dependent_with_role.decided:
+    if by_role and dependent_with_role.top.promotable and dependent_with_role.assignment_final:
         return ColocationEffect.ROLE
-    if not preview and dependent.decided:
+    if not preview and dependent.assignment_final:
         return ColocationEffect.NOTHING
     if colocation.dependent_role not in (Role.UNKNOWN, dependent_with_role.next_role):
         return ColocationEffect.NOTHING
@@ -75,7 +77,7 @@ def get_colocation_effect(
     return ColocationEffect.LOCATION
 
 
-def _with_role(resource: Resource) -> Resource:
+def _get_role_resource(resource: Resource) -> Resource:
     """Return the resource whose role a colocation refers to. For a container, this is the bundled resource."""
     return resource.in_container if isinstance(resource, Primitive) else resource
 
@@ -83,18 +85,18 @@ def _with_role(resource: Resource) -> Resource:
 def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
     """Apply `colocation` to the scores of `dependent`, and return the amount added to its promotion score."""
     if isinstance(dependent, Group):
-        return _of_group(dependent, primary, colocation)
+        return _apply_to_group(dependent, primary, colocation)
     match primary:
         case Group():
-            return _with_group(dependent, primary, colocation)
+            return _colocate_with_group(dependent, primary, colocation)
         case Clone():
-            return _with_clone(dependent, primary, colocation)
+            return _colocate_with_clone(dependent, primary, colocation)
         case Bundle():
-            return _with_bundle(dependent, primary, colocation)
+            return _colocate_with_bundle(dependent, primary, colocation)
     what = get_colocation_effect(dependent, primary, colocation)
     if what is ColocationEffect.LOCATION:
-        _place_by(dependent, primary, colocation)
-    return _priority(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
+        _apply_to_scores(dependent, primary, colocation)
+    return _compute_promotion_delta(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
 
 
 def _cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
@@ -102,7 +104,7 @@ def _cause(dependent: Resource, primary: Resource, colocation: Colocation, score
     return dependent.cluster.cause(CauseKind.COLOCATION, score, colocation.id, primary.id, detail=detail)
 
 
-def _of_group(group: Group, primary: Resource, colocation: Colocation) -> int:
+def _apply_to_group(group: Group, primary: Resource, colocation: Colocation) -> int:
     if not group.children:
         return 0
     if group.colocated:
@@ -113,8 +115,8 @@ def _of_group(group: Group, primary: Resource, colocation: Colocation) -> int:
     return 0
 
 
-def _with_group(dependent: Resource, group: Group, colocation: Colocation) -> int:
-    if not group.decided or not group.children:
+def _colocate_with_group(dependent: Resource, group: Group, colocation: Colocation) -> int:
+    if not group.assignment_final or not group.children:
         return 0
     if group.colocated:
         member = group.children[-1 if colocation.score >= INFINITY else 0]
@@ -128,7 +130,7 @@ def _with_group(dependent: Resource, group: Group, colocation: Colocation) -> in
 # Colocation with a primitive
 
 
-def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
+def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
     """Add the colocation's score where `primary` is assigned; a score of INFINITY bans all other nodes instead."""
     score, attribute = colocation.score, colocation.node_attribute
     table = dependent.scores.copy()
@@ -140,14 +142,14 @@ def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) ->
         for entry in table.values():
             entry.add(-score, cause)
     else:
-        place_of_primary = place_value(node, attribute, primary)
+        place_of_primary = get_colocation_value(node, attribute, primary)
         for other, entry in table.items():
-            if place_value(other, attribute, dependent) == place_of_primary:
+            if get_colocation_value(other, attribute, dependent) == place_of_primary:
                 if score < INFINITY:
                     entry.add(score, _cause(dependent, primary, colocation, score))
             elif score >= INFINITY:
                 entry.ban(_cause(dependent, primary, colocation, -INFINITY))
-    if colocation.mandatory or table.has_room():
+    if colocation.mandatory or table.has_usable_node():
         dependent.scores = table
     else:
         record_ignored(dependent, primary, colocation)
@@ -162,16 +164,16 @@ def record_ignored(dependent: Resource, primary: Resource, colocation: Colocatio
             entry.add(0, cause)
 
 
-def _priority(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
+def _compute_promotion_delta(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
     """Return the amount that a role-specific colocation adds to the dependent's promotion score."""
     own, other = dependent.assigned, primary.assigned
     if own is None:
         return 0
-    if other is not None and colocation.primary_role not in (Role.UNKNOWN, _with_role(primary).next_role):
+    if other is not None and colocation.primary_role not in (Role.UNKNOWN, _get_role_resource(primary).next_role):
         return 0
     score, attribute = colocation.score, colocation.node_attribute
-    there = place_value(other, attribute, primary) if other is not None else None
-    if place_value(own, attribute, dependent) != there:
+    there = get_colocation_value(other, attribute, primary) if other is not None else None
+    if get_colocation_value(own, attribute, dependent) != there:
         return -score if score >= INFINITY and colocation.dependent_role is Role.PROMOTED else 0
     return -score if colocation.dependent_role is Role.UNPROMOTED else score
 
@@ -179,8 +181,8 @@ def _priority(dependent: Resource, primary: Resource, colocation: Colocation) ->
 # Colocation with a bundle
 
 
-def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) -> int:
-    if not bundle.decided:
+def _colocate_with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) -> int:
+    if not bundle.assignment_final:
         return 0
     if isinstance(colocation.dependent, (Clone, Bundle)):
         container = compatible_instance(dependent, bundle)
@@ -191,14 +193,18 @@ def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) ->
         return 0
     if colocation.score < INFINITY:
         return sum(apply_colocation(dependent, replica.container, colocation) for replica in bundle.replicas)
-    hosts = {replica.container.assigned for replica in bundle.replicas if _serves(replica, colocation.primary_role)}
+    hosts = {
+        replica.container.assigned
+        for replica in bundle.replicas
+        if _replica_matches_role(replica, colocation.primary_role)
+    }
     for node, entry in dependent.scores.items():
         if node not in hosts:
             entry.ban(_cause(dependent, bundle, colocation, -INFINITY))
     return 0
 
 
-def _serves(replica: Replica, role: Role) -> bool:
+def _replica_matches_role(replica: Replica, role: Role) -> bool:
     """Return whether a replica satisfies a colocation with its bundle in the given role."""
     if replica.container.is_blocked:
         return False
@@ -208,12 +214,12 @@ def _serves(replica: Replica, role: Role) -> bool:
 # Colocation with a clone
 
 
-def _with_clone(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
-    if not clone.decided:
+def _colocate_with_clone(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
+    if not clone.assignment_final:
         return 0
     if clone.promotable and colocation.primary_role is not Role.UNKNOWN:
-        if not dependent.decided:
-            _place_by_role(dependent, clone, colocation)
+        if not dependent.assignment_final:
+            _apply_to_scores_by_role(dependent, clone, colocation)
             return 0
         if colocation.dependent_role is Role.PROMOTED:
             return _promote_with(dependent, clone, colocation)
@@ -247,19 +253,19 @@ def single_node(instance: Resource) -> Node | None:
     return places[0] if len(places) == 1 else None
 
 
-def _place_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
+def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
     """Add the colocation score on the nodes of the instances whose next role matches the primary role."""
     score, attribute = colocation.score, colocation.node_attribute
     scores_there: dict[Node, int] = {}
     for instance in clone.children:
         node = single_node(instance)
-        if node is None or instance.coming_role is not colocation.primary_role:
+        if node is None or instance.effective_next_role is not colocation.primary_role:
             continue
         first = next(instance.leaves())
         scores_there[node] = first.assigned_score
         if score < INFINITY:
             for other, entry in dependent.scores.items():
-                if place_value(other, attribute, dependent) == place_value(node, attribute, instance):
+                if get_colocation_value(other, attribute, dependent) == get_colocation_value(node, attribute, instance):
                     entry.add(score, _cause(dependent, instance, colocation, score))
     both_promoted = colocation.dependent_role is Role.PROMOTED and colocation.primary_role is Role.PROMOTED
     if score >= INFINITY and not both_promoted:

@@ -23,10 +23,10 @@ from hasim.core.scheduler.unpack.colocation import has_influence, this_with, wit
 from hasim.core.scheduler.unpack.location import apply_to_table
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
 
-_HELD = -100 * INFINITY
+_FLOOR_SENTINEL = -100 * INFINITY
 """A sentinel for a clone's score that a dependent would make negative. It is later replaced with 1."""
 
-_WAYS = 20_000
+_MAX_COLOCATION_CHAINS = 20_000
 """The maximum number of colocation chains leading to one resource. The number can grow factorially."""
 
 
@@ -41,76 +41,76 @@ class ScoreMergeOptions:
     """Whether to prevent positive scores from becoming negative."""
     follow_primaries: bool = False
     """Whether to add the scores of primaries to their dependents, rather than the reverse."""
-    ways: Iterator[int] = field(default_factory=count, compare=False)
+    chain_counter: Iterator[int] = field(default_factory=count, compare=False)
     """A counter of the colocation chains followed so far."""
 
 
 def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
     """Add the scores of the dependent of `colocation` to those of `primary`, if the dependent has influence."""
     if has_influence(colocation):
-        how = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
+        options = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
         factor = colocation.score / INFINITY
-        primary.scores = add_colocated_scores(colocation.dependent, primary.scores, colocation, factor, how)
+        primary.scores = add_colocated_scores(colocation.dependent, primary.scores, colocation, factor, options)
 
 
 def add_colocated_scores(
-    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, options: ScoreMergeOptions
 ) -> ScoreTable:
     """Return `table` plus the scores of `source` and its dependents, weighted by `factor`.
 
     If no table is given, the table of `source` is used. `table` is never modified, and is returned as is if merging
     would leave no usable node. Raises CibError if too many colocation chains lead to the target.
     """
-    if source.spreading:
+    if source.merging_scores:
         return source.scores if table is None else table
-    if next(how.ways) > _WAYS:
-        raise CibError(f"colocations lead to {how.target.id} in more than {_WAYS} ways")
+    if next(options.chain_counter) > _MAX_COLOCATION_CHAINS:
+        raise CibError(f"colocations lead to {options.target.id} in more than {_MAX_COLOCATION_CHAINS} ways")
     if isinstance(source, Group):
-        return _merge_group_scores(source, table, colocation, factor, how)
-    source.spreading = True
-    result = _merge_scores(source, table, colocation, factor, how)
-    source.spreading = False
+        return _merge_group_scores(source, table, colocation, factor, options)
+    source.merging_scores = True
+    result = _merge_scores(source, table, colocation, factor, options)
+    source.merging_scores = False
     return result
 
 
 def _merge_group_scores(
-    group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+    group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, options: ScoreMergeOptions
 ) -> ScoreTable:
     if not group.children:
         return group.scores if table is None else table
-    group.spreading = True
+    group.merging_scores = True
     member = group.children[-1 if table is None else 0]
-    result = add_colocated_scores(member, table, colocation, factor, how)
-    group.spreading = False
+    result = add_colocated_scores(member, table, colocation, factor, options)
+    group.merging_scores = False
     return result
 
 
 def _merge_scores(
-    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, options: ScoreMergeOptions
 ) -> ScoreTable:
     if table is None or colocation is None:
         result = source.scores.copy()
     else:
         result = table.copy()
-        _add_matching(result, source, colocation, factor, how)
-    if result.has_room():
-        further = how if how.active else replace(how, active=True)
-        for related in this_with(source) if how.follow_primaries else with_this(source):
-            other = related.primary if how.follow_primaries else related.dependent
-            if how.follow_primaries or has_influence(related):
+        _add_matching(result, source, colocation, factor, options)
+    if result.has_usable_node():
+        further = options if options.active else replace(options, active=True)
+        for related in this_with(source) if options.follow_primaries else with_this(source):
+            other = related.primary if options.follow_primaries else related.dependent
+            if options.follow_primaries or has_influence(related):
                 onward = factor * related.score / INFINITY
                 result = add_colocated_scores(other, result, related, onward, further)
-    elif how.active and table is not None:
+    elif options.active and table is not None:
         return table
-    if how.nonnegative:
+    if options.nonnegative:
         for entry in result.values():
-            if entry.score == _HELD:
+            if entry.score == _FLOOR_SENTINEL:
                 entry.put(1, source.cluster.cause(CauseKind.FLOOR, 1))
     return result
 
 
 def _add_matching(
-    table: ScoreTable, source: Resource, colocation: Colocation, factor: float, how: ScoreMergeOptions
+    table: ScoreTable, source: Resource, colocation: Colocation, factor: float, options: ScoreMergeOptions
 ) -> None:
     """Add to each entry the best score of `source` on a node with the same value of the colocation's node attribute."""
     scores = _scores_of(source, colocation)
@@ -118,31 +118,35 @@ def _add_matching(
     cluster = source.cluster
     for node, entry in table.items():
         if attribute == "#uname" and not cluster.has_remote_nodes:
-            wish = scores.get(node) if node.available else None
+            source_entry = scores.get(node) if node.available else None
         else:
-            wish = best_entry(source, scores, place_value(node, attribute, how.target), attribute)
-        best = -INFINITY if wish is None else wish.score
-        if factor < 0 and best < 0 and _cannot_help(colocation, best):
+            source_entry = best_entry(source, scores, get_colocation_value(node, attribute, options.target), attribute)
+        best = -INFINITY if source_entry is None else source_entry.score
+        if factor < 0 and best < 0 and _should_ignore_anti_colocation(colocation, best):
             continue
-        if entry.score == _HELD:
+        if entry.score == _FLOOR_SENTINEL:
             continue
         delta = _weighted(factor, best)
         score = arithmetic.add(delta, entry.score)
-        if not (how.nonnegative and score < 0 and entry.score >= 0):
-            cause = _build_cause(wish, delta, colocation, source, how.target) if cluster.explain and delta else None
+        if not (options.nonnegative and score < 0 and entry.score >= 0):
+            cause = (
+                _build_cause(source_entry, delta, colocation, source, options.target)
+                if cluster.explain and delta
+                else None
+            )
             entry.add(delta, cause)
         elif entry.score > 0:
-            entry.score = _HELD
+            entry.score = _FLOOR_SENTINEL
 
 
 def _build_cause(
-    wish: ScoreEntry | None, delta: int, colocation: Colocation, source: Resource, target: Resource
+    source_entry: ScoreEntry | None, delta: int, colocation: Colocation, source: Resource, target: Resource
 ) -> ScoreCause:
-    because = wish.causes if wish is not None else ()
+    because = source_entry.causes if source_entry is not None else ()
     primary = colocation.primary
     direct = primary.contains(target) or target.contains(primary)
     detail = None if direct else CauseDetail.of("through", resource=primary.id)
-    if wish is None:
+    if source_entry is None:
         detail = CauseDetail.of("not-available")
     return ScoreCause(CauseKind.DEPENDENT, delta, colocation.id, source.id, detail=detail, because=because)
 
@@ -163,21 +167,23 @@ def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
 def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
     """Return the best entry of `source` among the available nodes whose `attribute` equals `value`, or None."""
     usable = (
-        entry for node, entry in scores.items() if node.available and place_value(node, attribute, source) == value
+        entry
+        for node, entry in scores.items()
+        if node.available and get_colocation_value(node, attribute, source) == value
     )
     return max(usable, key=lambda candidate: candidate.score, default=None)
 
 
-def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
+def get_colocation_value(node: Node, attribute: str, resource: Resource) -> str | None:
     """Return the lowercase node attribute value that colocations of `resource` compare, or None if it is not set."""
-    if node.kind is NodeKind.GUEST and _counts_by_host(node, resource):
+    if node.kind is NodeKind.GUEST and _uses_host_attributes(node, resource):
         value = host_attribute(node, attribute, assigned=True)
     else:
         value = node.attributes.get(attribute)
     return None if value is None else value.lower()
 
 
-def _counts_by_host(node: Node, resource: Resource) -> bool:
+def _uses_host_attributes(node: Node, resource: Resource) -> bool:
     """Return whether a resource uses the attributes of a guest node's host instead of those of the guest node.
 
     This is always true for a bundled resource, because no other resource can run in its container.
@@ -199,7 +205,7 @@ def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None
     return host.attributes.get(attribute) if host is not None else None
 
 
-def _cannot_help(colocation: Colocation, best: int) -> bool:
+def _should_ignore_anti_colocation(colocation: Colocation, best: int) -> bool:
     """Return whether a primary should ignore an anti-colocated dependent's negative score `best` on a node.
 
     The score matters only if the dependent can run on just one node, has influence, and outweighs the primary's

@@ -9,24 +9,24 @@ from hasim.core.node import Node
 from hasim.core.resource import Group
 from hasim.core.scheduler.placement.node_assignment import assign, record_tables
 
-FUNCTION = "pcmk__group_assign"
+SCORE_LABEL = "pcmk__group_assign"
 
 
 def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign a group's members in order, and return the node of the first assigned member."""
-    if resource.decided or resource.deciding or not resource.children:
-        resource.decided = resource.decided or not resource.children
-        return _node(resource) if resource.decided else None
-    resource.deciding = True
+    if resource.assignment_final or resource.assigning or not resource.children:
+        resource.assignment_final = resource.assignment_final or not resource.children
+        return _node(resource) if resource.assignment_final else None
+    resource.assigning = True
     first = resource.children[0]
     resource.role = first.current_role
-    record_tables(resource, FUNCTION)
+    record_tables(resource, SCORE_LABEL)
     node: Node | None = None
     for member in resource.children:
         assigned = assign(member, prefer, stop_if_fail)
         node = node or assigned
-    resource.next_role = first.coming_role
-    resource.deciding, resource.decided = False, True
+    resource.next_role = first.effective_next_role
+    resource.assigning, resource.assignment_final = False, True
     return node if resource.colocated else None
 
 

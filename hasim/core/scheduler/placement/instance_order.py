@@ -76,7 +76,7 @@ def _limit(instance: Resource, node: Node) -> ScoreEntry | None:
 
 
 def _colocated_score(instance: Resource, node: Node) -> int:
-    table = ScoreTable({node: node.master.copy()})
+    table = ScoreTable({node: node.default_entry.copy()})
     for colocation in this_with(instance):
         table = add_colocated_scores(
             colocation.primary, table, colocation, colocation.score / INFINITY, ScoreMergeOptions(instance)

@@ -12,9 +12,9 @@ from hasim.core.scheduler.remote import guest_of
 from hasim.core.scheduler.unpack.colocation import add_colocation
 from hasim.core.scores import CauseDetail, CauseKind
 
-WITH_LAUNCHER = "#resource-with-container"
+LAUNCHER_COLOCATION_ID = "#resource-with-container"
 """The ID of the implicit colocations between resources and their launchers."""
-_BESIDE_CONTAINER = 10_000
+_CONNECTION_COLOCATION_SCORE = 10_000
 """The score that colocates a connection with its container. It is finite, as the container may be on a remote node."""
 
 
@@ -41,8 +41,8 @@ def bind_to_machine(resource: Primitive) -> None:
             cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, resource=machine.id)
             resource.scores.ban_others(lambda node: node.connection is machine, cause)
         else:
-            score = _BESIDE_CONTAINER if resource.may_nest else INFINITY
-            colocation = Colocation(WITH_LAUNCHER, resource, launcher, score, explicit=False)
+            score = _CONNECTION_COLOCATION_SCORE if resource.may_nest else INFINITY
+            colocation = Colocation(LAUNCHER_COLOCATION_ID, resource, launcher, score, explicit=False)
             add_colocation(resource.cluster, colocation)
     if resource.is_remote_connection or resource.is_fence_device:
         _avoid_remote_nodes(resource)

@@ -39,7 +39,7 @@ def place(resource: Resource, entry: ScoreEntry | None, *, force: bool = False, 
         entry = None
     if resource.assigned is not None:
         _release(resource)
-    resource.decided = True
+    resource.assignment_final = True
     if entry is None:
         if stop:
             resource.next_role = Role.STOPPED
@@ -54,7 +54,7 @@ def unassign(resource: Resource) -> None:
     """Unassign `resource` and its descendants so that they can be assigned again."""
     for child in resource.children:
         unassign(child)
-    resource.decided = False
+    resource.assignment_final = False
     if resource.assigned is not None:
         _release(resource)
 

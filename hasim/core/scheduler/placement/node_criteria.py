@@ -46,11 +46,11 @@ def _check_threshold(leaf: Primitive, node: Node) -> None:
         return
     if threshold_reached(leaf, node):
         victim = leaf if leaf.unique else leaf.top
-        detail = _too_many(leaf, node) if leaf.cluster.explain else None
+        detail = _explain_threshold(leaf, node) if leaf.cluster.explain else None
         ban(victim, node, CauseKind.THRESHOLD, through="" if victim is leaf else leaf.name, detail=detail)
 
 
-def _too_many(leaf: Primitive, node: Node) -> CauseDetail:
+def _explain_threshold(leaf: Primitive, node: Node) -> CauseDetail:
     count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
     return CauseDetail.of("threshold", count=count, threshold=threshold)
 

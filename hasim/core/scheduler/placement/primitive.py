@@ -20,25 +20,25 @@ from hasim.core.scheduler.placement.utilization import reserve_capacity
 from hasim.core.scheduler.unpack.colocation import this_with, with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreEntry
 
-FUNCTION = "pcmk__primitive_assign"
+SCORE_LABEL = "pcmk__primitive_assign"
 
 
 def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign a primitive to its best node, after assigning its primaries and applying its colocations."""
-    if resource.parent is not None and not resource.parent.deciding:
+    if resource.parent is not None and not resource.parent.assigning:
         assign(resource.parent, prefer, stop_if_fail)
-    if resource.decided:
+    if resource.assignment_final:
         return resource.assigned
-    if resource.deciding:
+    if resource.assigning:
         return None
-    resource.deciding = True
+    resource.assigning = True
     _apply_colocations(resource)
     cluster = resource.cluster
     if resource.next_role is Role.STOPPED:
-        _ban_what_is_to_stop(resource)
+        _ban_if_stopping(resource)
     elif resource.next_role > resource.role and cluster.frozen_without_quorum:
         resource.next_role = resource.role
-    record_table(resource, FUNCTION)
+    record_table(resource, SCORE_LABEL)
     if cluster.options.fencing_enabled and not cluster.has_fence_device:
         resource.managed = False
     if not resource.managed:
@@ -46,14 +46,14 @@ def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fa
     elif cluster.options.stop_all_resources:
         place(resource, None, force=True, stop=stop_if_fail)
     else:
-        place(resource, _choose(resource, prefer), stop=stop_if_fail)
-    resource.deciding = False
+        place(resource, _choose_best_entry(resource, prefer), stop=stop_if_fail)
+    resource.assigning = False
     if resource.is_remote_connection:
-        _switch_node(resource)
+        _update_remote_node(resource)
     return resource.assigned
 
 
-def _ban_what_is_to_stop(resource: Primitive) -> None:
+def _ban_if_stopping(resource: Primitive) -> None:
     """Ban a resource from all nodes if its target-role or a failure requires it to stop."""
     if resource.target_role is Role.STOPPED or not resource.stopped_by:
         ban_everywhere(resource, CauseKind.TARGET_ROLE)
@@ -62,7 +62,7 @@ def _ban_what_is_to_stop(resource: Primitive) -> None:
         ban_everywhere(resource, CauseKind.FAILURE, id=resource.stopped_by, detail=response)
 
 
-def _switch_node(connection: Primitive) -> None:
+def _update_remote_node(connection: Primitive) -> None:
     """Mark a remote node as online or shutting down, depending on whether its connection was assigned."""
     node = connection.cluster.node(connection.id)
     if node is None:
@@ -93,10 +93,10 @@ def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
     """Assign the primary and apply the colocation. Revert an optional colocation that leaves no allowed node."""
     dispensable = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
     before = resource.scores.copy() if dispensable else None
-    if not colocation.primary.decided:
+    if not colocation.primary.assignment_final:
         assign(colocation.primary, None, True)
     apply_colocation(resource, colocation.primary, colocation)
-    if before is not None and not resource.scores.has_room():
+    if before is not None and not resource.scores.has_usable_node():
         resource.scores = before
         record_ignored(resource, colocation.primary, colocation)
 
@@ -105,10 +105,10 @@ def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
     """Keep an unmanaged resource in its role and on its current node."""
     resource.next_role = resource.role
     node = resource.current_node
-    place(resource, node.master.copy() if node is not None else None, force=True, stop=stop_if_fail)
+    place(resource, node.default_entry.copy() if node is not None else None, force=True, stop=stop_if_fail)
 
 
-def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
+def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
     """Return the best entry in the resource's score table, or None."""
     freest = reserve_capacity(resource)
     prefer = prefer or freest
@@ -128,13 +128,13 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
             if count > 1:
                 resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))
     if resource.cluster.explain and best.node is not current:
-        resource.equals = find_tied_nodes(resource.cluster, best, nodes, current)
+        resource.tied_nodes = find_tied_nodes(resource.cluster, best, nodes, current)
     return best
 
 
 def _keep_current(best: ScoreEntry, nodes: list[ScoreEntry], current: Node | None) -> ScoreEntry:
     """Return the current node's entry if it ties with the best score, or else the best entry."""
-    if current is not None and current.available and current.master.score >= 0:
+    if current is not None and current.available and current.default_entry.score >= 0:
         for entry in nodes:
             if entry.score != best.score:
                 break

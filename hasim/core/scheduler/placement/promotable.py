@@ -22,7 +22,7 @@ from hasim.core.scheduler.placement.instance_order import InstanceOrder
 from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreRecord
 
-_INSTANCE = re.compile(r":[0-9]+$")
+_INSTANCE_SUFFIX = re.compile(r":[0-9]+$")
 
 
 def add_promotion_scores(clone: Clone) -> None:
@@ -45,14 +45,14 @@ def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
     name = resource.attribute_name
     value = _attribute(resource, node, f"master-{name}")
     if value is None and not resource.unique:
-        value = _attribute(resource, node, f"master-{_INSTANCE.sub('', name)}")
+        value = _attribute(resource, node, f"master-{_INSTANCE_SUFFIX.sub('', name)}")
     return (0, True) if value is None else (parse_score(value), False)
 
 
 def _attribute(resource: Primitive, node: Node, name: str) -> str | None:
     """Return a node attribute, using a guest node's host if the resource has ``container-attribute-target=host``."""
     if node.is_guest and resource.meta.get("container-attribute-target", "").lower() == "host":
-        return host_attribute(node, name, assigned=resource.decided)
+        return host_attribute(node, name, assigned=resource.assignment_final)
     return node.attributes.get(name)
 
 
@@ -105,7 +105,7 @@ class _PromotionChooser:
 
     def _rate_on(self, instance: Resource, node: Node) -> None:
         rating = ScoreEntry(node)
-        coming = instance.coming_role
+        coming = instance.effective_next_role
         if coming in (Role.UNKNOWN, Role.STARTED):
             score, default = promotion_score(instance, node)
             score = -1 if default else score
@@ -143,7 +143,7 @@ class _PromotionChooser:
     def sort(self) -> None:
         """Merge the clone's node scores into the promotion scores, and sort the instances by the result."""
         clone = self.clone
-        clone.spreading = clone.promotion_begun = True
+        clone.merging_scores = clone.promotion_started = True
         for rating in self.scores.values():
             entry = clone.scores.get(rating.node)
             if rating.score >= 0 and entry is not None:
@@ -160,7 +160,7 @@ class _PromotionChooser:
             self._set_final(instance)
         order = InstanceOrder()
         clone.children.sort(key=cmp_to_key(lambda left, right: self._compare(order, left, right)))
-        clone.spreading = False
+        clone.merging_scores = False
 
     def _check_tickets(self) -> None:
         for constraint in self.clone.tickets:
@@ -176,7 +176,7 @@ class _PromotionChooser:
     def _set_final(self, instance: Resource) -> None:
         node = single_node(instance)
         rating = self.scores.get(instance)
-        if not instance.managed and instance.coming_role is Role.PROMOTED and node is not None:
+        if not instance.managed and instance.effective_next_role is Role.PROMOTED and node is not None:
             final = ScoreEntry(node)
             final.put(INFINITY, self.cluster.cause(CauseKind.UNMANAGED, INFINITY))
             self.scores[instance] = final
@@ -201,7 +201,7 @@ class _PromotionChooser:
         for instance in self.clone.children:
             self._record(instance)
             wanted = self._score(instance) >= 0 and (promoted < self.clone.promoted_max or not self.clone.managed)
-            entry = self._place_to_promote(instance) if wanted else None
+            entry = self._find_promotion_entry(instance) if wanted else None
             if entry is None or (self.cluster.frozen_without_quorum and instance.current_role is not Role.PROMOTED):
                 _leave_unpromoted(instance)
                 continue
@@ -220,9 +220,9 @@ class _PromotionChooser:
             record = ScoreRecord("", instance.id, "", -INFINITY, (cause,) if cause else ())
         self.cluster.records.append(record)
 
-    def _place_to_promote(self, resource: Resource) -> ScoreEntry | None:
+    def _find_promotion_entry(self, resource: Resource) -> ScoreEntry | None:
         """Return the clone's entry for the node where `resource` can be promoted, or None."""
-        if not all(self._place_to_promote(child) for child in resource.children):
+        if not all(self._find_promotion_entry(child) for child in resource.children):
             return None
         node = single_node(resource)
         if node is None:
@@ -230,7 +230,7 @@ class _PromotionChooser:
         if not resource.managed:
             if resource.current_role is not Role.PROMOTED:
                 return None
-        elif resource.priority < 0 or not _will_be_there(node):
+        elif resource.priority < 0 or not _is_available_for_promotion(node):
             return None
         entry = self.clone.scores.get(node)
         if entry is None:
@@ -238,7 +238,7 @@ class _PromotionChooser:
         return entry if entry.count < self.clone.promoted_node_max or not resource.managed else None
 
 
-def _will_be_there(node: Node) -> bool:
+def _is_available_for_promotion(node: Node) -> bool:
     """Return whether a node is available. A guest node also requires its launcher to be assigned."""
     launcher = node.launcher if node.is_guest else None
     return node.available and (launcher is None or launcher.assigned is not None)

@@ -27,24 +27,24 @@ def reserve_capacity(resource: Primitive) -> Node | None:
     cluster = resource.cluster
     if cluster.options.placement_strategy == "default":
         return None
-    needed = _sum_of(_bound(resource, {}))
+    needed = _sum_of(_collect_colocated(resource, {}))
     usable = [entry for entry in resource.scores.values() if entry.node.available and entry.score >= 0]
     freest: Node | None = None
     capable = 0
     for entry in usable:
-        capable += _suffices(entry.node, needed)
+        capable += _has_capacity(entry.node, needed)
         if freest is None or compare_capacity(entry.node.capacity, freest.capacity) < 0:
             freest = entry.node
     if not capable:
         needed = dict(resource.utilization)
     for entry in resource.scores.values():
-        if entry.node.available and not _suffices(entry.node, needed):
+        if entry.node.available and not _has_capacity(entry.node, needed):
             detail = _shortage(entry.node, needed) if cluster.explain else None
             entry.ban(cluster.cause(CauseKind.CAPACITY, -INFINITY, detail=detail))
     return None if capable else freest
 
 
-def _suffices(node: Node, needed: Mapping[str, int]) -> bool:
+def _has_capacity(node: Node, needed: Mapping[str, int]) -> bool:
     return all(node.capacity.get(name, 0) >= amount for name, amount in needed.items())
 
 
@@ -54,25 +54,25 @@ def _shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
     return CauseDetail.of("shortage", found=shortage)
 
 
-def _bound(resource: Resource, colocated: dict[Resource, None]) -> dict[Resource, None]:
+def _collect_colocated(resource: Resource, colocated: dict[Resource, None]) -> dict[Resource, None]:
     """Add `resource` and all resources that must be colocated with it to `colocated`, and return the result."""
     if resource in colocated:
         return colocated
     colocated[resource] = None
     if isinstance(resource, Group):
         for member in _counted_members(resource):
-            _bound(member, colocated)
+            _collect_colocated(member, colocated)
     for colocation in this_with(resource):
-        if _binds(colocation, resource, colocation.primary):
-            _bound(colocation.primary, colocated)
+        if _is_mandatory_colocation(colocation, resource, colocation.primary):
+            _collect_colocated(colocation.primary, colocated)
     for colocation in with_this(resource):
         any_instance_will_do = isinstance(resource, Clone) and not isinstance(colocation.dependent, Clone)
-        if not any_instance_will_do and _binds(colocation, colocation.dependent, resource):
-            _bound(colocation.dependent, colocated)
+        if not any_instance_will_do and _is_mandatory_colocation(colocation, colocation.dependent, resource):
+            _collect_colocated(colocation.dependent, colocated)
     return colocated
 
 
-def _binds(colocation: Colocation, dependent: Resource, primary: Resource) -> bool:
+def _is_mandatory_colocation(colocation: Colocation, dependent: Resource, primary: Resource) -> bool:
     if colocation.score < INFINITY:
         return False
     return get_colocation_effect(dependent, primary, colocation, preview=True) is ColocationEffect.LOCATION
@@ -87,33 +87,33 @@ def _counted_members(group: Group) -> list[Resource]:
 def _sum_of(resources: dict[Resource, None]) -> dict[str, int]:
     total: dict[str, int] = {}
     for resource in resources:
-        if not resource.decided:
-            _add_use(resource, resources, total)
+        if not resource.assignment_final:
+            _add_utilization(resource, resources, total)
     return total
 
 
-def _add_use(resource: Resource, together: dict[Resource, None], total: dict[str, int]) -> None:
+def _add_utilization(resource: Resource, together: dict[Resource, None], total: dict[str, int]) -> None:
     match resource:
         case Primitive():
             for name, amount in resource.utilization.items():
                 total[name] = total.get(name, 0) + amount
         case Group():
             for member in _counted_members(resource):
-                if not member.decided and member not in together:
-                    _add_use(member, together, total)
+                if not member.assignment_final and member not in together:
+                    _add_utilization(member, together, total)
         case Bundle():
             for container in resource.instances[:1]:
-                _add_use(container, together, total)
+                _add_utilization(container, together, total)
         case Clone():
-            _add_use_of_clone(resource, together, total)
+            _add_clone_utilization(resource, together, total)
 
 
-def _add_use_of_clone(clone: Clone, together: dict[Resource, None], total: dict[str, int]) -> None:
+def _add_clone_utilization(clone: Clone, together: dict[Resource, None], total: dict[str, int]) -> None:
     if any(instance in together for instance in clone.children):
         return
     for instance in clone.children:
         if any(member in together for member in instance.children):
-            _add_use(instance, together, total)
+            _add_utilization(instance, together, total)
             return
     if clone.children:
-        _add_use(clone.children[0], together, total)
+        _add_utilization(clone.children[0], together, total)

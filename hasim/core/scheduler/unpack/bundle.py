@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.unpack.resources import ResourceBuilder
     from hasim.core.scheduler.working_set import WorkingSet
 
-_PREFERENCE = 500
+_BUNDLED_RESOURCE_SCORE = 500
 """The score of the bundled resource on its guest node."""
 
 
@@ -55,7 +55,7 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
         bundle.inner.notify = any(is_true(child.meta.get("notify")) for child in bundle.inner.children)
         bundle.children.append(bundle.inner)
     builder.cluster.sort_nodes()
-    for node in [node for node in bundle.scores if node.master.discovery is ResourceDiscovery.NEVER]:
+    for node in [node for node in bundle.scores if node.default_entry.discovery is ResourceDiscovery.NEVER]:
         del bundle.scores[node]
     return bundle
 
@@ -99,9 +99,11 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     child.exclusive_discovery = True
     entry = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
     entry.put(
-        _PREFERENCE,
+        _BUNDLED_RESOURCE_SCORE,
         cluster.cause(
-            CauseKind.LAUNCHER, _PREFERENCE, detail=CauseDetail.of("container", container=replica.container.id)
+            CauseKind.LAUNCHER,
+            _BUNDLED_RESOURCE_SCORE,
+            detail=CauseDetail.of("container", container=replica.container.id),
         ),
     )
     child.scores = ScoreTable({node: entry})
@@ -121,8 +123,8 @@ def _guest_node(cluster: WorkingSet, name: str) -> Node:
     """Return a container's guest node, creating it if necessary. All other resources are banned from it."""
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)
-    node.master.put(-INFINITY, cause)
-    node.master.discovery = ResourceDiscovery.NEVER
+    node.default_entry.put(-INFINITY, cause)
+    node.default_entry.discovery = ResourceDiscovery.NEVER
     for top in cluster.resources:
         for resource in top.walk():
             _close(resource, node)

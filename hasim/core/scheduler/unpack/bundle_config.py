@@ -19,7 +19,7 @@ from hasim.core.scheduler.remote import connection_element
 
 AGENTS = ("docker", "podman", "rkt")
 """The container types, which are also the names of their resource agents."""
-MOST_REPLICAS = 10_000
+MAX_REPLICAS = 10_000
 """The maximum number of replicas. A larger value is certainly a mistake and would exhaust memory."""
 _REMOTE_PORT = "3121"
 _HOST_NAME = "#uname"
@@ -84,8 +84,8 @@ def read_bundle(element: Element) -> BundleConfig | None:
         return None
     promoted_max = _number(container, 0, "promoted-max", "masters")
     replicas = max(_number(container, promoted_max or 1, "replicas"), 1)
-    if replicas > MOST_REPLICAS:
-        raise CibError(f"bundle {element.id}: replicas is {replicas}, more than {MOST_REPLICAS}")
+    if replicas > MAX_REPLICAS:
+        raise CibError(f"bundle {element.id}: replicas is {replicas}, more than {MAX_REPLICAS}")
     per_host = max(_number(container, 1, "replicas-per-host"), 1)
     config = BundleConfig(
         name=element.id,

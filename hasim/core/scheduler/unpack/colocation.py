@@ -23,7 +23,7 @@ from hasim.core.scheduler.constraint_targets import (
 from hasim.core.scheduler.working_set import WorkingSet
 
 DEFAULT_ATTRIBUTE = "#uname"
-GROUP_MEMBERS = "#group-members"
+GROUP_COLOCATION_ID = "#group-members"
 """The id of the colocations between the members of a group."""
 
 
@@ -141,7 +141,7 @@ def add_group_colocations(cluster: WorkingSet, group: Group) -> None:
     for previous, member in zip(group.children, group.children[1:], strict=False):
         add_colocation(
             cluster,
-            Colocation(GROUP_MEMBERS, member, previous, INFINITY, influence=member.critical, explicit=False),
+            Colocation(GROUP_COLOCATION_ID, member, previous, INFINITY, influence=member.critical, explicit=False),
         )
 
 
@@ -184,18 +184,18 @@ def _collect(resource: Resource, origin: Resource, collected: list[Colocation], 
     match resource:
         case Primitive():
             if resource is origin:
-                _merge(collected, _own(resource, by_primary), by_primary)
+                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
                 if resource.parent is not None:
                     _collect(resource.parent, origin, collected, by_primary=by_primary)
             else:
-                for colocation in _own(resource, by_primary):
+                for colocation in _get_direct_colocations(resource, by_primary):
                     if colocation.explicit:
                         insert(collected, colocation, by_primary=by_primary)
         case Group() if by_primary:
             _collect_of_dependent_group(resource, origin, collected)
         case Group():
             if origin is resource or (resource.children and origin is resource.children[-1]):
-                _merge(collected, _own(resource, by_primary), by_primary)
+                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
                 if resource.parent is not None:
                     _collect(resource.parent, origin, collected, by_primary=by_primary)
                 if resource.colocated:
@@ -204,9 +204,9 @@ def _collect(resource: Resource, origin: Resource, collected: list[Colocation], 
                             _collect(member, origin, collected, by_primary=by_primary)
         case Bundle():
             if _is_placed_by(resource, origin):
-                _merge(collected, _own(resource, by_primary), by_primary)
+                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
         case _:
-            _merge(collected, _own(resource, by_primary), by_primary)
+            _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
             if resource.parent is not None:
                 _collect(resource.parent, origin, collected, by_primary=by_primary)
 
@@ -218,10 +218,10 @@ def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
     clone = bundle.inner
     if clone is None or not clone.promotable:
         return False
-    return clone.promotion_begun if origin is clone else clone.contains(origin) and origin.decided
+    return clone.promotion_started if origin is clone else clone.contains(origin) and origin.assignment_final
 
 
-def _own(resource: Resource, by_primary: bool) -> list[Colocation]:
+def _get_direct_colocations(resource: Resource, by_primary: bool) -> list[Colocation]:
     return resource.this_with if by_primary else resource.with_this
 
 

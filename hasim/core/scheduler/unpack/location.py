@@ -126,7 +126,7 @@ def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterat
             text = node.attributes.get(attribute)
             score = _attribute_score(text, always=cluster.policy.scores_without_value)
         if score is not None and cluster.policy.or_rules_add_to_node and rule.get("boolean-op") == "or":
-            yield NodeScore(node, add(node.master.score, score), rule.id)
+            yield NodeScore(node, add(node.default_entry.score, score), rule.id)
         elif score is not None:
             yield NodeScore(node, score, rule.id)
 
@@ -201,7 +201,7 @@ def apply_to_table(resource: Resource, location: Location, factor: int = 1, tabl
         entry = scores.get(node_score.node)
         cause = cluster.cause(location.kind, score, location.id, rule=node_score.rule) if score else None
         if entry is None:
-            entry = scores[node_score.node] = node_score.node.master.copy()
+            entry = scores[node_score.node] = node_score.node.default_entry.copy()
             entry.put(0)
         entry.add(score, cause)
         if entry.discovery < location.discovery:

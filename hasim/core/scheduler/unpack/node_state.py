@@ -26,16 +26,16 @@ def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     node.maintenance = is_true(node.attributes.get("maintenance"))
     node.shutting_down = node.attributes.get("shutdown", "0") not in ("", "0")
     _Membership(cluster, node, state).decide()
-    _score_master(cluster, node)
+    _set_default_score(cluster, node)
     if node.online and not cluster.quorate and cluster.options.no_quorum_policy == "fence":
         request_fencing(cluster, node, Reason(ReasonKind.NO_MEMBERSHIP_QUORUM))
 
 
-def _score_master(cluster: WorkingSet, node: Node) -> None:
+def _set_default_score(cluster: WorkingSet, node: Node) -> None:
     """Set a node's default score to -INFINITY if it is offline or shutting down."""
     if not node.online or node.shutting_down:
         detail = CauseDetail.of("shutting-down" if node.online else "offline")
-        node.master.ban(cluster.cause(CauseKind.NODE, -INFINITY, detail=detail))
+        node.default_entry.ban(cluster.cause(CauseKind.NODE, -INFINITY, detail=detail))
 
 
 class _Membership:
@@ -44,7 +44,7 @@ class _Membership:
     def __init__(self, cluster: WorkingSet, node: Node, state: Element) -> None:
         self.cluster = cluster
         self.node = node
-        self.member = _when(state.get("in_ccm"), cluster.now)
+        self.member = _parse_since(state.get("in_ccm"), cluster.now)
         """The Unix time at which the node became a member, 0 if it is not a member, or -1 if it was never seen."""
         self.peer = _peer(state.get("crmd"))
         """Like `member`, but for the controller's process group."""
@@ -106,7 +106,7 @@ class _Membership:
         request_fencing(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
 
 
-def _when(text: str | None, now: int) -> int:
+def _parse_since(text: str | None, now: int) -> int:
     """Parse a Unix time or a boolean. Return `now` for true, 0 for false, and -1 if the value is missing."""
     if text is None:
         return -1

@@ -26,7 +26,7 @@ def unpack_nodes(cluster: WorkingSet) -> None:
         unclean = kind is NodeKind.CLUSTER and cluster.options.startup_fencing
         node = Node(element.id or name, name, kind, unclean=unclean)
         score = parse_score(element.get("score"))
-        node.master.add(score, cluster.cause(CauseKind.NODE, score) if score else None)
+        node.default_entry.add(score, cluster.cause(CauseKind.NODE, score) if score else None)
         cluster.add_node(node)
         read_attributes(cluster, node, element, "instance_attributes")
         if element.first("utilization") is not None:

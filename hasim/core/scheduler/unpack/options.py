@@ -16,7 +16,7 @@ from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.value_parsing import parse_boolean, parse_integer
 from hasim.core.scheduler.working_set import ClusterOptions
 
-_LEGACY = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
+_LEGACY_NAMES = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
 _QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}
 _PLACEMENTS = ("default", "utilization", "balanced", "minimal")
 _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "custom")
@@ -35,7 +35,7 @@ def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOpt
     values = dict(pairs)
 
     def text(name: str) -> str | None:
-        return values.get(name, values.get(_LEGACY.get(name, name)))
+        return values.get(name, values.get(_LEGACY_NAMES.get(name, name)))
 
     def flag(name: str, default: bool) -> bool:
         value = parse_boolean(text(name))
@@ -46,7 +46,7 @@ def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOpt
         return value if value in choices else choices[0]
 
     fencing = flag("fencing-enabled", True)
-    colours = _health_colours(values)
+    colours = _get_health_scores(values)
     return ClusterOptions(
         values=values,
         symmetric=flag("symmetric-cluster", True),
@@ -80,7 +80,7 @@ def _quorum_policy(text: str | None, may_fence: bool) -> str:
     return "stop" if policy == "fence" and not may_fence else policy
 
 
-def _health_colours(values: Mapping[str, str]) -> dict[str, int]:
+def _get_health_scores(values: Mapping[str, str]) -> dict[str, int]:
     """Return the score of each health color under the configured node-health-strategy."""
     strategy = values.get("node-health-strategy", "none").lower()
     if strategy == "migrate-on-red":

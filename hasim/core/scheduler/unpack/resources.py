@@ -40,22 +40,22 @@ def with_template(element: Element, template: Element) -> Element:
 
 
 def _merged(theirs: Element, own: Element) -> Element:
-    taken = {_purpose(operation) for operation in own.all("op")}
+    taken = {_get_name_and_role(operation) for operation in own.all("op")}
     return own.with_children(
-        (*own.children, *(inherited for inherited in theirs.all("op") if _purpose(inherited) not in taken))
+        (*own.children, *(inherited for inherited in theirs.all("op") if _get_name_and_role(inherited) not in taken))
     )
 
 
-def _purpose(operation: Element) -> tuple[str, str]:
+def _get_name_and_role(operation: Element) -> tuple[str, str]:
     """Return the name and role of an operation; Unpromoted (or Slave) counts as Started."""
     role = operation.get("role") or "Started"
     return operation.get("name") or "", "Started" if role in ("Unpromoted", "Slave") else role
 
 
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
-MOST_INSTANCES = 10_000
+MAX_CLONE_INSTANCES = 10_000
 """The maximum clone-max. A larger value is certainly a mistake and would exhaust memory."""
-_ONLY_OCF_KNOWS = frozenset({"ocf", "stonith"})
+_UNIQUE_CLONE_CLASSES = frozenset({"ocf", "stonith"})
 """Agent classes that support globally unique clones."""
 _MULTIPLE_ACTIVE = {member.value: member for member in MultipleActive}
 _REQUIRES = {member.value: member for member in Requires}
@@ -162,7 +162,7 @@ class ResourceBuilder:
             connection.failure_timeout = to_seconds(connection.reconnect_interval)
         if "container" in connection.meta:
             for node in self.cluster.nodes:
-                if node.master.discovery is not ResourceDiscovery.NEVER:
+                if node.default_entry.discovery is not ResourceDiscovery.NEVER:
                     connection.scores.entry(node)
         elif "allow-migrate" not in connection.meta:
             connection.allow_migrate = True
@@ -235,14 +235,14 @@ class ResourceBuilder:
             clone.promoted_max = _count(meta, "promoted-max", "master-max")
             clone.promoted_node_max = _count(meta, "promoted-node-max", "master-node-max")
         known = max(len(self.cluster.nodes), 1)
-        clone.clone_max = _whole(meta.get("clone-max"), known)
-        if clone.clone_max > MOST_INSTANCES:
-            raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MOST_INSTANCES}")
-        clone.clone_node_max = _whole(meta.get("clone-node-max"), 1)
+        clone.clone_max = _parse_nonnegative_int(meta.get("clone-max"), known)
+        if clone.clone_max > MAX_CLONE_INSTANCES:
+            raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MAX_CLONE_INSTANCES}")
+        clone.clone_node_max = _parse_nonnegative_int(meta.get("clone-node-max"), 1)
         configured = meta.get("globally-unique")
         several = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
         clone.unique = several if configured is None else is_true(configured)
-        if clone.unique and not all(agent_class in _ONLY_OCF_KNOWS for agent_class in classes):
+        if clone.unique and not all(agent_class in _UNIQUE_CLONE_CLASSES for agent_class in classes):
             clone.unique = False
             clone.clone_max = min(clone.clone_max, known)
         if not clone.unique:
@@ -275,8 +275,8 @@ class ResourceBuilder:
             resource.unique = top.unique
         if cluster.options.symmetric:
             for node in cluster.nodes:
-                if node.master.discovery is not ResourceDiscovery.NEVER:
-                    resource.scores[node] = node.master.copy()
+                if node.default_entry.discovery is not ResourceDiscovery.NEVER:
+                    resource.scores[node] = node.default_entry.copy()
         cluster.by_id.setdefault(resource.id, resource)
 
 
@@ -289,13 +289,13 @@ def _full_id(element: Element, instance: int | None) -> str:
     return element.id if instance is None else f"{element.id}:{instance}"
 
 
-def _whole(text: str | None, default: int) -> int:
+def _parse_nonnegative_int(text: str | None, default: int) -> int:
     """Parse a nonnegative integer, treating invalid text as 0."""
     return default if text is None else max(parse_integer(text) or 0, 0)
 
 
 def _count(meta: dict[str, str], name: str, legacy: str) -> int:
-    return _whole(meta.get(name, meta.get(legacy)), 1)
+    return _parse_nonnegative_int(meta.get(name, meta.get(legacy)), 1)
 
 
 def _get_default_stickiness(cluster: WorkingSet) -> str | None:

@@ -73,7 +73,7 @@ def _without_ticket(cluster: WorkingSet, leaf: Primitive, constraint: TicketCons
             for node in leaf.active_on:
                 request = request_fencing(cluster, node, Reason(ReasonKind.TICKET))
                 if request is not None:
-                    cluster.constraint_log.append(cluster.early.pop())
+                    cluster.constraint_log.append(cluster.requested_actions.pop())
         case "freeze" if concerned:
             leaf.managed = False
             leaf.blocked = True

@@ -41,10 +41,10 @@ def upgrade_location(element: Element) -> Iterator[Element]:
         single = element
         if rule is not None:
             single = element.with_children(child for child in element.children if child.tag != "rule" or child is rule)
-        yield single if lifetime is None else _within(single, lifetime)
+        yield single if lifetime is None else _apply_lifetime(single, lifetime)
 
 
-def _within(element: Element, lifetime: Element) -> Element:
+def _apply_lifetime(element: Element, lifetime: Element) -> Element:
     """Return `element` with its rule or node condition combined with the lifetime rule, so that both must match."""
     bounds = lifetime.all("rule")
     if not bounds:

@@ -18,7 +18,7 @@ COMMON_OPTIONS = (
     Option("yes", "y", "yes", help="accept the default answer to every question"),
 )
 _LOG = "/var/log/crmsh/crmsh.log"
-_PATIENCE = 300
+_WAIT_TIMEOUT_SECONDS = 300
 """The time in seconds to wait for the cluster. The real crmsh waits indefinitely."""
 
 
@@ -97,11 +97,11 @@ class Dialog:
     def wait_for(self, message: str, condition: Callable[[], bool]) -> None:
         """Advance simulated time until a condition holds. Raises CommandError after five minutes."""
         self.inform(message)
-        for _ in range(_PATIENCE // 2):
+        for _ in range(_WAIT_TIMEOUT_SECONDS // 2):
             if condition():
                 return
             self.shell.context.wait(2)
-        raise CommandError(f"Timed out after {_PATIENCE}s: {message}")
+        raise CommandError(f"Timed out after {_WAIT_TIMEOUT_SECONDS}s: {message}")
 
     def wait_for_cluster(self) -> None:
         """Wait until the cluster lists this node as online."""

@@ -23,14 +23,14 @@ _VALUE = OptionArity.VALUE
 INTERFACE = Option("interface", "i", "interface", _VALUE, "interface or address for Corosync; repeat for a second ring")
 WATCHDOG = Option("watchdog", "w", "watchdog", _VALUE, "watchdog device or driver")
 SSH_OPTIONS = (
-    Option("no-overwrite-sshkey", "", "no-overwrite-sshkey", help="keep an existing SSH key", idle=True),
-    Option("use-ssh-agent", "", "use-ssh-agent", help="use the keys of ssh-agent", idle=True),
+    Option("no-overwrite-sshkey", "", "no-overwrite-sshkey", help="keep an existing SSH key", ignored=True),
+    Option("use-ssh-agent", "", "use-ssh-agent", help="use the keys of ssh-agent", ignored=True),
 )
 _OPTIONS = (
     *(*COMMON_OPTIONS, INTERFACE, WATCHDOG, *SSH_OPTIONS),
     Option("name", "n", "name", _VALUE, "cluster name (default: hacluster)"),
-    Option("node", "N", "node", _VALUE, "additional node to join; repeatable", more=("nodes",)),
-    Option("skip-csync2", "x", "skip-csync2-sync", help="skip the first csync2 run", idle=True),
+    Option("node", "N", "node", _VALUE, "additional node to join; repeatable", aliases=("nodes",)),
+    Option("skip-csync2", "x", "skip-csync2-sync", help="skip the first csync2 run", ignored=True),
     Option("unicast", "u", "unicast", help="use unicast (default)"),
     Option("multicast", "U", "multicast", help="use multicast"),
     Option("multi-heartbeats", "M", "multi-heartbeats", help="configure a second ring"),

@@ -9,7 +9,7 @@ from hasim.linux.network.reachability import find_machine, resolve
 from hasim.tools.crm.bootstrap.corosync_setup import apply_conf, can_ping_host, load_conf
 from hasim.tools.crm.bootstrap.dialog import Dialog
 from hasim.tools.crm.bootstrap.sbd_setup import (
-    QDEVICE_WATCHDOG_TIMEOUT,
+    QDEVICE_WATCHDOG_SECONDS,
     adjust_timeouts,
     restart_cluster,
     update_sysconfig,
@@ -96,9 +96,9 @@ def init_qdevice(dialog: Dialog) -> None:
         dialog.inform(f"Starting corosync-qnetd.service on {keys['host']}")
         server.check("systemctl", "enable", "--now", "corosync-qnetd")
     sbd = read_settings(read_sysconfig(local.machine.files))
-    slows_sbd = local.is_active("sbd") and not sbd.devices and sbd.timeout < QDEVICE_WATCHDOG_TIMEOUT
+    slows_sbd = local.is_active("sbd") and not sbd.devices and sbd.timeout < QDEVICE_WATCHDOG_SECONDS
     if slows_sbd:
-        update_sysconfig(hosts, SBD_WATCHDOG_TIMEOUT=str(QDEVICE_WATCHDOG_TIMEOUT))
+        update_sysconfig(hosts, SBD_WATCHDOG_TIMEOUT=str(QDEVICE_WATCHDOG_SECONDS))
     conf.remove_section("quorum.device")
     conf.add_section("quorum.device", {"votes": "1", "model": "net"})
     conf.add_section("quorum.device.net", keys)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cluster.sbd.disk import STORAGES, find_initialised_disk, resolve_disk_path
+from hasim.cluster.sbd.disk import STORAGE_HOSTS, find_initialized_disk, resolve_disk_path
 from hasim.cluster.sbd.state import PATH, read_settings, read_sysconfig
 from hasim.linux.kernel_modules import AT_BOOT, WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.storage.device_paths import explain_missing_disk
@@ -15,10 +15,10 @@ from hasim.tools.crm.hosts import Host, connect_all
 
 WATCHDOG_CONF = f"{AT_BOOT}/watchdog.conf"
 UNIT_OVERRIDES = "/etc/systemd/system/sbd.service.d"
-QDEVICE_WATCHDOG_TIMEOUT = 35
+QDEVICE_WATCHDOG_SECONDS = 35
 """The diskless SBD watchdog timeout in seconds, which must exceed the quorum device's 30-second timeout."""
 _RESOURCE = "stonith-sbd"
-_WATCHDOG_TIMEOUT, _DELAY_MAX, _STONITH_TIMEOUT, _UNIT_TIMEOUT = 15, 30, 60, 90
+_WATCHDOG_SECONDS, _DELAY_MAX_SECONDS, _STONITH_TIMEOUT_SECONDS, _UNIT_TIMEOUT_SECONDS = 15, 30, 60, 90
 """The defaults in seconds for the watchdog and pcmk_delay_max (crmsh), fencing (Pacemaker), and units (systemd)."""
 
 
@@ -39,7 +39,7 @@ def init_sbd(dialog: Dialog) -> None:
     has_device = "qnetd-hostname" in dialog.options or (is_running and load_conf(local).count("quorum.device"))
     if not disks and len(hosts) < 3 and not has_device:
         dialog.warn("Diskless SBD needs at least three nodes, or two nodes and a quorum device.")
-    timeout = QDEVICE_WATCHDOG_TIMEOUT if has_device and not disks else _WATCHDOG_TIMEOUT
+    timeout = QDEVICE_WATCHDOG_SECONDS if has_device and not disks else _WATCHDOG_SECONDS
     dialog.inform("Initializing SBD" if disks else "Configuring diskless SBD")
     for path in disks:
         local.check("sbd", "-4", str(2 * timeout), "-1", str(timeout), "-d", path, "create")
@@ -81,7 +81,7 @@ def validate_disks(host: Host, paths: list[str]) -> None:
         raise CommandError("Maximum number of SBD device is 3")
     for path in paths:
         if not path or resolve_disk_path(host.context.sim, host.name, path) is None:
-            hint = f"hasim: the shared disks for SBD are {', '.join(STORAGES)}."
+            hint = f"hasim: the shared disks for SBD are {', '.join(STORAGE_HOSTS)}."
             problem = "is not a shared disk" if path and host.files.exists(path) else "doesn't look like a block device"
             raise CommandError(f"{path} {problem}\n{hint}{explain_missing_disk(host.machine, path)}")
 
@@ -124,7 +124,7 @@ def configure_fencing(dialog: Dialog) -> None:
     if not devices:
         local.check("crm", "configure", "property", "stonith-watchdog-timeout=-1", "stonith-enabled=true")
         return
-    if disk := find_initialised_disk(local.context.sim, local.name, devices[0]):
+    if disk := find_initialized_disk(local.context.sim, local.name, devices[0]):
         # The plugin would set this value itself, but its first start would then fail.
         dialog.raise_stonith_timeout(disk.times.msgwait * 12 // 10 * 12 // 10)
     if not _has_fence_device(dialog):
@@ -145,19 +145,19 @@ def adjust_timeouts(dialog: Dialog, hosts: list[Host]) -> None:
     detection = get_failure_detection_time(local)
     if not local.is_enabled("sbd"):
         if dialog.get_property("stonith-enabled") == "true":
-            dialog.raise_stonith_timeout(_STONITH_TIMEOUT + detection)
+            dialog.raise_stonith_timeout(_STONITH_TIMEOUT_SECONDS + detection)
         return
     settings = read_settings(read_sysconfig(local.machine.files))
     fencing = 2 * settings.timeout
-    if settings.devices and (disk := find_initialised_disk(local.context.sim, local.name, settings.devices[0])):
+    if settings.devices and (disk := find_initialized_disk(local.context.sim, local.name, settings.devices[0])):
         can_race = len(hosts) == 2 and not load_conf(local).count("quorum.device")
-        fencing = disk.times.msgwait + (_DELAY_MAX if can_race else 0)
+        fencing = disk.times.msgwait + (_DELAY_MAX_SECONDS if can_race else 0)
         if _has_fence_device(dialog):
-            change = f"set pcmk_delay_max {_DELAY_MAX}s" if can_race else "delete pcmk_delay_max"
+            change = f"set pcmk_delay_max {_DELAY_MAX_SECONDS}s" if can_race else "delete pcmk_delay_max"
             local.run(f"crm resource param {_RESOURCE} {change}")
-    dialog.raise_stonith_timeout(max(fencing * 12 // 10, _STONITH_TIMEOUT) + detection)
+    dialog.raise_stonith_timeout(max(fencing * 12 // 10, _STONITH_TIMEOUT_SECONDS) + detection)
     delay = max(detection + fencing, (settings.delay or 0) // 1000)
     update_sysconfig(hosts, SBD_DELAY_START=str(delay))
-    for host in hosts if delay >= _UNIT_TIMEOUT else ():
+    for host in hosts if delay >= _UNIT_TIMEOUT_SECONDS else ():
         host.write(f"{UNIT_OVERRIDES}/sbd_delay_start.conf", f"[Service]\nTimeoutSec={delay * 12 // 10}\n")
         host.check("systemctl", "daemon-reload")

@@ -17,7 +17,7 @@ from hasim.tools.pacemaker.schema_errors import format_schema_errors
 from hasim.tools.pacemaker.verify_config import verify_configuration
 
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
-_NO_SUCH = 105
+_EXIT_NOT_FOUND = 105
 _OLD_DEFAULT_TIMEOUT = "20s"
 """The default operation timeout, which crmsh compares with the agent's recommendation in dialect 1.1."""
 
@@ -90,7 +90,7 @@ def store(shell: CrmShell, draft: DraftCib) -> bool:
     try:
         changed = current.with_section(_merge_draft(shell, draft, current))
     except PatchError:
-        shell.console.error(f"could not patch cib (rc={_NO_SUCH})")
+        shell.console.error(f"could not patch cib (rc={_EXIT_NOT_FOUND})")
         return False
     name = "validate-with"
     if draft.cib.root.get(name) != draft.base.root.get(name):

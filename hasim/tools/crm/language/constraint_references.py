@@ -8,7 +8,7 @@ from hasim.cib import Element
 from hasim.tools.crm.language.object_kinds import CONSTRAINT_REFERENCES, CONSTRAINT_TAGS, REFERENCE_TAG
 from hasim.tools.crm.language.parser.cursor import ParseContext
 
-_NOT = ("no", "false", "off", "0")
+_FALSE_VALUES = ("no", "false", "off", "0")
 
 
 def _list_set_members(constraint: Element) -> list[Element]:
@@ -96,7 +96,7 @@ def remove_reference(constraint: Element, resource: str) -> Element:
     kept = [child for child in changed.children if child.tag != "resource_set" or child.first("resource_ref")]
     changed = changed.with_children(kept)
     unordered = any(
-        (resource_set.get("sequential") or "").lower() in _NOT and len(resource_set.all("resource_ref")) > 1
+        (resource_set.get("sequential") or "").lower() in _FALSE_VALUES and len(resource_set.all("resource_ref")) > 1
         for resource_set in changed.all("resource_set")
     )
     return _flatten_sets(changed) if len(_list_set_members(changed)) == 2 and not unordered else changed
@@ -111,7 +111,7 @@ def _flatten_sets(constraint: Element) -> Element:
     sets = constraint.all("resource_set")
     pairs = [(member, resource_set) for resource_set in sets for member in resource_set.all("resource_ref")]
     names = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("first", "then")}.get(constraint.tag)
-    if names is None or any((resource_set.get("require-all") or "").lower() in _NOT for resource_set in sets):
+    if names is None or any((resource_set.get("require-all") or "").lower() in _FALSE_VALUES for resource_set in sets):
         return constraint.with_children(
             [
                 child.with_attributes({"sequential": None}) if child.tag == "resource_set" else child

@@ -70,7 +70,7 @@ def _get_names(item: CibObject) -> set[str]:
     return {item.id, item.element.get("uname") or item.id} if item.is_node else {item.id}
 
 
-_OBJECT = 10
+_COST_PER_OBJECT = 10
 """The execution budget cost, per object, of indexing a changed configuration."""
 
 
@@ -80,7 +80,7 @@ class ObjectIndex:
     def __init__(self, configuration: Element) -> None:
         self.configuration = configuration
         self.items = list_cib_objects(configuration)
-        spend(_OBJECT * len(self.items))
+        spend(_COST_PER_OBJECT * len(self.items))
         self._named: dict[str, list[CibObject]] = {}
         for item in self.items:
             for name in _get_names(item):

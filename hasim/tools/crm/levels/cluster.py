@@ -184,4 +184,4 @@ def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
 
 for _action, _help in _UNSUPPORTED_COMMANDS.items():
     _aliases = (_action.replace("_", "-"),) if _action.startswith("geo") else ()
-    LEVEL.command(_action, "[args ...]", aliases=_aliases, help=_help, modelled=False)(_do_nothing)
+    LEVEL.command(_action, "[args ...]", aliases=_aliases, help=_help, simulated=False)(_do_nothing)

@@ -50,7 +50,7 @@ def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
         lines += ["", f"Also called: {', '.join(names)}"]
     if command.waits:
         lines += ["", "With `crm -w` it returns when the cluster is idle again."]
-    if not command.modelled:
+    if not command.simulated:
         lines += ["", "This command is not simulated by hasim."]
     return "\n".join(lines) + "\n"
 

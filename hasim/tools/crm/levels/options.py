@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
-from hasim.tools.crm.preferences import GIVEN, KNOWN
+from hasim.tools.crm.preferences import PACKAGE_DEFAULTS, PREFERENCES
 from hasim.tools.crm.shell import CrmShell
 
 LEVEL = CommandLevel("options", "preferences of crm itself")
 
-_SHORT = {
+_SHORTCUT_COMMANDS = {
     "editor": ("program", "core.editor", "set the editor for `edit`"),
     "pager": ("program", "core.pager", "set the pager for long output"),
     "user": ("[crm_user]", "core.user", "set the user who runs the cluster tools"),
@@ -58,13 +58,13 @@ def _register_setter(name: str) -> Function:
     return run
 
 
-for _name, (_usage, _preference, _help) in _SHORT.items():
+for _name, (_usage, _preference, _help) in _SHORTCUT_COMMANDS.items():
     _aliases = (_name.replace("-", "_"),) if "-" in _name else ()
     LEVEL.command(_name, _usage, aliases=_aliases, help=_help)(_register_setter(_preference))
 
 
 @LEVEL.command("colorscheme", "colors")
-def set_colour_scheme(shell: CrmShell, arguments: list[str]) -> None:
+def set_color_scheme(shell: CrmShell, arguments: list[str]) -> None:
     """set the output colors (no effect in hasim)"""
 
 
@@ -75,9 +75,9 @@ def show(shell: CrmShell, arguments: list[str]) -> None:
     if not arguments:
         names = list(preferences.values)
     elif arguments[0] == "all":
-        names = list(KNOWN)
+        names = list(PREFERENCES)
     else:
-        names = [name for name in KNOWN if name.startswith(arguments[0]) or name.endswith(arguments[0])]
+        names = [name for name in PREFERENCES if name.startswith(arguments[0]) or name.endswith(arguments[0])]
     text = "".join(f"{name} = {preferences.get(name)}\n" for name in names)
     shell.console.page(text)
 
@@ -90,4 +90,4 @@ def save(shell: CrmShell, arguments: list[str]) -> None:
 @LEVEL.command("reset")
 def reset(shell: CrmShell, arguments: list[str]) -> None:
     """reset all preferences"""
-    shell.preferences.values = dict(GIVEN)
+    shell.preferences.values = dict(PACKAGE_DEFAULTS)

@@ -34,4 +34,4 @@ def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
 for _level, _commands in ((SCRIPT, _SCRIPT), (TEMPLATE, _TEMPLATE)):
     for _name, (_usage, _help) in _commands.items():
         _aliases = _ALIASES.get((_level.name, _name), ())
-        _level.command(_name, _usage, aliases=_aliases, help=_help, modelled=False)(_do_nothing)
+        _level.command(_name, _usage, aliases=_aliases, help=_help, simulated=False)(_do_nothing)

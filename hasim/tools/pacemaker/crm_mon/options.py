@@ -65,14 +65,14 @@ _OPTIONS = (
         help="show negative location constraints, optionally filtered by ID prefix",
     ),
     Option("tickets", "c", "tickets", help="show tickets"),
-    Option("no-curses", "N", "disable-ncurses", help="use plain text (always the case in hasim)", idle=True),
+    Option("no-curses", "N", "disable-ncurses", help="use plain text (always the case in hasim)", ignored=True),
     Option(
         "interval",
         "i",
         "interval",
         OptionArity.VALUE,
         help="refresh interval (has no effect)",
-        idle=True,
+        ignored=True,
     ),
     Option(
         "fence-history",
@@ -90,7 +90,9 @@ _OPTIONS = (
     Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
     *make_unsupported_options("h=", "as-html=", "w", "web-cgi", "html-cgi", "html-stylesheet=", "html-title="),
     Option("xml", "X", "as-xml", help="same as --output-as=xml"),
-    Option("pending", "j", "pending", help="show pending operations (the default, except in dialect 1.1)", idle=True),
+    Option(
+        "pending", "j", "pending", help="show pending operations (the default, except in dialect 1.1)", ignored=True
+    ),
     *(replace(QUIET, short="Q"), VERBOSE, VERSION, HELP, PLAIN_FORMAT[-1]),
     *make_unsupported_options(
         "d", "daemonize", "p=", "pid-file=", "E=", "external-agent=", "e=", "external-recipient="

@@ -12,8 +12,8 @@ from hasim.tools.common.hash_order import sort_in_hash_order
 from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.pacemaker.crm_resource.query import print_shutdown_lock
 
-_STEP = 0.05
-_REPLY_TIMEOUT = 60.0
+_POLL_SECONDS = 0.05
+_REPLY_TIMEOUT_SECONDS = 60.0
 _NOT_CONNECTED = 102
 
 
@@ -50,9 +50,9 @@ class _ReplyCounter:
         else:
             self.run.out(f"Waiting for {number} {noun} from the controller")
         waited = 0.0
-        while self.outstanding > 0 and waited < _REPLY_TIMEOUT:
-            self.run.context.wait(_STEP)
-            waited += _STEP
+        while self.outstanding > 0 and waited < _REPLY_TIMEOUT_SECONDS:
+            self.run.context.wait(_POLL_SECONDS)
+            waited += _POLL_SECONDS
             self._poll_while_waiting(old)
         if self.outstanding > 0:
             self.run.warn("No messages received in 60 seconds")

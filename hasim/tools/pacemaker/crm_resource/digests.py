@@ -7,7 +7,7 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.core.scheduler.configured_operations import find_operation, operation_options
 from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
+from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.history.sorting import compare_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Node, Primitive
@@ -95,7 +95,7 @@ def _collect_parameters(
         for name, value in sort_in_hash_order(table.items(), lambda pair: pair[0]):
             values.setdefault(name, value)
     configured = parse_duration(operation_options(resource, task, interval).get("timeout"))
-    timeout = values.get("CRM_meta_timeout", str(configured if configured > 0 else DEFAULT_TIMEOUT))
+    timeout = values.get("CRM_meta_timeout", str(configured if configured > 0 else DEFAULT_TIMEOUT_MS))
     kept = {name: text for name, text in values.items() if not name.startswith("CRM_meta_") and name not in _MASKED}
     return kept | ({"CRM_meta_timeout": timeout} if interval > 0 else {})
 

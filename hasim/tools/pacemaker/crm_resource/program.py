@@ -25,9 +25,9 @@ from hasim.tools.pacemaker.crm_resource.parameter import (
     set_property,
 )
 from hasim.tools.pacemaker.crm_resource.restart_and_wait import restart, wait_until_stable
-from hasim.tools.pacemaker.crm_resource.run_agent import CONFIGURATION, execute
+from hasim.tools.pacemaker.crm_resource.run_agent import AGENT_OPTIONS, execute
 
-_VALUE, _MAYBE = OptionArity.VALUE, OptionArity.MAYBE
+_VALUE, _OPTIONAL_VALUE = OptionArity.VALUE, OptionArity.MAYBE
 COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     (Option("list-standards", "", "list-standards", help="list the agent standards"), query.list_standards),
     (
@@ -74,7 +74,12 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     ),
     (Option("why", "Y", "why", help="show whether and why a resource is stopped"), query.show_why),
     (Option("cleanup", "C", "cleanup", help="clear failures"), cleanup),
-    (Option("refresh", "R", "refresh", help="clear the operation history and probe again", old=("reprobe",)), refresh),
+    (
+        Option(
+            "refresh", "R", "refresh", help="clear the operation history and probe again", legacy_aliases=("reprobe",)
+        ),
+        refresh,
+    ),
     (Option("set-parameter", "p", "set-parameter", _VALUE, help="set a parameter (with -v)"), set_parameter),
     (Option("delete-parameter", "d", "delete-parameter", _VALUE, help="delete a parameter"), delete_parameter),
     (
@@ -85,7 +90,12 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     ),
     (Option("move", "M", "move", help="move a resource by creating a constraint"), move),
     (Option("ban", "B", "ban", help="ban a resource from a node"), ban),
-    (Option("clear", "U", "clear", help="remove the constraints created by move and ban", old=("un-move",)), clear),
+    (
+        Option(
+            "clear", "U", "clear", help="remove the constraints created by move and ban", legacy_aliases=("un-move",)
+        ),
+        clear,
+    ),
     (Option("delete", "D", "delete", help="delete a resource (with -t)"), delete_resource),
     (Option("fail", "F", "fail", help="report a resource failure to the cluster"), fail),
     (Option("restart", "", "restart", help="stop and start a resource"), restart),
@@ -96,7 +106,7 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
             "validate",
             "",
             "validate",
-            _MAYBE,
+            _OPTIONAL_VALUE,
             help="run the agent's parameter validation, optionally at this check level",
         ),
         lambda run: execute(run, "validate"),
@@ -106,7 +116,7 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
             "force-check",
             "",
             "force-check",
-            _MAYBE,
+            _OPTIONAL_VALUE,
             help="run the agent's monitor action on this node, optionally at this check level",
         ),
         lambda run: execute(run, "force-check"),
@@ -154,7 +164,7 @@ _OPTIONS = (
     Option("operation", "n", "operation", _VALUE, help="operation to clean up (with -C)"),
     Option("interval", "I", "interval", _VALUE, help="interval of the operation selected with -n"),
     Option("lifetime", "u", "lifetime", _VALUE, help="lifetime of the constraint (ISO 8601 duration)"),
-    Option("promoted", "", "promoted", help="apply only to the promoted role", more=("master",)),
+    Option("promoted", "", "promoted", help="apply only to the promoted role", aliases=("master",)),
     Option("expired", "e", "expired", help="remove only expired constraints (with -U)"),
     Option("recursive", "", "recursive", help="follow colocation constraints"),
     Option("timeout", "T", "timeout", _VALUE, help="maximum time to wait, in seconds"),
@@ -197,7 +207,7 @@ def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
         invocation.reject_operands(parsed)
     if "expired" in parsed and command != "clear":
         raise invocation.ToolError("crm_resource: --expired requires --clear or -U", invocation.USAGE)
-    described = any(name in parsed for name in CONFIGURATION)
+    described = any(name in parsed for name in AGENT_OPTIONS)
     if described and "resource" not in parsed and command not in invocation.COMMANDS_WITH_OPERANDS:
         only = "--class, --agent, and --provider can only be used with --validate and --force-*"
         raise invocation.ToolError(f"crm_resource: {only}", invocation.USAGE)

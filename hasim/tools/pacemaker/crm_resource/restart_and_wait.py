@@ -16,8 +16,8 @@ from hasim.tools.common.working_set import unpack_working_set
 from hasim.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, ToolError
 from hasim.tools.pacemaker.crm_resource.move import ban_silently, clear_silently
 
-_STEP = 0.5
-_TIMEOUT = 3600.0
+_WAIT_POLL_SECONDS = 0.5
+_DEFAULT_TIMEOUT_SECONDS = 3600.0
 
 
 def wait_until_stable(run: Invocation) -> int:
@@ -34,8 +34,8 @@ def wait_until_stable(run: Invocation) -> int:
     while pending:
         if waited >= limit or not run.context.cluster.live:
             raise _report_pending(run, pending)
-        run.context.wait(_STEP)
-        waited += _STEP
+        run.context.wait(_WAIT_POLL_SECONDS)
+        waited += _WAIT_POLL_SECONDS
         pending = _list_pending_actions(run)
     return 0
 
@@ -67,14 +67,14 @@ def make_timeout_error(run: Invocation) -> ToolError:
 def parse_time_limit(run: Invocation) -> float:
     """Return the number of seconds to wait, from --timeout; negative for an invalid value."""
     if "timeout" not in run.parsed:
-        return _TIMEOUT
+        return _DEFAULT_TIMEOUT_SECONDS
     given = read_duration(run.parsed.get("timeout"))
-    return -1.0 if given is None else given / 1000 or _TIMEOUT
+    return -1.0 if given is None else given / 1000 or _DEFAULT_TIMEOUT_SECONDS
 
 
-_POLL_INTERVAL, _SLACK = 2, 5
+_RESTART_POLL_SECONDS, _MARGIN_SECONDS = 2, 5
 """The polling interval, and the margin added to the longest stop timeout, in seconds."""
-_STOP_TIMEOUT = 20_000
+_STOP_TIMEOUT_MS = 20_000
 
 
 def restart(run: Invocation) -> int:
@@ -170,10 +170,10 @@ def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingS
     timeout = parse_time_limit(run) if "timeout" in run.parsed else 0
     while left:
         number = len(left)
-        for _ in range(int(timeout or _estimate_timeout(run, left)) // _POLL_INTERVAL):
+        for _ in range(int(timeout or _estimate_timeout(run, left)) // _RESTART_POLL_SECONDS):
             if not left:
                 break
-            run.context.wait(_POLL_INTERVAL)
+            run.context.wait(_RESTART_POLL_SECONDS)
             left = look(_query_active(run))
         if len(left) == number:
             break
@@ -185,11 +185,11 @@ def _estimate_timeout(run: Invocation, names: list[str]) -> float:
     cluster = _query_active(run)
     resources = [cluster.resource(name) for name in names]
     leaves = [leaf for resource in resources if resource is not None for leaf in resource.leaves()]
-    return max((_get_stop_timeout(leaf) for leaf in leaves), default=0) // 1000 + _SLACK
+    return max((_get_stop_timeout(leaf) for leaf in leaves), default=0) // 1000 + _MARGIN_SECONDS
 
 
 def _get_stop_timeout(resource: Primitive) -> int:
-    return parse_duration(operation_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT
+    return parse_duration(operation_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT_MS
 
 
 def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], undo: Callable[[], None]) -> None:

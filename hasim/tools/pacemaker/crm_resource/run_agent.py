@@ -15,7 +15,7 @@ from hasim.cluster.agents.script import ScriptAgent
 from hasim.cluster.daemons.daemon_state import OperationRequest
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.core.scheduler.configured_operations import operation_options
-from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
+from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import parameters
 from hasim.linux.machine import Machine
@@ -30,8 +30,8 @@ _UNIMPLEMENTED, _NOT_INSTALLED, _UNSAFE = 3, 5, 107
 _TIMED_OUT, _ERROR, _MISSING = 2, 4, 7
 """Execution statuses of an operation (``op-status``)."""
 _ACTIONS = {"validate": "validate-all", "force-check": "monitor"}
-_BY_CLUSTER_ONLY = ("systemd", "service", "stonith", "upstart", "nagios")
-CONFIGURATION = ("class", "agent", "provider")
+_CLUSTER_ONLY_CLASSES = ("systemd", "service", "stonith", "upstart", "nagios")
+AGENT_OPTIONS = ("class", "agent", "provider")
 """Options that name an agent instead of a resource."""
 
 
@@ -55,7 +55,7 @@ class _AgentCall:
 def execute(run: Invocation, command: str) -> int:
     """Run the agent action for a command such as ``force-start``, and return the agent's exit status."""
     _parse_check_level(run, command)
-    if any(name in run.parsed for name in CONFIGURATION):
+    if any(name in run.parsed for name in AGENT_OPTIONS):
         agent = _make_call_from_options(run)
     else:
         agent = _make_call_from_resource(run, run.require_resource(), command)
@@ -85,12 +85,12 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
     standard, provider, type_ = (run.parsed.get(name) for name in ("class", "provider", "agent"))
     if standard == "stonith" and provider:
         raise ToolError("crm_resource: stonith does not support providers", USAGE)
-    if standard not in (*_BY_CLUSTER_ONLY, "ocf", "lsb") or (standard == "ocf" and not (provider and type_)):
+    if standard not in (*_CLUSTER_ONLY_CLASSES, "ocf", "lsb") or (standard == "ocf" and not (provider and type_)):
         known = False
     elif standard == "stonith":
         known = f"stonith:{type_}" in list_agent_names()
     elif isinstance(run.context, NodeContext):
-        known = standard in _BY_CLUSTER_ONLY or _is_installed(run.context.machine, standard, provider, type_)
+        known = standard in _CLUSTER_ONLY_CLASSES or _is_installed(run.context.machine, standard, provider, type_)
     else:
         raise Unsupported(f"{standard}:{provider}:{type_} without a machine to run it on", "command", "agent")
     if not known:
@@ -100,7 +100,12 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
         )
     pairs = (word.partition("=") for word in run.parsed.get_all("option"))
     return _AgentCall(
-        "", standard, provider, type_, {name: value for name, _, value in pairs}, _parse_timeout(run) or DEFAULT_TIMEOUT
+        "",
+        standard,
+        provider,
+        type_,
+        {name: value for name, _, value in pairs},
+        _parse_timeout(run) or DEFAULT_TIMEOUT_MS,
     )
 
 
@@ -123,7 +128,7 @@ def _make_call_from_resource(run: Invocation, resource: Resource, command: str) 
     timeout = _parse_timeout(run) or parse_duration(configured)
     standard, provider, type_ = resource.agent
     values = dict(parameters(resource))
-    return _AgentCall(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT)
+    return _AgentCall(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
 
 
 def _parse_timeout(run: Invocation) -> int:
@@ -139,7 +144,7 @@ def _is_installed(machine: Machine, standard: str, provider: str, type_: str) ->
 def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult:
     """Run the agent while simulated time passes, or return the error that prevents it."""
     old = run.dialect.uses_legacy_messages
-    if agent.standard in _BY_CLUSTER_ONLY:
+    if agent.standard in _CLUSTER_ONLY_CLASSES:
         if old:
             raise Unsupported(f"running {agent.name} manually", "command", action)
         return ActionResult(

@@ -22,7 +22,9 @@ TOOL = ToolSpec(
         Option("show-scores", "s", "show-scores", help="show assignment scores"),
         Option("show-utilization", "U", "show-utilization", help="show utilization"),
         Option("live-check", "L", "live-check", help="use the live CIB, or the file named by CIB_file"),
-        Option("xml-pipe", "p", "xml-pipe", help="read standard input (the default without -L, -x, or -p)", idle=True),
+        Option(
+            "xml-pipe", "p", "xml-pipe", help="read standard input (the default without -L, -x, or -p)", ignored=True
+        ),
         Option("all-actions", "a", "all-actions", help="include optional actions (with -D)"),
         Option("profile", "P", "profile", OptionArity.VALUE, help="run the scheduler on every XML file in a directory"),
         Option(
@@ -31,7 +33,7 @@ TOOL = ToolSpec(
             "repeat",
             OptionArity.VALUE,
             help="number of repetitions (with -P)",
-            idle=True,
+            ignored=True,
         ),
         Option("node-up", "u", "node-up", OptionArity.VALUE, help="simulate a node coming online"),
         Option("node-down", "d", "node-down", OptionArity.VALUE, help="simulate a node going offline"),
@@ -67,7 +69,9 @@ TOOL = ToolSpec(
         ),
         Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read the configuration from a file"),
         *(replace(QUIET, short="Q"), VERBOSE, VERSION),
-        Option("help", "h", "help", help="show this help", more=("help-all", *(f"help-{topic}" for topic in _TOPICS))),
+        Option(
+            "help", "h", "help", help="show this help", aliases=("help-all", *(f"help-{topic}" for topic in _TOPICS))
+        ),
         *PLAIN_FORMAT,
     ),
     unknown_form=("Error creating output format {form}: Unknown output format", 105),

@@ -38,7 +38,7 @@ from hasim.tools.pacemaker.crm_simulate.xml_output import (
     build_steps_element,
 )
 
-_ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NO_SUCH = 1, 3, 64, 66, 78, 105
+_ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NOT_FOUND = 1, 3, 64, 66, 78, 105
 # The Unix times of the start of year 1 and the end of year 9999
 _FIRST_SECOND, _LAST_SECOND = -62_135_596_800, 253_402_300_799
 
@@ -134,7 +134,7 @@ class _Simulation:
             try:
                 injected = inject(cluster, injections)
             except UnknownNodeError as error:
-                return self.context.fail(f"crm_simulate: Unknown node: {error}", _NO_SUCH)
+                return self.context.fail(f"crm_simulate: Unknown node: {error}", _NOT_FOUND)
             self._print_list("Performing Requested Modifications", injected.items)
             self.content.append(build_modifications_element(injected.changes))
             for problem in injected.problems:

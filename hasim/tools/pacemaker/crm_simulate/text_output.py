@@ -93,7 +93,7 @@ def _format_step(step: SimulatedAction) -> str:
     return f"Resource action: {step.resource:<15} {action.operation}{interval} on {action.node}"
 
 
-_PLACING = "pcmk__assign_resource"
+_ASSIGN_LABEL = "pcmk__assign_resource"
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +147,7 @@ def format_score_row(row: Row) -> str:
     amounts = "".join(f" {name}={value}" for name, value in row.amounts.items())
     if isinstance(row, CapacityRow):
         return f"{row.comment}: {row.node} capacity:{amounts}"
-    return f"{_PLACING}: {row.resource} utilization on {row.node}:{amounts}"
+    return f"{_ASSIGN_LABEL}: {row.resource} utilization on {row.node}:{amounts}"
 
 
 def build_score_element(row: Row) -> Element:
@@ -162,4 +162,4 @@ def build_score_element(row: Row) -> Element:
     below = tuple(Element(name, {}, (), str(value)) for name, value in row.amounts.items())
     if isinstance(row, CapacityRow):
         return Element("capacity", {"node": row.node, "comment": row.comment}, below)
-    return Element("utilization", {"resource": row.resource, "node": row.node, "function": _PLACING}, below)
+    return Element("utilization", {"resource": row.resource, "node": row.node, "function": _ASSIGN_LABEL}, below)

@@ -29,7 +29,7 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 OPTION_PREFIXES = {"compression": "knet_compression_", "crypto": "crypto_"}
-_FIXED = ("ip_version", "netmtu")
+_OFFLINE_ONLY_OPTIONS = ("ip_version", "netmtu")
 """Transport options that can only be changed while Corosync is stopped."""
 _FORMATS = ("text", "cmd", "json")
 Options = dict[str, str]
@@ -234,8 +234,8 @@ def update(run: Invocation, words: list[str]) -> None:
     for name in ("transport", "compression", "crypto"):
         prefix = OPTION_PREFIXES.get(name, "")
         changed = set_section_options(changed, "totem", {prefix + key: text for key, text in given[name].items()})
-    before = dict.fromkeys(_FIXED, "") | _group_options(tree)["transport"]
-    stopped = any(given["transport"].get(name, before[name]) != before[name] for name in _FIXED)
+    before = dict.fromkeys(_OFFLINE_ONLY_OPTIONS, "") | _group_options(tree)["transport"]
+    stopped = any(given["transport"].get(name, before[name]) != before[name] for name in _OFFLINE_ONLY_OPTIONS)
     push(run, remove_empty_sections(changed), stopped=stopped)
 
 

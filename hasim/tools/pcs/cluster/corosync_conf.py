@@ -21,7 +21,7 @@ LINK_NAMES = {
     "transport": "knet_transport",
 }
 """Maps each pcs name of a knet link option to its key in corosync.conf."""
-_LINKS = 8
+_MAX_LINKS = 8
 
 
 def format_conf(tree: ConfSection) -> str:
@@ -114,7 +114,7 @@ def list_used_links(tree: ConfSection) -> list[str]:
     """Return the numbers of the links for which nodes have an address, as text."""
     return [
         str(number)
-        for number in range(_LINKS)
+        for number in range(_MAX_LINKS)
         if any(f"ring{number}_addr" in node_section.keys for node_section in list_node_sections(tree))
     ]
 

@@ -17,7 +17,7 @@ from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-_STANDING = "last_man_standing"
+_LAST_MAN_STANDING = "last_man_standing"
 _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all")
 
 
@@ -84,7 +84,11 @@ def update(run: Invocation, words: list[str]) -> None:
         run.error(
             f"These options cannot be set when the cluster uses a quorum device: {format_quoted_list(conflicting)}"
         )
-    check_window(run, given, next((section.keys[_STANDING] for section in quorum if _STANDING in section.keys), "0"))
+    check_window(
+        run,
+        given,
+        next((section.keys[_LAST_MAN_STANDING] for section in quorum if _LAST_MAN_STANDING in section.keys), "0"),
+    )
     run.raise_if_failed()
     push(run, remove_empty_sections(update_two_node(set_section_options(tree, "quorum", given))), stopped=True)
 

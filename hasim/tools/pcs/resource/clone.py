@@ -18,7 +18,7 @@ from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, format_missing_agent, resolve_resource_agent
 from hasim.tools.pcs.resource.wait import wait_for
 
-_ENDS = ("rsc", "first", "then", "with-rsc")
+_RESOURCE_ATTRIBUTES = ("rsc", "first", "then", "with-rsc")
 
 
 @command(
@@ -123,7 +123,7 @@ def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
 def _redirect_constraints(cib: Cib, name: str, clone_id: str) -> Cib:
     """Return the CIB with the resource's constraints redirected to its clone."""
     for constraint in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
-        changes: dict[str, str | None] = {end: clone_id for end in _ENDS if constraint.get(end) == name}
+        changes: dict[str, str | None] = {end: clone_id for end in _RESOURCE_ATTRIBUTES if constraint.get(end) == name}
         if changes:
             cib = cib.edit(constraint, constraint.with_attributes(changes))
     return cib

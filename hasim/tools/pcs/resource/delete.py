@@ -49,7 +49,7 @@ def delete_resources(run: Invocation, ids: list[str]) -> None:
     missing = {id for id in ids if find_any_resource(run.cib, id) is None}
     if missing:
         raise PcsError(f"Unable to find resource{'s' * (len(missing) > 1)}: {format_quoted_list(missing)}")
-    _report_dependants(run, ids)
+    _report_dependents(run, ids)
     if not run.force and not run.on_file:
         _stop_all(run, ids)
     run.store(_remove_all(run, ids))
@@ -68,7 +68,7 @@ def _remove_all(run: Invocation, ids: list[str]) -> Cib:
     return trial.cib.with_root_attributes(dict(run.cib.root.attributes))
 
 
-def _report_dependants(run: Invocation, ids: list[str]) -> None:
+def _report_dependents(run: Invocation, ids: list[str]) -> None:
     """Print the elements that are deleted together with the resources."""
     kept = {element.id for element in _remove_all(run, ids).configuration.walk()}
     removed: dict[str, set[str]] = {}

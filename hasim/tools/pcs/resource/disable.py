@@ -13,7 +13,7 @@ from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.simulation import SimulatedOperation, SimulationResult, simulate_transition
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-_NONE = "You must specify resource(s) to disable"
+_NO_RESOURCES_MESSAGE = "You must specify resource(s) to disable"
 
 
 @command("resource disable", "<resource or tag id>...", options="--wait --brief --safe --simulate --no-strict -f")
@@ -22,7 +22,7 @@ def disable_resources(run: Invocation, words: list[str]) -> None:
     it fails only if one would be stopped or demoted. Use --simulate to preview the result, and add --brief to list
     only the other affected resources."""
     if not words:
-        raise PcsUsageError(_NONE)
+        raise PcsUsageError(_NO_RESOURCES_MESSAGE)
     warn_about_stonith(run, words, "pcs stonith disable")
     disable(run, words)
 
@@ -30,7 +30,7 @@ def disable_resources(run: Invocation, words: list[str]) -> None:
 def disable(run: Invocation, words: list[str]) -> None:
     """Stop resources or fence devices and keep them stopped."""
     if not words:
-        raise PcsUsageError(_NONE)
+        raise PcsUsageError(_NO_RESOURCES_MESSAGE)
     _check_options(run)
     _disable(run, words, safe=bool({"--safe", "--no-strict"} & set(run.options)))
 
@@ -59,7 +59,7 @@ def safe_disable(run: Invocation, words: list[str]) -> None:
     if run.force:
         run.warn("option '--force' is specified therefore checks for disabling resource safely will be skipped")
     if not words:
-        raise PcsUsageError(_NONE)
+        raise PcsUsageError(_NO_RESOURCES_MESSAGE)
     warn_about_stonith(run, words, "pcs stonith disable")
     _disable(run, words, safe=not run.force)
 
@@ -73,8 +73,8 @@ def _disable(run: Invocation, words: list[str], *, safe: bool) -> None:
     if "--simulate" in run.options:
         return _simulate(run, cib, resources)
     if safe:
-        played = simulate_transition(run, cib)
-        _check_others(run, played, resources)
+        simulated = simulate_transition(run, cib)
+        _check_others(run, simulated, resources)
     run.store(cib)
     for id in words:
         wait_for(run, id, running=False)
@@ -98,18 +98,18 @@ def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], 
 
 def _simulate(run: Invocation, cib: Cib, resources: list[Element]) -> None:
     """Print the simulated transition, or with `--brief` only the other resources that it affects."""
-    played = simulate_transition(run, cib)
+    simulated = simulate_transition(run, cib)
     if "--brief" not in run.options:
-        run.out(played.text)
+        run.out(simulated.text)
         return
-    others = _find_affected(run, played.operations, resources)
+    others = _find_affected(run, simulated.operations, resources)
     if others:
         run.out("\n".join(others))
 
 
-def _check_others(run: Invocation, played: SimulationResult, resources: list[Element]) -> None:
+def _check_others(run: Invocation, simulated: SimulationResult, resources: list[Element]) -> None:
     """Abort if disabling the resources would affect others."""
-    others, ids = _find_affected(run, played.operations, resources), list_unique_ids(resources)
+    others, ids = _find_affected(run, simulated.operations, resources), list_unique_ids(resources)
     if not others:
         return
     run.error(
@@ -117,5 +117,5 @@ def _check_others(run: Invocation, played: SimulationResult, resources: list[Ele
         f"{'these resources' if len(others) > 1 else 'this resource'}: {format_quoted_list(others)}"
     )
     if "--brief" not in run.options:
-        run.err(f"\nSimulation result:\n{played.text}")
+        run.err(f"\nSimulation result:\n{simulated.text}")
     run.raise_if_failed()

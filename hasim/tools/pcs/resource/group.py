@@ -25,9 +25,9 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
     if "--after" in run.options and "--before" in run.options:
         raise PcsUsageError("you cannot specify both --before and --after")
     cib = run.cib
-    neighbour = run.options.get("--after") or run.options.get("--before") or ""
-    if neighbour and lookup.find_defining_element(cib, neighbour) is None:
-        run.error(f"'{neighbour}' does not exist")
+    adjacent = run.options.get("--after") or run.options.get("--before") or ""
+    if adjacent and lookup.find_defining_element(cib, adjacent) is None:
+        run.error(f"'{adjacent}' does not exist")
         run.raise_if_failed()
     group = lookup.find_defining_element(cib, words[0])
     if group is None and find_id_error(words[0], "group name"):
@@ -42,9 +42,9 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
             "Ability of this command to accept stonith resource is deprecated and will be removed in a future release."
         )
     group = group or Element("group", {"id": words[0]})
-    _check_members(run, cib, group, resources, neighbour)
+    _check_members(run, cib, group, resources, adjacent)
     run.raise_if_failed()
-    changed = _move_into_group(cib, group, resources, neighbour, after="--after" in run.options)
+    changed = _move_into_group(cib, group, resources, adjacent, after="--after" in run.options)
     run.store(_remove_emptied_groups(run, changed))
     wait_for(run, words[0])
 
@@ -70,7 +70,7 @@ def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
     return changed
 
 
-def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[Element], neighbour: str) -> None:
+def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[Element], adjacent: str) -> None:
     """Report resources that cannot join the group, and an invalid adjacent resource."""
     for resource in resources:
         if resource.tag not in ("primitive", "group", "clone", "master", "bundle"):
@@ -95,13 +95,13 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
     duplicated = sorted({id for id in ids if ids.count(id) > 1})
     if duplicated:
         run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(duplicated)}")
-    if neighbour:
-        if neighbour not in inside:
-            run.error(f"There is no resource '{neighbour}' in the group '{group.id}', cannot add resources next to it")
-        if neighbour in ids:
-            run.error(f"Cannot put resource '{neighbour}' next to itself")
+    if adjacent:
+        if adjacent not in inside:
+            run.error(f"There is no resource '{adjacent}' in the group '{group.id}', cannot add resources next to it")
+        if adjacent in ids:
+            run.error(f"Cannot put resource '{adjacent}' next to itself")
         if not ids:
-            run.error(f"Cannot specify adjacent resource '{neighbour}' without resources to add")
+            run.error(f"Cannot specify adjacent resource '{adjacent}' without resources to add")
     else:
         twice = sorted(set(ids) & set(inside))
         if twice:
@@ -113,7 +113,7 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
             )
 
 
-def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbour: str, *, after: bool) -> Cib:
+def _move_into_group(cib: Cib, group: Element, resources: list[Element], adjacent: str, *, after: bool) -> Cib:
     """Return the CIB with the resources moved into the group, next to the adjacent resource or at the end."""
     if lookup.find_any_resource(cib, group.id) is None:
         cib = cib.with_section(cib.resources.with_child(group))
@@ -122,8 +122,8 @@ def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbo
     now = lookup.find_any_resource(cib, group.id)
     assert now is not None
     at = len(now.children)
-    if neighbour:
-        at = next(index for index, child in enumerate(now.children) if child.id == neighbour) + (1 if after else 0)
+    if adjacent:
+        at = next(index for index, child in enumerate(now.children) if child.id == adjacent) + (1 if after else 0)
     return cib.edit(now, now.with_children((*now.children[:at], *resources, *now.children[at:])))
 
 

@@ -27,9 +27,9 @@ _ATTRIBUTES: tuple[str, ...] = (
 _ATTRIBUTES += ("record-pending", "role", "start-delay", "timeout")
 _ON_FAIL = ("block", "demote", "fence", "ignore", "restart", "restart-container", "standby", "stop")
 _BOOLEAN = ("0", "1", "false", "true")
-_ANYWHERE = ("meta-data", "validate-all")
+_STANDARD_ACTIONS = ("meta-data", "validate-all")
 """Actions that every OCF agent has."""
-_ONCE = ("meta-data", "status", "validate-all")
+_NO_DEFAULT_ACTIONS = ("meta-data", "status", "validate-all")
 CHECK_LEVEL = "OCF_CHECK_LEVEL"
 
 Operation = dict[str, str]
@@ -110,7 +110,7 @@ def _check_operation(run: Invocation, resolved: ResolvedAgent, operation: Operat
     unknown = [name for name in operation if name not in _ATTRIBUTES]
     if unknown:
         run.error(format_invalid_options(unknown, _ATTRIBUTES, "resource operation"))
-    usual = _ANYWHERE if resolved.name.standard == "ocf" and resolved.agent is not None else ()
+    usual = _STANDARD_ACTIONS if resolved.name.standard == "ocf" and resolved.agent is not None else ()
     actions = sorted({*(action.name for action in resolved.actions), *usual})
     if operation["name"] not in actions:
         run.report_unknown(format_invalid_value("operation name", typed["name"], format_quoted_list(actions)))
@@ -153,7 +153,7 @@ def list_advised_operations(cib: Cib, resolved: ResolvedAgent, defaults: bool) -
     if not defaults or resolved.name.standard == "stonith":
         chosen = [action for action in resolved.actions if action.name == "monitor"]
     else:
-        chosen = [action for action in resolved.actions if action.name not in _ONCE]
+        chosen = [action for action in resolved.actions if action.name not in _NO_DEFAULT_ACTIONS]
     if not any(operation.name == "monitor" for operation in chosen):
         chosen.append(AgentAction("monitor", {}))
     return [_to_operation(cib, operation) for operation in chosen]

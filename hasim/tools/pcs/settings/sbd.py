@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib.duration import parse_duration
 from hasim.cluster.sbd.disk import MESSAGES
-from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, read_sysconfig
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG_SECONDS, PATH, parse_devices, read_sysconfig
 from hasim.linux.storage.device_paths import explain_missing_disk
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.cluster.config import push
@@ -33,10 +33,10 @@ DEFAULTS = {
     "SBD_PACEMAKER": "yes",
     "SBD_STARTMODE": "always",
     "SBD_WATCHDOG_DEV": WATCHDOG,
-    "SBD_WATCHDOG_TIMEOUT": str(DEFAULT_WATCHDOG),
+    "SBD_WATCHDOG_TIMEOUT": str(DEFAULT_WATCHDOG_SECONDS),
 }
 TIMES = {"watchdog-timeout": "-1", "allocate-timeout": "-2", "loop-timeout": "-3", "msgwait-timeout": "-4"}
-MOST_DEVICES = 3
+MAX_DEVICES = 3
 PROPERTY = "stonith-watchdog-timeout"
 RESTART = "Cluster restart is required in order to apply these changes."
 
@@ -129,8 +129,8 @@ def _check_devices(run: Invocation, devices: Mapping[str, Sequence[str]]) -> Non
     for node, paths in devices.items():
         if not paths:
             run.error(f"No SBD device specified for node '{node}'")
-        elif len(paths) > MOST_DEVICES:
-            most = f"At most {MOST_DEVICES} SBD devices can be specified for a node"
+        elif len(paths) > MAX_DEVICES:
+            most = f"At most {MAX_DEVICES} SBD devices can be specified for a node"
             run.error(f"{most}, {format_quoted_list(paths)} specified for node '{node}'")
         for path in paths:
             if not path.startswith("/"):
@@ -370,7 +370,7 @@ def check_timeout(run: Invocation, value: str) -> None:
         return
     settings = _read_settings(run, run.context.node)
     watchdog_timeout = settings.get("SBD_WATCHDOG_TIMEOUT", "")
-    least = int(watchdog_timeout) if watchdog_timeout.isdecimal() else DEFAULT_WATCHDOG
+    least = int(watchdog_timeout) if watchdog_timeout.isdecimal() else DEFAULT_WATCHDOG_SECONDS
     if parse_devices(settings.get("SBD_DEVICE", "")):
         if seconds:
             run.error_unless_forced(f"{PROPERTY} can only be unset or set to 0 while SBD is enabled with devices")

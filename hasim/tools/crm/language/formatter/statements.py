@@ -11,7 +11,7 @@ from hasim.tools.crm.language.formatter.clauses import FormatContext
 from hasim.tools.crm.language.object_kinds import CHILD_TAGS, COMMENT_TAG, ObjectKind
 from hasim.tools.crm.language.parser.acl import SHORTCUTS
 
-BREAK = " \\\n\t"
+LINE_CONTINUATION = " \\\n\t"
 """The line continuation between the clauses of a statement."""
 
 
@@ -51,7 +51,7 @@ def format_statement(
             if text is None:
                 return None
             parts += [text] if text else []
-    return "\n".join([*comments, (BREAK if broken else " ").join(parts)])
+    return "\n".join([*comments, (LINE_CONTINUATION if broken else " ").join(parts)])
 
 
 def _format_child(
@@ -98,7 +98,7 @@ def _format_operations(element: Element, setting: FormatContext, broken: bool) -
         lines += [
             clauses.format_attribute_set(child, words, setting) for child in operation.children if child.tag in words
         ]
-    return (BREAK if broken else " ").join(lines)
+    return (LINE_CONTINUATION if broken else " ").join(lines)
 
 
 def _format_acl(element: Element) -> str:
@@ -241,7 +241,9 @@ def _format_topology_head(kind: ObjectKind, id_: str, element: Element, setting:
     }
     if len(set(devices.values())) == 1 and len(devices) == setting.node_count:
         return f"{kind.keyword} {next(iter(devices.values()))}"
-    return (BREAK if broken else " ").join([kind.keyword, *(f"{target} {text}" for target, text in devices.items())])
+    return (LINE_CONTINUATION if broken else " ").join(
+        [kind.keyword, *(f"{target} {text}" for target, text in devices.items())]
+    )
 
 
 def _format_target(level: Element) -> str:
