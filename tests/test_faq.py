@@ -10,10 +10,10 @@ from hasim.i18n import LANGUAGES
 MAX_LINES = 5
 
 
-@pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.en[0])
+@pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.symptom["en"])
 def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
     assert question.code("en").count("\n") < MAX_LINES
-    assert question.true in question.answer("en").splitlines()[0]
+    assert question.cause in question.answer("en").splitlines()[0]
 
 
 @pytest.mark.slow

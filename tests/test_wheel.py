@@ -97,6 +97,11 @@ def test_wheel_contains_only_package_files(wheel: Path) -> None:
     assert lectures == {Path(name).name for name in names if name.startswith("hasim/course/demos/")}
 
 
+def test_wheel_includes_data_files(wheel: Path) -> None:
+    paths = [path for path in (ROOT / "hasim" / "data").rglob("*") if path.is_file() and path.suffix != ".pyc"]
+    assert {path.relative_to(ROOT).as_posix() for path in paths} <= set(zipfile.ZipFile(wheel).namelist())
+
+
 def test_wheel_includes_frontend_assets(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     static = ROOT / "hasim" / "lab" / "static"

@@ -16,10 +16,10 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.support.settings import SETTINGS, SettingUse, iter_setting_uses
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.data import split_toml
 from hasim.i18n import translate
 from hasim.importers.missing_constraints import iter_unconstrained
 from hasim.replay.scenarios.host_requirements import get_agent_name
-from hasim.tools.crm.language.agent_data import AGENTS
 
 MAX_NAMES: Final = 6
 """The maximum number of names listed per remark. The rest are only counted."""
@@ -38,7 +38,7 @@ _CHOICES: Final = {
 
 def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
     """Yield (agent, suggestion) for each unknown OCF agent that resembles a standard one and has never succeeded."""
-    known = {*re.findall(r"(?m)^ocf:\S+", AGENTS), *list_agents(), *RETIRED_AGENTS}
+    known = {*split_toml("agents"), *list_agents(), *RETIRED_AGENTS}
     standard = sorted(name for name in known if name.startswith(("ocf:heartbeat:", "ocf:pacemaker:")))
     for entry in cib.status.walk():
         if entry.tag == "lrm_resource" and any(item.get("rc-code") in ("0", "7", "8") for item in entry.children):

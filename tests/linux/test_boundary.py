@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from hasim.linux.programs.real_names import REAL_COMMANDS, REAL_OPTIONS
+from hasim.data import load_toml
 from hasim.linux.programs.registry import lookup
 from hasim.replay.terminal.shell_input import split_commands
 from tests.support import require_program
@@ -75,11 +75,12 @@ def test_nonexistent_option_is_usage_error() -> None:
 
 
 def test_real_options_are_listed_for_simulated_programs() -> None:
-    assert [name for name in REAL_OPTIONS if lookup(name) is None or name not in REAL_COMMANDS] == []
+    real = load_toml("real_names")
+    assert [name for name in real["options"] if lookup(name) is None or name not in real["commands"]] == []
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("name", REAL_OPTIONS)
+@pytest.mark.parametrize("name", load_toml("real_names")["options"])
 def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
     text = subprocess.run([require_program(name), "--help"], capture_output=True, text=True, check=True).stdout
     options = set(re.findall(r"(?m)(?:^ +|, )(--[a-z][\w-]*\w|-[A-Za-z])(?![\w-])", text))

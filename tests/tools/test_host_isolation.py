@@ -14,6 +14,7 @@ HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
     *("course/notebooks.py", "course/spaced_repetition.py", "export/templating.py", "i18n/catalog.py"),
     "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
+    "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }
 """The modules that may access the host, outside `UPPER_LAYERS`."""
 UPPER_LAYERS = {"cli", "lab", "plotting", "views"}
@@ -22,15 +23,15 @@ FORBIDDEN_MODULES = frozenset(
         *("_posixsubprocess", "_socket", "_thread", "aiohttp", "asyncio", "concurrent", "ctypes", "fcntl", "ftplib"),
         *("glob", "http", "io", "mmap", "multiprocessing", "os", "pathlib", "pty", "random", "requests", "secrets"),
         *("select", "selectors", "shutil", "signal", "smtplib", "socket", "socketserver", "ssl", "subprocess"),
-        *("tarfile", "tempfile", "threading", "time", "urllib", "uuid", "zipfile"),
+        *("tarfile", "tempfile", "threading", "time", "urllib", "uuid", "zipfile", "pkgutil"),
     }
 )
 HARMLESS = (
     *("urllib.parse.", "io.BytesIO", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
-    *("concurrent.futures.wait", "threading.Lock"),
+    *("concurrent.futures.wait", "threading.Lock", "pkgutil.iter_modules", "pkgutil.walk_packages"),
 )
-"""Members of forbidden modules that only process strings, use a given seed, or use a given executor."""
+"""Members of forbidden modules that only process strings, use a given seed or executor, or list modules."""
 FORBIDDEN_CALLS = frozenset({"open", "exec", "eval", "compile", "__import__", "input", "breakpoint"})
 
 
@@ -63,6 +64,8 @@ def test_isolated_modules_have_no_host_access() -> None:
 SCRIPT = r"""
 import sys
 import pytest
+from pathlib import Path
+import hasim.data
 from hasim.i18n.catalog import load_catalog
 from hasim.cluster import Simulation, settle
 from hasim.replay.scenarios import build_initial_world
@@ -81,12 +84,13 @@ import encodings.idna, encodings.punycode, stringprep, _strptime  # loaded lazil
 
 seen = []
 ALLOWED_READS = tuple(path for path in (sys.prefix, sys.base_prefix, *sys.path) if path)
+DATA_FILES = set(map(str, Path(hasim.data.__file__).parent.rglob("*")))
 
 def watch(event, arguments):
     if event in ("open",):
         path, mode = arguments[0], arguments[1]
         reading = isinstance(path, str) and path.endswith((".py", ".pyc", ".lark")) and (mode or "r").startswith("r")
-        if not (reading and path.startswith(ALLOWED_READS)):
+        if not (reading and path.startswith(ALLOWED_READS)) and not (mode == "r" and path in DATA_FILES):
             seen.append((event, str(path)))
     elif event.split(".")[0] in ("socket", "subprocess", "pty", "shutil", "ctypes", "ftplib", "urllib", "tempfile"):
         seen.append((event, str(arguments)[:200]))

@@ -9,10 +9,11 @@ from __future__ import annotations
 from functools import lru_cache
 
 from hasim.linux.filesystem import FileSystem, FileType
-from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
 
 OCF_ROOT = "/usr/lib/ocf"
 AGENT_DIRECTORY = f"{OCF_ROOT}/resource.d"
+MODEL_RUNNER = "/usr/libexec/hasim-agent"
+"""The program that runs hasim's Python model of an agent."""
 
 
 def format_model_call(provider: str, type_: str) -> str:

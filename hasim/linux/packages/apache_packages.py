@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import re
+
+from hasim.data import read_rootfs
 from hasim.linux.os_profile import OsProfile
-from hasim.linux.packages import config_files, unit_files
+from hasim.linux.packages import config_files
 from hasim.linux.packages.manager import Package
 from hasim.linux.services.unitfile import VENDOR
 
 ROOT = "/etc/apache2"
-_MODULES = config_files.HTTPD_MODULES["00-base.conf"].split()
+_MODULES = re.findall(r"(\w+)_module ", read_rootfs("/etc/httpd/conf.modules.d/00-base.conf"))
 _DEBIAN_OPTIONAL_MODULES = ("actions", "proxy", "proxy_http", "rewrite", "vhost_alias")
 _STATUS = "<Location /server-status>\n    SetHandler server-status\n    Require local\n</Location>\n"
 
@@ -70,7 +73,8 @@ def _list_suse_files(os: OsProfile) -> dict[str, str]:
 def build_apache2(os: OsProfile) -> Package:
     """Return the Apache package of a Debian or SUSE profile, under its generic name."""
     layout = os.apache
-    unit = unit_files.HTTPD.replace("EnvironmentFile=/etc/sysconfig/httpd\n", "").replace(" $OPTIONS", "")
+    unit = read_rootfs(f"{VENDOR}/httpd.service")
+    unit = unit.replace("EnvironmentFile=/etc/sysconfig/httpd\n", "").replace(" $OPTIONS", "")
     others = {f"{VENDOR}/apache2.service": unit.replace("/usr/sbin/httpd", layout.program)}
     programs = "apachectl apache2ctl a2enmod a2dismod"
     if os.family == "debian":

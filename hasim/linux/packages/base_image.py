@@ -6,14 +6,15 @@ from collections.abc import Mapping, Sequence
 from functools import lru_cache
 
 from hasim.cib import Dialect
+from hasim.data import read_rootfs
 from hasim.linux import kernel_parameters
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, SELinuxMode, UnitState
-from hasim.linux.network.firewall import OPEN_MARKER, with_boot_rules
+from hasim.linux.network.state.firewall import OPEN_MARKER, with_boot_rules
 from hasim.linux.os_profile import DEFAULT_PROFILE, OsProfile
-from hasim.linux.packages import config_files, manager
+from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, get_catalog, get_repository_rpm
-from hasim.linux.packages.distributions import get_package_name
+from hasim.linux.packages.distributions import get_package_name, list_entries
 from hasim.linux.packages.manager import Package
 from hasim.linux.packages.stock_files import add_host_files, add_stock_files
 from hasim.linux.power import with_kernel
@@ -23,17 +24,7 @@ from hasim.linux.storage.disks import DISKS, PARTITIONS
 from hasim.util.fast_replace import replace
 
 SECOND_INTERFACE = "ens34"
-_BOOT_TIME_MS = -3_600_000
-_DIRECTORIES = (
-    "/boot /dev /etc/modules-load.d /etc/systemd/system /etc/sysctl.d /etc/modprobe.d /etc/sudoers.d /home /mnt /opt"
-    " /etc/profile.d /proc /root /run /srv /sys /tmp /usr/bin /usr/sbin /usr/lib /usr/lib64 /usr/share /usr/libexec"
-    " /usr/lib/systemd/system /usr/local/bin /var/lib /var/log /var/spool /var/tmp /var/cache"
-)
-_FAMILY_DIRECTORIES = {
-    "rhel": "/etc/sysconfig /etc/selinux /etc/yum.repos.d",
-    "suse": "/etc/sysconfig /etc/zypp/repos.d",
-    "debian": "/etc/default /etc/apt/keyrings /etc/apt/trusted.gpg.d /usr/share/keyrings",
-}
+_BOOTED = -3_600_000
 _LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "usr/lib64", "/var/run": "../run"}
 _STOCK_EQUIVALENTS = {REPOSITORY_PACKAGE: (), "pacemaker-all": ("pacemaker", "crmsh", "cluster-glue")}
 """The packages that give a server with an OS profile the same software as the default lesson servers."""
@@ -102,7 +93,7 @@ def _list_optional_packages(dialect: Dialect) -> set[str]:
 
 def _build_skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSystem:
     files = FileSystem()
-    for path in (*_DIRECTORIES.split(), *_FAMILY_DIRECTORIES[os.family].split()):
+    for path in list_entries(os, "directories"):
         files = files.mkdir(path, now=now, parents=True)
     if os.family == "debian":  # The simulated daemons read their settings from /etc/sysconfig.
         files = files.link("/etc/sysconfig", "default", now=now)
@@ -116,8 +107,8 @@ def _build_skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSyst
     texts = {
         "/etc/hostname": "",
         "/etc/hosts": "",
-        "/etc/passwd": config_files.PASSWD,
-        "/etc/group": config_files.GROUP,
+        "/etc/passwd": read_rootfs("/etc/passwd"),
+        "/etc/group": read_rootfs("/etc/group"),
         "/etc/localtime": "",
         "/etc/profile": "# system-wide environment\n",
         "/root/.bash_profile": ". ~/.bashrc\n",
@@ -125,7 +116,7 @@ def _build_skeleton(os: OsProfile, selinux: SELinuxMode, now: float) -> FileSyst
         "/root/.bashrc": "# aliases and functions\n",
     }
     if os.family == "rhel":
-        texts["/etc/selinux/config"] = config_files.SELINUX_CONFIG.format(mode=selinux.lower())
+        texts["/etc/selinux/config"] = read_rootfs("/etc/selinux/config", mode=selinux.lower())
         files = files.link("/etc/sysconfig/selinux", "../selinux/config", now=now)
     for path, text in texts.items():
         files = files.write(path, text, now=now)

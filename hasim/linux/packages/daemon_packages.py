@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from textwrap import dedent
+from operator import itemgetter
+from textwrap import indent
 
 from hasim.cib import Dialect
+from hasim.data import read_rootfs
 from hasim.linux.os_profile import OsProfile
+from hasim.linux.packages.agent_files import MODEL_RUNNER
+from hasim.linux.packages.config_files import PLACEHOLDER, render_service
+from hasim.linux.packages.distributions import list_entries
 from hasim.linux.packages.manager import Package
-from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
 from hasim.linux.services.servers import mysql
 from hasim.linux.services.unitfile import VENDOR
 
@@ -19,86 +23,13 @@ _VERSIONS = {
 }
 """Typical versions by profile; "" is the default."""
 
-_DAEMONS = """
-    dovecot       dovecot       /usr/sbin/dovecot           /etc/dovecot/dovecot.conf
-    memcached     memcached     /usr/bin/memcached          /etc/sysconfig/memcached
-    postfix       postfix       /usr/libexec/postfix/master /etc/postfix/main.cf
-    zabbix-server zabbix-server /usr/sbin/zabbix_server     /etc/zabbix/zabbix_server.conf
-    squid         squid         /usr/sbin/squid             /etc/squid/squid.conf
-"""
-_RPM_DAEMONS = """
-    bind          named         /usr/sbin/named             /etc/named.conf
-    redis         redis         /usr/bin/redis-server       /etc/redis/redis.conf
-    samba         smb           /usr/sbin/smbd              /etc/samba/smb.conf
-    tomcat        tomcat        /usr/libexec/tomcat/java    /etc/tomcat/server.xml
-    vsftpd        vsftpd        /usr/sbin/vsftpd            /etc/vsftpd/vsftpd.conf
-"""
-_DEBIAN_DAEMONS = """
-    bind9         named         /usr/sbin/named             /etc/bind/named.conf
-    redis-server  redis-server  /usr/bin/redis-server       /etc/redis/redis.conf
-    samba         smbd          /usr/sbin/smbd              /etc/samba/smb.conf
-    tomcat9       tomcat9       /usr/libexec/tomcat/java    /etc/tomcat9/server.xml
-    vsftpd        vsftpd        /usr/sbin/vsftpd            /etc/vsftpd.conf
-"""
-"""Servers that only listen on their usual port: package, unit, program and configuration file."""
-
 _FENCE_AGENTS = """
     apc apc_snmp aws azure_arm bladecenter cisco_ucs drac5 eaton_snmp gce idrac ilo ilo2 ilo3 ilo4 ilo5 imm ipmilan
     kdump mpath pve redfish rhevm sbd scsi vbox virsh virt vmware_rest vmware_soap wti xvm
 """
 """The fence agents that are also installed as programs."""
 
-_NGINX_CONF = """\
-user {user};
-worker_processes auto;
-error_log /var/log/nginx/error.log;
-pid /run/nginx.pid;
-
-events {{
-    worker_connections 1024;
-}}
-
-http {{
-    access_log /var/log/nginx/access.log;
-    include /etc/nginx/mime.types;
-    include /etc/nginx/conf.d/*.conf;
-{sites}}}
-"""
-_NGINX_SITE = """\
-    server {{
-        listen       80{default};
-        listen       [::]:80{default};
-        server_name  _;
-        root         {root};
-        index        index.html index.htm index.nginx-debian.html;
-        include /etc/nginx/default.d/*.conf;
-    }}
-"""
 _NGINX_ROOTS = {"rhel": "/usr/share/nginx/html", "suse": "/srv/www/htdocs", "debian": "/var/www/html"}
-_HAPROXY_CFG = """\
-global
-    log         127.0.0.1 local2
-    pidfile     /var/run/haproxy.pid
-    user        haproxy
-    group       haproxy
-    daemon
-
-defaults
-    mode        http
-    log         global
-    timeout connect 10s
-    timeout client  1m
-    timeout server  1m
-"""
-_HAPROXY_SAMPLE = """
-frontend main
-    bind *:5000
-    default_backend app
-
-backend app
-    balance roundrobin
-    server  app1 127.0.0.1:5001 check
-"""
 _DEBIAN_SETTINGS = "pid-file = /run/mysqld/mysqld.pid\nbind-address = 127.0.0.1\n"
 _MYSQL_CLIENTS = {"mysql": "mariadb", "mysqladmin": "mariadb-admin", "mysqldump": "mariadb-dump"}
 _MYSQL_SCRIPTS = {
@@ -113,8 +44,7 @@ def list_daemon_packages(dialect: Dialect, os: OsProfile) -> list[Package]:
     """Return the server packages of a dialect and OS profile."""
     release = os.name or ("el7" if dialect.has_centos_7_programs else "")
     versions = {name: f"{table.get(release, table[''])}-1" for name, table in _VERSIONS.items()}
-    rows = _DAEMONS + (_DEBIAN_DAEMONS if os.family == "debian" else _RPM_DAEMONS)
-    note = "# hasim does not read this file.\n"
+    daemons = list_entries(os, "daemons")
     fence_agents = (*(f"/usr/sbin/fence_{name}" for name in _FENCE_AGENTS.split()), MODEL_RUNNER)
     return [
         Package("fence-agents-common", "4.12.1-1", "extras", summary="Fence agents", programs=fence_agents),
@@ -131,8 +61,8 @@ def list_daemon_packages(dialect: Dialect, os: OsProfile) -> list[Package]:
             files={"/var/log/mysqld.log": "[Note] A temporary password is generated for root@localhost: unchecked\n"},
         ),
         *(
-            _build_server(os, name, "1-1", unit, f"The {name} server", program, {config: note})
-            for name, unit, program, config in map(str.split, filter(str.strip, rows.splitlines()))
+            _build_server(os, name, "1-1", unit, f"The {name} server", program, {config: PLACEHOLDER})
+            for name, unit, program, config in map(itemgetter("name", "unit", "program", "config"), daemons)
         ),
     ]
 
@@ -142,10 +72,7 @@ def _build_server(
 ) -> Package:
     """Return a package with a program and its unit. On Debian, the service starts on installation."""
     is_debian = os.family == "debian"
-    text = (
-        f"[Unit]\nDescription={summary}\nAfter=network.target\n\n[Service]\nType=simple\nExecStart={command}\n"
-        "ExecReload=/usr/bin/kill -HUP $MAINPID\n\n[Install]\nWantedBy=multi-user.target\n"
-    )
+    text = render_service(summary, command, "ExecReload=/usr/bin/kill -HUP $MAINPID")
     return Package(
         name,
         version,
@@ -160,14 +87,15 @@ def _build_server(
 
 def _build_nginx(os: OsProfile, version: str) -> Package:
     is_debian, root = os.family == "debian", _NGINX_ROOTS[os.family]
-    site = _NGINX_SITE.format(root=root, default=" default_server" if is_debian else "")
-    page = "<html>\n<head><title>Welcome to nginx!</title></head>\n<body><h1>Welcome to nginx!</h1></body>\n</html>\n"
+    site = read_rootfs("/etc/nginx/sites-available/default", root=root, default=" default_server" if is_debian else "")
+    page = read_rootfs("/usr/share/nginx/html/index.html")
     files = {"/usr/share/nginx/html/index.html": page}
     files |= dict.fromkeys((f"/etc/nginx/{name}" for name in ("mime.types", "fastcgi_params", "proxy_params")), "")
     if is_debian:
-        files |= {"/etc/nginx/sites-available/default": dedent(site), f"{root}/index.nginx-debian.html": page}
-        site = "    include /etc/nginx/sites-enabled/*;\n"
-    files["/etc/nginx/nginx.conf"] = _NGINX_CONF.format(user="www-data" if is_debian else "nginx", sites=site)
+        files |= {"/etc/nginx/sites-available/default": site, f"{root}/index.nginx-debian.html": page}
+        site = "include /etc/nginx/sites-enabled/*;\n"
+    user = "www-data" if is_debian else "nginx"
+    files["/etc/nginx/nginx.conf"] = read_rootfs("/etc/nginx/nginx.conf", user=user, sites=indent(site, "    ")[:-1])
     return replace(
         _build_server(
             os, "nginx", version, "nginx", "The nginx HTTP and reverse proxy server", "/usr/sbin/nginx", files
@@ -179,8 +107,9 @@ def _build_nginx(os: OsProfile, version: str) -> Package:
 
 
 def _build_haproxy(os: OsProfile, version: str) -> Package:
+    config = read_rootfs("/etc/haproxy/haproxy.cfg")
     files = {
-        "/etc/haproxy/haproxy.cfg": _HAPROXY_CFG + (_HAPROXY_SAMPLE if os.family == "rhel" else ""),
+        "/etc/haproxy/haproxy.cfg": config if os.family == "rhel" else config.partition("\nfrontend")[0],
         "/etc/sysconfig/haproxy": 'OPTIONS=""\n',
     }
     command = "/usr/sbin/haproxy -f /etc/haproxy/haproxy.cfg -p /run/haproxy.pid"

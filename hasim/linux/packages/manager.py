@@ -16,8 +16,6 @@ from functools import lru_cache
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import render_program
-from hasim.linux.packages.config_files import HOSTNAME
-from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"
@@ -190,7 +188,7 @@ def add_package(machine: Machine, package: Package, now: float = 0.0) -> Machine
         files = files.mkdir(directory, now=now, parents=True)
     for path, text in package.files.items():
         if not files.exists(path):
-            files = _folder(files, path, now).write(path, text.replace(HOSTNAME, machine.name), now=now)
+            files = _folder(files, path, now).write(path, text.replace("@HOSTNAME@", machine.name), now=now)
     for path in package.programs:
         content = FileContent((text,)) if (text := render_program(path)) else FileContent()
         files = _folder(files, path, now).put(path, FileEntry(content=content, mode=0o755, mtime=now))

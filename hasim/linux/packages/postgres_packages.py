@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.linux.os_profile import OsProfile
-from hasim.linux.packages import unit_files
+from hasim.linux.packages.config_files import render_service
 from hasim.linux.packages.executables import POSTGRES_SETUP_PROGRAMS, POSTGRES_VERSIONS
 from hasim.linux.packages.manager import Package
 from hasim.linux.services import postgres
@@ -30,7 +30,7 @@ def list_postgres_packages(os: OsProfile) -> list[Package]:
 
 
 def _build_server(name: str, version: str, bindir: str, data: str, unit: str) -> Package:
-    text = unit_files.render_daemon("PostgreSQL database server", f"{bindir}/postgres -D {data}")
+    text = render_service("PostgreSQL database server", f"{bindir}/postgres -D {data}")
     return Package(
         name,
         version,

@@ -12,7 +12,7 @@ from hasim.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.options import OptionArity, OptionError, read_options
-from hasim.linux.programs.real_names import REAL_OPTIONS, reject_real_file
+from hasim.linux.programs.real_names import reject_real_file
 from hasim.linux.programs.registry import program
 from hasim.util.execution_budget import spend
 
@@ -106,7 +106,7 @@ def getopt(
     In ``short``, a letter followed by ``:`` takes a value. In ``long``, a name followed by ``=`` takes a value, and one
     followed by ``?`` may have one. ``ignored`` and ``refused`` are further names of both kinds, separated by spaces and
     marked by ``=`` and ``?``: options in ``ignored`` have no effect, and those in ``refused`` raise Unsupported.
-    So does any other option, unless ``REAL_OPTIONS`` shows that the real program lacks it too.
+    So does any other option, unless ``real_names.toml`` shows that the real program lacks it too.
     ``status`` is the exit status for a CommandUsageError. Without ``permute`` the options end at the first operand.
     """
     marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
@@ -134,9 +134,10 @@ def _reject_real_option(name: str, option: str) -> None:
     """Raise Unsupported unless the real program is known to lack the option too."""
     if option in ("--help", "--version"):
         raise Unsupported(f"{name} {option}")
-    if name not in REAL_OPTIONS:
+    real = load_toml("real_names")["options"].get(name)
+    if real is None:
         raise Unsupported(f"{name} {option} (or the option is mistyped)")
-    letters, *words = REAL_OPTIONS[name].split()
+    letters, words = real["short"], real["long"]
     is_long = option.startswith("--")
     if any(word.startswith(option[2:]) for word in words) if is_long else option[1] in letters + "0123456789":
         raise Unsupported(f"{name} {option}")

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Unsupported
+from hasim.data import load_toml
 from hasim.linux.machine import Machine
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.spellings import reject_skipped_package
-from hasim.linux.programs.real_names import REAL_COMMAND_PREFIXES, REAL_COMMANDS, is_within_one_edit
+from hasim.linux.programs.real_names import is_within_one_edit
 from hasim.linux.programs.registry import list_programs
 from hasim.linux.shell.interpreter import BUILTINS
 
@@ -45,11 +46,12 @@ def explain_missing_command(machine: Machine, command: str) -> str:
         reject_skipped_package(machine, name)
     if directory not in _PROGRAM_DIRECTORIES:
         return ""
-    is_real = name in REAL_COMMANDS
+    real = load_toml("real_names")
+    is_real = name in real["commands"]
     is_plausible = name.isascii() and name[:1].isalpha() and all(char.isalnum() or char in "_.+-" for char in name)
     if not is_real and (not is_plausible or _is_mistyped(name, known)):
         return ""
-    if is_real or name.startswith(REAL_COMMAND_PREFIXES):
+    if is_real or name.startswith(tuple(real["command_prefixes"])):
         raise Unsupported(f"the program {command}")
     return f"hasim: check the spelling; if {name} is a real program, hasim does not simulate it\n"
 

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 
 from hasim.cib import Element
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.exit_codes import EXITS, LEGACY, RESULTS, SYSTEM
+from hasim.tools.common.exit_codes import load_codes
 from hasim.tools.common.options import Option, ParsedArgs
 from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
@@ -24,18 +23,15 @@ TOOL = ToolSpec(
 )
 _NO_NUMBER = -(2**31)
 """The value of an argument that is not a number."""
-Meaning = tuple[int, str, str]
-"""An error number, its name, and its description."""
 
 
 @tool_program(TOOL)
 def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Describe the given error numbers, or list all of them if none is given."""
     listing = "list" in parsed or not parsed.words
-    codes = (
-        _list_codes(parsed) if listing else (_describe_code(_parse_leading_int(word), parsed) for word in parsed.words)
-    )
-    for number, name, text in codes:
+    table = _select_table(parsed)
+    for number in sorted(table) if listing else map(_parse_leading_int, parsed.words):
+        name, text = _describe_code(number, table, parsed)
         named = {"name": name} if "name" in parsed else {}
         parsed.content.append(Element("result-code", {"code": str(number), **named, "description": text}))
         if listing:
@@ -50,22 +46,16 @@ def _parse_leading_int(word: str) -> int:
     return int(digits[0]) if digits else 0 if not word else _NO_NUMBER
 
 
-def _list_codes(parsed: ParsedArgs) -> Iterator[Meaning]:
+def _select_table(parsed: ParsedArgs) -> dict[int, list[str]]:
     if "exit" in parsed:
-        table = EXITS
-    elif "rc" in parsed:
-        table = RESULTS | SYSTEM
-    else:
-        table = {0: RESULTS[0]} | SYSTEM | LEGACY
-    return ((number, *table[number]) for number in sorted(table))
-
-
-def _describe_code(number: int, parsed: ParsedArgs) -> Meaning:
-    if "exit" in parsed:
-        return (number, *EXITS.get(number, ("CRM_EX_UNKNOWN", "Unknown exit status")))
+        return load_codes("exit")
     if "rc" in parsed:
-        table, key = RESULTS | SYSTEM, number
-    else:
-        table, key = {0: RESULTS[0]} | SYSTEM | LEGACY, abs(number)
-    unknown = f"Unknown error {key}" if 0 < key < -_NO_NUMBER else "Error"
-    return (number, *table.get(key, ("Unknown", unknown)))
+        return load_codes("result", "system")
+    return {0: load_codes("result")[0]} | load_codes("system", "legacy")
+
+
+def _describe_code(number: int, table: dict[int, list[str]], parsed: ParsedArgs) -> list[str]:
+    if "exit" in parsed:
+        return table.get(number, ["CRM_EX_UNKNOWN", "Unknown exit status"])
+    key = number if "rc" in parsed else abs(number)
+    return table.get(key, ["Unknown", f"Unknown error {key}" if 0 < key < -_NO_NUMBER else "Error"])

@@ -20,7 +20,7 @@ from hasim.i18n.display import display_text, truncate
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import LoginShell, PowerState
 from hasim.linux.network.reachability import ConnectFailure
-from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
+from hasim.linux.packages.agent_files import MODEL_RUNNER
 from hasim.linux.programs import module_index as _table  # noqa: F401 (registers the base system's programs)
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError

@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from hasim.cib import Unsupported
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
-from hasim.linux.packages.distributions import FOREIGN_NAMES, get_package_name
+from hasim.linux.packages.distributions import get_package_name, list_entries
 from hasim.linux.packages.manager import Package
 from hasim.linux.packages.spellings import list_plain_names
 from hasim.linux.programs.machine_context import MachineContext
@@ -92,7 +92,9 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
         if is_file:
             name = _read_package_name(context, operand)
         generic = (
-            name if name in FOREIGN_NAMES[context.machine.os.family] else get_package_name(context.machine.os, name)
+            name
+            if name in list_entries(context.machine.os, "foreign_names")
+            else get_package_name(context.machine.os, name)
         )
         found = manager.find_newest(catalog if is_file else offered, generic) or list_installed(context, [name])
         if _REPOSITORY_PACKAGE.fullmatch(name) and not any(
@@ -136,7 +138,7 @@ def _read_package_name(context: MachineContext, operand: str) -> str:
 def _is_mistake(context: MachineContext, name: str) -> bool:
     """Return whether a name is excluded or in a disabled repository, belongs to another family, or is a typo."""
     catalog = list_catalog(context)
-    if name in FOREIGN_NAMES[context.machine.os.family] or any(package.matches(name) for package in catalog):
+    if name in list_entries(context.machine.os, "foreign_names") or any(package.matches(name) for package in catalog):
         return True
     return len(name) >= _MIN_TYPO_LENGTH and any(_is_typo(name, p.name) for p in catalog if p.programs)
 

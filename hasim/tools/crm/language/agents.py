@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import tomllib
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -16,10 +17,9 @@ from hasim.cluster.agents.script import run_metadata_action
 from hasim.cluster.agents.script_metadata import list_entries, parse_metadata
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
+from hasim.data import split_toml
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
-from hasim.tools.crm.language.agent_data import AGENTS
-from hasim.tools.crm.language.fence_agent_data import FENCE_AGENT_TABLE
 
 FENCING_PARAMETERS = (
     "pcmk_host_argument",
@@ -87,22 +87,6 @@ class AgentMetadata:
         )
 
 
-@cache
-def _load_table() -> dict[str, tuple[list[str], list[str]]]:
-    """Parse the agent table into a mapping from full name to (parameters, actions), with the markers intact."""
-    table: dict[str, tuple[list[str], list[str]]] = {}
-    entry: tuple[list[str], list[str]] = ([], [])
-    for line in filter(None, (AGENTS + FENCE_AGENT_TABLE).split("\n")):
-        if not line.startswith(" "):
-            entry = ([], []) if any(entry) else entry
-            table.update(dict.fromkeys(line.split(), entry))
-        elif line.startswith("  @ "):
-            entry[1].append(line[4:])
-        else:
-            entry[0].extend(line.split())
-    return table
-
-
 _node: ContextVar[tuple[Simulation, str] | None] = ContextVar("node", default=None)
 
 
@@ -125,7 +109,9 @@ def _list_simulated_agents() -> dict[str, ResourceAgent]:
     """Return the simulated OCF agents that are not in the table, such as those defined by a lesson."""
     machine = _get_machine()
     agents = {
-        name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
+        name: agent
+        for name, agent in list_agents().items()
+        if name.startswith("ocf:") and name not in split_toml("agents")
     }
     return {
         name: agent
@@ -153,7 +139,7 @@ def list_agent_names() -> list[str]:
     """Return the full names of all known agents, sorted."""
     machine = _get_machine()
     scripts = list_agent_scripts(machine.files) if machine is not None else ()
-    return sorted({*_load_table(), *_list_simulated_agents(), *scripts, *_list_init_scripts()})
+    return sorted({*split_toml("agents"), *_list_simulated_agents(), *scripts, *_list_init_scripts()})
 
 
 def query_script_metadata(name: str) -> str | None:
@@ -223,25 +209,16 @@ def _make_table_metadata(name: str) -> AgentMetadata | None:
     class_ = name.split(":", 1)[0]
     if class_ in ("systemd", "service"):
         return _make_service_metadata(name)
-    if name not in _load_table():
+    if name not in split_toml("agents"):
         return None
-    parameters, actions = _load_table()[name]
-    listed = [_parse_parameter(parameter) for parameter in parameters]
+    table = tomllib.loads(split_toml("agents")[name])
+    parameters = {
+        key: AgentParameter(key, key in table.get("required", ()), key in table.get("unique", ()))
+        for key in table["parameters"]
+    }
     if class_ == "stonith":
-        listed += [AgentParameter(parameter) for parameter in FENCING_PARAMETERS]
-    actions_listed = tuple(_parse_action(action) for action in " ".join(actions).split("; ") if action)
-    return AgentMetadata(name, {action.name: action for action in listed}, actions_listed)
-
-
-def _parse_parameter(text: str) -> AgentParameter:
-    name = text.rstrip("!~")
-    marks = text[len(name) :]
-    return AgentParameter(name, "!" in marks, "~" in marks)
-
-
-def _parse_action(text: str) -> AgentAction:
-    name, *advice = text.split()
-    return AgentAction(name, dict(setting.split("=", 1) for setting in advice))
+        parameters |= {key: AgentParameter(key) for key in FENCING_PARAMETERS}
+    return AgentMetadata(name, parameters, tuple(AgentAction(entry.pop("name"), entry) for entry in table["actions"]))
 
 
 def _make_service_metadata(name: str, timeout: str = "100", interval: str = "60") -> AgentMetadata:

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import AUTHKEY
+from hasim.data import read_rootfs
 from hasim.linux.network.reachability import is_address, resolve
-from hasim.linux.packages.config_files import DEBIAN_COROSYNC_CONF, HOSTNAME
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.config import OPTION_PREFIXES
 from hasim.tools.pcs.cluster.corosync_conf import PATH
@@ -196,7 +196,7 @@ def check_hosts(run: Invocation, names: list[str]) -> None:
             )
         status, conf = run_on_node(run, name, "cat", PATH)[:2]
         # As tutorials for Ubuntu 22.04 show, the packaged file does not block setup once the services are stopped.
-        if status == 0 and conf != DEBIAN_COROSYNC_CONF.replace(HOSTNAME, name):
+        if status == 0 and conf != read_rootfs("/etc/corosync/corosync.conf", hostname=name):
             run.error_unless_forced(f"{name}: {in_cluster} cluster configuration files have been found on the host")
     run.raise_if_failed()
 

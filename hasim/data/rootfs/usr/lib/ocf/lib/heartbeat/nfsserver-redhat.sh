@@ -1,0 +1,1 @@
+/usr/libexec/hasim-agent --unsupported nfsserver-redhat.sh
