@@ -14,8 +14,7 @@ from hasim.cib import Element
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_pairs, split_annotations, split_id
 from hasim.tools.pcs.ids import make_unique_id, sanitize_id
-from hasim.tools.pcs.settings.defaults_rule import build_rule_element
-from hasim.tools.pcs.settings.defaults_rule_parser import RuleSyntaxError, parse_defaults_rule
+from hasim.tools.pcs.rules import RuleSyntaxError, build_defaults_rule, parse_defaults_rule
 
 _ROLE: Final = r"(?:(Master|Slave|Promoted|Unpromoted|Started|Stopped) )?"
 _QUOTED_NAME: Final = re.compile(r"resource( pattern)? '([^']*)'|(?:node|ticket) '([^']*)'")
@@ -177,9 +176,7 @@ def _parse_expression(line: IndentedLine, rule_id: str, used: set[str]) -> Eleme
     if quoted := re.fullmatch(r'(.* )"(.*)"', words.strip()):  # The parser reads only values without spaces.
         words = quoted[1] + quoted[2].replace(" ", "_")
     try:
-        (expression,) = build_rule_element(
-            parse_defaults_rule(words.strip()), Element("rule", {"id": rule_id}), set()
-        ).children
+        (expression,) = build_defaults_rule(parse_defaults_rule(words.strip()), rule_id, set()).children
     except RuleSyntaxError:
         raise ConfigImportError("line", line=line.full_text) from None
     if quoted and "value" in expression.attributes:

@@ -9,7 +9,6 @@ from hasim.tools.pcs.arguments import parse_resource_reference
 from hasim.tools.pcs.cib_edits import replace_child
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.constraint.config_text import format_canonical_rule, format_locations, format_rule_details
-from hasim.tools.pcs.constraint.rule_parser import build_rule_element
 from hasim.tools.pcs.constraint.validation import (
     add_constraint,
     check_new_id,
@@ -24,6 +23,7 @@ from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_node
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.roles import get_schema_role, get_schema_version, modernize_role
+from hasim.tools.pcs.rules import build_location_rule
 
 _SKIPPED = "Validation for node existence in the cluster will be skipped"
 _RULE_OPTIONS = ("id", "role", "score", "score-attribute")
@@ -228,8 +228,9 @@ def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, s
         options["role"] = _parse_role(run, options["role"])
     if options.get("id"):
         check_new_id(cib, options["id"], "rule id")
-    used = collect_used_ids(cib) | {holder.id} | {element.id for element in holder.walk()}
-    rule = build_rule_element(words, holder.id, options.pop("id", ""), used)
+    id = options.pop("id", "")
+    used = collect_used_ids(cib) | {element.id for element in holder.walk() if element.id != id}
+    rule = build_location_rule(words, id or f"{holder.id}-rule", used)
     if not options.get("score") and not options.get("score-attribute"):
         options["score"] = "INFINITY"
     if run.release is PcsRelease.V0_12:

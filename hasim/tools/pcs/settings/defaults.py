@@ -16,13 +16,13 @@ from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.roles import get_schema_version
-from hasim.tools.pcs.settings.defaults_rule import build_rule_element, iter_rule_errors, parse
-from hasim.tools.pcs.settings.defaults_rule_parser import RuleNode
+from hasim.tools.pcs.rules import RuleNode, build_defaults_rule
+from hasim.tools.pcs.settings.defaults_rule import iter_rule_errors, parse
 
 OVERRIDDEN = "Defaults do not apply to resources which override them with their own defined values"
 _OPTIONS = ("id", "score")
-_ALLOWED = {"rsc_defaults": ("resource",), "op_defaults": ("resource", "op", "attribute")}
-"""The expression types, other than dates, that rules may contain in each section."""
+_ALLOWED = {"rsc_defaults": ("rsc_expression",), "op_defaults": ("rsc_expression", "op_expression", "expression")}
+"""The expression tags, other than dates, that rules may contain in each section."""
 _EXPIRED = "expired"
 _STATES = {110: _EXPIRED, 111: "not yet in effect"}
 """Maps each crm_rule exit status to the note that is shown on a rule."""
@@ -135,7 +135,7 @@ def _add_set(
     fresh = Element("meta_attributes", {"id": id, **given})
     used.add(id)
     if rule is not None:
-        fresh = fresh.with_child(build_rule_element(rule, fresh, used))
+        fresh = fresh.with_child(build_defaults_rule(rule, id, used))
     return cib.with_section(holder.with_child(update_nvset(fresh, pairs.items(), used)))
 
 
