@@ -16,7 +16,7 @@ from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.pcs.settings.status import print_cluster_summary
+from hasim.tools.pcs.status.show import print_cluster_summary
 from hasim.tools.runtime.live_access import require_node_context
 
 _OFF = "Cannot initialize CMAP service"

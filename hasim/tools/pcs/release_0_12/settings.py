@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
+from hasim.tools.pcs.alert import format_alerts
 from hasim.tools.pcs.cluster.corosync_conf import load_corosync_conf
 from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.config import print_header
 from hasim.tools.pcs.config_text import format_nvset, indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.property import get_configured_properties, get_default_properties, show_defaults
 from hasim.tools.pcs.quoting import format_pairs
 from hasim.tools.pcs.release_0_12.constraint import ConstraintListing
 from hasim.tools.pcs.releases import PcsRelease
+from hasim.tools.pcs.resource.defaults import format_defaults
 from hasim.tools.pcs.resource.show import format_config
-from hasim.tools.pcs.settings.alert import format_alerts
-from hasim.tools.pcs.settings.config import print_header
-from hasim.tools.pcs.settings.defaults import format_defaults
-from hasim.tools.pcs.settings.property import get_configured_properties, get_default_properties, show_defaults
-from hasim.tools.pcs.settings.stonith_level import format_levels
-from hasim.tools.pcs.settings.tag import format_tags
+from hasim.tools.pcs.stonith.level import format_levels
+from hasim.tools.pcs.tag import format_tags
 
 _ONLY = (PcsRelease.V0_12,)
 

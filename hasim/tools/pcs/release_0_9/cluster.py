@@ -10,9 +10,9 @@ from hasim.tools.pcs.cluster.setup import LOG_FILE, check_hosts, format_block, r
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation
+from hasim.tools.pcs.node import clear_standby, set_standby
 from hasim.tools.pcs.options import QUORUM_OPTIONS, RING_OPTIONS, TOTEM_OPTIONS
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.pcs.settings.node import clear_standby, set_standby
 
 _ONLY = (PcsRelease.V0_9,)
 _KEY = "pacemaker_remote authkey"

@@ -18,7 +18,7 @@ from hasim.tools.pcs.resource.create import create
 from hasim.tools.pcs.resource.group import list_groups
 from hasim.tools.pcs.resource.move import move_with_constraint
 from hasim.tools.pcs.resource.show import show_status
-from hasim.tools.pcs.settings.stonith_level import format_levels
+from hasim.tools.pcs.stonith.level import format_levels
 
 _ONLY = (PcsRelease.V0_9,)
 _SETS = {"instance_attributes": "Attributes", "meta_attributes": "Meta Attrs", "utilization": "Utilization"}

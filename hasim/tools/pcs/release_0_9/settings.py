@@ -5,11 +5,14 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Cib, Element
+from hasim.tools.pcs import node
+from hasim.tools.pcs.alert import format_alerts
 from hasim.tools.pcs.arguments import parse_assignments, parse_resource_reference
 from hasim.tools.pcs.cib_edits import set_values
 from hasim.tools.pcs.cluster.corosync_conf import load_corosync_conf
 from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import Function, command
+from hasim.tools.pcs.config import print_header
 from hasim.tools.pcs.config_text import get_pairs, indent_lines
 from hasim.tools.pcs.constraint import validation
 from hasim.tools.pcs.constraint.colocation_and_order import add_colocation
@@ -17,15 +20,13 @@ from hasim.tools.pcs.constraint.config_text import LocationFormatter
 from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders, format_tickets
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.property import set_properties, show_config, unset_properties
 from hasim.tools.pcs.release_0_9.resource import format_all_resources
 from hasim.tools.pcs.releases import PcsRelease
+from hasim.tools.pcs.resource.defaults import OVERRIDDEN
 from hasim.tools.pcs.roles import restore_legacy_roles
-from hasim.tools.pcs.settings import node, sbd
-from hasim.tools.pcs.settings.alert import format_alerts
-from hasim.tools.pcs.settings.config import print_header
-from hasim.tools.pcs.settings.defaults import OVERRIDDEN
-from hasim.tools.pcs.settings.property import set_properties, show_config, unset_properties
-from hasim.tools.pcs.settings.stonith_level import format_levels
+from hasim.tools.pcs.stonith import sbd
+from hasim.tools.pcs.stonith.level import format_levels
 
 _ONLY = (PcsRelease.V0_9,)
 _FORMATTERS = {"order": format_orders, "colocation": format_colocations, "ticket": format_tickets}

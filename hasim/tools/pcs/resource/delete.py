@@ -16,7 +16,7 @@ from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.state import set_meta_for_all
 from hasim.tools.pcs.resource.wait import find_running_nodes
-from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
+from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
 _LABELS = {
     "primitive": "Resource",

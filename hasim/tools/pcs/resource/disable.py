@@ -11,7 +11,7 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.resource.state import list_unique_ids, resolve_resources, set_meta_for_all, warn_unmanaged
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.simulation import SimulatedOperation, SimulationResult, simulate_transition
-from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
+from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
 _NO_RESOURCES_MESSAGE = "You must specify resource(s) to disable"
 

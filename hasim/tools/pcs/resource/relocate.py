@@ -14,7 +14,7 @@ from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, find_parent_bundle, find_parent_clone
 from hasim.tools.pcs.roles import get_schema_role
 from hasim.tools.pcs.simulation import SimulatedOperation, simulate_transition
-from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
+from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
 _PREFIX = "pcs-relocate-"
 _TAGS = ("master", "clone", "group", "primitive")

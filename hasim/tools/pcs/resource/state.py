@@ -24,7 +24,7 @@ from hasim.tools.pcs.lookup import (
     list_members,
 )
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
+from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
 
 @dataclass(frozen=True, slots=True)

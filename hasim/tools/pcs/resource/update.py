@@ -16,7 +16,7 @@ from hasim.tools.pcs.resource.clone import check_promotable, format_stonith_clon
 from hasim.tools.pcs.resource.primitive import CHECK_LEVEL, get_default_interval
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
-from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
+from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
 _OP_OPTIONS: tuple[str, ...] = (
     "id",

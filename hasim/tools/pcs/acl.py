@@ -13,7 +13,7 @@ from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import format_not_found, has_other_type
-from hasim.tools.pcs.settings.property import change_properties
+from hasim.tools.pcs.property import change_properties
 
 _ROLE, _USER, _GROUP, _PERMISSION = "acl_role", "acl_target", "acl_group", "acl_permission"
 _KINDS, _SCOPES = ("read", "write", "deny"), {"xpath": "xpath", "id": "reference"}

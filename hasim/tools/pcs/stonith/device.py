@@ -18,8 +18,8 @@ from hasim.tools.pcs.resource.show import show_config, show_status
 from hasim.tools.pcs.resource.state import cleanup, enable, refresh, show_failcounts
 from hasim.tools.pcs.resource.update import add_op, delete_op, set_meta, update_resource
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.settings.stonith_level import format_levels
-from hasim.tools.pcs.stonith_deprecation import warn_about_resource
+from hasim.tools.pcs.stonith.deprecation import warn_about_resource
+from hasim.tools.pcs.stonith.level import format_levels
 
 _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
 

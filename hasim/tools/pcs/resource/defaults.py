@@ -15,9 +15,9 @@ from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.releases import PcsRelease
+from hasim.tools.pcs.resource.defaults_rule import iter_rule_errors, parse
 from hasim.tools.pcs.roles import get_schema_version
 from hasim.tools.pcs.rules import RuleNode, build_defaults_rule
-from hasim.tools.pcs.settings.defaults_rule import iter_rule_errors, parse
 
 OVERRIDDEN = "Defaults do not apply to resources which override them with their own defined values"
 _OPTIONS = ("id", "score")

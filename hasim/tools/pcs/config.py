@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
+from hasim.tools.pcs.alert import format_alerts
 from hasim.tools.pcs.cluster.corosync_conf import get_cluster_name, load_corosync_conf
 from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import command, register_unsupported
@@ -11,13 +12,12 @@ from hasim.tools.pcs.constraint.config_text import format_locations
 from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders, format_tickets
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.property import get_configured_properties
+from hasim.tools.pcs.resource.defaults import format_defaults
 from hasim.tools.pcs.resource.show import format_config
-from hasim.tools.pcs.settings.alert import format_alerts
-from hasim.tools.pcs.settings.defaults import format_defaults
-from hasim.tools.pcs.settings.property import get_configured_properties
-from hasim.tools.pcs.settings.status import show_configured_nodes
-from hasim.tools.pcs.settings.stonith_level import format_levels
-from hasim.tools.pcs.settings.tag import format_tags
+from hasim.tools.pcs.status.show import show_configured_nodes
+from hasim.tools.pcs.stonith.level import format_levels
+from hasim.tools.pcs.tag import format_tags
 
 
 @command("config show", "", options="-f --corosync_conf", default_of="config")

@@ -17,7 +17,7 @@ from hasim.tools.pcs.ids import collect_used_ids
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.quoting import format_pairs
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.pcs.settings.sbd import check_timeout
+from hasim.tools.pcs.stonith.sbd import check_timeout
 
 READ_ONLY = ("cluster-infrastructure", "cluster-name", "dc-version", "have-watchdog", "last-lrm-refresh")
 _REMOVED_IN_2 = ["crmd-transition-delay", "default-action-timeout", "default-resource-stickiness", "is-managed-default"]

@@ -13,7 +13,7 @@ from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_node
-from hasim.tools.pcs.stonith_deprecation import warn_about_resource
+from hasim.tools.pcs.stonith.deprecation import warn_about_resource
 
 _NAMES = {"node": "node", "regexp": "regexp", "attrib": "attribute"}
 

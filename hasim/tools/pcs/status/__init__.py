@@ -1,0 +1,1 @@
+"""`pcs status`: the state of the cluster."""

@@ -1,0 +1,1 @@
+"""`pcs stonith`: fence devices, fencing levels and SBD."""
