@@ -16,6 +16,13 @@ if TYPE_CHECKING:
 _CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 
 
+class SafeHtml(str):
+    """Markup that templates insert without escaping."""
+
+    def __html__(self) -> str:
+        return self
+
+
 def render_template(name: str, /, **context: object) -> str:
     """Render a template. Values are escaped unless the template marks them as safe."""
     return _create_environment().get_template(name).render(context)
@@ -30,9 +37,9 @@ def render_table(
     row_attributes: Sequence[Mapping[str, str]] = (),
     **attributes: str,
 ) -> str:
-    """Render a table of plain text. `attributes` are those of the ``table`` element."""
+    """Render a table of plain text or `SafeHtml`. `attributes` are those of the ``table`` element."""
     styling = {"cell_style": cell_style, "row_attributes": row_attributes, "attributes": attributes}
-    return render_template("table.html", headers=headers, rows=rows, caption=caption, **styling)
+    return render_template("table.html", headers=list(headers), rows=rows, caption=caption, **styling)
 
 
 @cache

@@ -1,6 +1,7 @@
 """Plain-text display of objects in IPython and Jupyter."""
 
 from typing import Any
+from unicodedata import east_asian_width
 
 
 def display_text(value: object, printer: Any, cycle: bool) -> None:
@@ -11,3 +12,8 @@ def display_text(value: object, printer: Any, cycle: bool) -> None:
 def truncate(text: str, limit: int = 120) -> str:
     """Truncate text to at most `limit` characters, ending it with an ellipsis if it was shortened."""
     return text if len(text) <= limit else text[: limit - 1] + "…"
+
+
+def measure_width(text: str) -> int:
+    """Return the length of a text in half-width characters."""
+    return sum(2 if east_asian_width(character) in "WF" else 1 for character in text)

@@ -7,7 +7,6 @@ from functools import cache, lru_cache
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any, ClassVar, cast
-from unicodedata import east_asian_width
 
 import matplotlib as mpl
 from matplotlib import font_manager
@@ -18,6 +17,7 @@ from matplotlib.font_manager import FontProperties
 from matplotlib.textpath import text_to_path
 from matplotlib.typing import ColorType
 
+from hasim.i18n.display import measure_width
 from hasim.views.palette import DARK, LIGHT, Palette
 
 
@@ -69,7 +69,7 @@ def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
         texts += [tick.label1 for axis in (ax.xaxis, ax.yaxis) for tick in axis.majorTicks]
     for text in texts:
         text.set_parse_math(False)  # Names come from the user and may contain "$".
-        if any(map(_is_wide, text.get_text())):
+        if measure_width(text.get_text()) > len(text.get_text()):
             text.set_fontfamily([*text.get_fontfamily(), *_load_japanese_font()])
             text.set_fontweight("normal")  # The font has no bold face.
     return ax
@@ -144,13 +144,9 @@ def shorten_text(text: str, width: float, size: float, *, bold: bool = False) ->
     return "…"
 
 
-def _is_wide(character: str) -> bool:
-    return east_asian_width(character) in "WF"
-
-
 @lru_cache(maxsize=4096)
 def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> float:
-    if _is_wide(character):
+    if measure_width(character) == 2:
         return 1.0
     font = FontProperties(family=list(family), weight="bold" if bold else "normal", size=100)
     # Between two bars, the side bearings and spaces count as well.

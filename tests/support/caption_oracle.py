@@ -9,6 +9,7 @@ from hasim.cluster import World
 from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import find_running, read_statuses
 from hasim.i18n import LANGUAGES
+from hasim.i18n.display import measure_width
 from hasim.lab import kernel
 from hasim.linux.storage.drbd import SplitBrainRecord
 from hasim.replay.steps import Step
@@ -17,7 +18,6 @@ from hasim.views.animation import ClusterAnimation, build_animation
 from hasim.views.animation.captions import Caption
 from hasim.views.animation.headline import compose_headline
 from hasim.views.animation.narrative import build_narrative
-from hasim.views.animation.sentences import measure_width
 
 MAX_WIDTH = 140
 SENTENCE_END = re.compile(r"\.(?: |$)|。")

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import unicodedata
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
 from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.i18n import translate
+from hasim.i18n.display import measure_width
 from hasim.replay.autosave_journal import parse_journal
 from hasim.replay.inputs import SessionError
 
@@ -88,7 +88,7 @@ def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
     """Format the table with learners without sessions first, then by decreasing idle time."""
     ordered = sorted(rows, key=lambda row: (row.idle_minutes is not None, -(row.idle_minutes or 0), row.learner))
     cells = [[translate(f"class.{name}", lang) for name in _COLUMNS], *(_format_row(row, lang) for row in ordered)]
-    widths = [max(map(_measure_width, column)) for column in zip(*cells, strict=True)]
+    widths = [max(map(measure_width, column)) for column in zip(*cells, strict=True)]
     notes = ["", *(_format_problems(row, lang) for row in ordered)]
     return "".join(
         "  ".join([*map(_pad, line, widths), note]).rstrip() + "\n" for line, note in zip(cells, notes, strict=True)
@@ -116,14 +116,10 @@ def _format_row(row: LearnerProgress, lang: str) -> list[str]:
 def _truncate(text: str, width: int = _MAX_CELL_WIDTH) -> str:
     """Truncate text to the cell width and replace control characters, which could affect the terminal."""
     line = "".join(char if char.isprintable() else " " for char in text[: width + 1])
-    while _measure_width(line) > width:
+    while measure_width(line) > width:
         line = line[: width - 1 if len(line) > width else -2] + "…"
     return line
 
 
-def _measure_width(text: str) -> int:
-    return sum(2 if unicodedata.east_asian_width(char) in "WF" else 1 for char in text)
-
-
 def _pad(text: str, width: int) -> str:
-    return text + " " * (width - _measure_width(text))
+    return text + " " * (width - measure_width(text))

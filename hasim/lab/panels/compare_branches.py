@@ -5,6 +5,7 @@ from html import escape
 
 import ipywidgets as widgets
 
+from hasim.export.templating import render_table
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
@@ -99,12 +100,6 @@ def _render_table(found: Sequence[SessionDifference], sides: Sequence[tuple[str,
     if not found:
         return f"<div>{escape(translate('compare.same', lang))}</div>"
     names = [translate("compare.kind", lang), translate("compare.item", lang), sides[0][0], sides[1][0]]
-    head = "".join(f'<th scope="col" style="{CELL}">{escape(name)}</th>' for name in names)
-    rows = "".join(_render_row(each, lang) for each in found)
+    rows = [(translate(f"compare.{each.kind}", lang), each.what, each.here, each.there) for each in found]
     count = escape(translate("compare.count", lang, count=len(found)))
-    return f"<div>{count}</div><table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
-
-
-def _render_row(each: SessionDifference, lang: str) -> str:
-    texts = [translate(f"compare.{each.kind}", lang), each.what, each.here, each.there]
-    return "<tr>" + "".join(f'<td style="{CELL}">{escape(text)}</td>' for text in texts) + "</tr>"
+    return f"<div>{count}</div>{render_table(names, rows, cell_style=CELL)}"

@@ -1,6 +1,6 @@
 """The panel with the filterable event log. Clicking an event seeks to it in the history."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from html import escape
 
@@ -8,6 +8,7 @@ import ipywidgets as widgets
 
 from hasim.cluster.status.event_text import describe_kind, describe_record
 from hasim.engine import EventRecord
+from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options, update_traits
@@ -18,7 +19,7 @@ MAX_EVENTS = 200
 """The maximum number of events to show. The oldest are omitted."""
 EVERY = ""
 WIDTHS = {"kind": "11em", "node": "8em", "resource": "9em", "text": "8em", "start": "4.5em", "end": "4.5em"}
-CELL = 'style="text-align:left;padding-right:1em;vertical-align:top"'
+CELL = "text-align:left;padding-right:1em;vertical-align:top"
 LINK = f"border:0;background:none;padding:0;font:inherit;color:{THEME.accent};text-decoration:underline;cursor:pointer"
 
 
@@ -131,27 +132,25 @@ def iter_event_rows(session: Session) -> Iterator[EventRow]:
             yield EventRow(record, moment, moment > past)
 
 
-def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) -> str:
+def _render_table(events: Sequence[EventRow], passing: int, of: int, lang: str) -> str:
     """Render the events as an HTML table, newest first, with the number of matching and total events."""
-    rows = [_render_row(each, lang) for each in events]
+    rows = [_format_row(each, lang) for each in reversed(events)]
+    styles = [{"style": f"color:{THEME.muted};font-style:italic"} if each.future else {} for each in reversed(events)]
     names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "description")]
-    head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
     count = translate("panel.events.count", lang, shown=passing, count=of)
     if passing > len(rows):
         count += translate("panel.events.last", lang, count=len(rows))
     hint = translate("panel.events.hint", lang) if rows else ""
-    body = f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(reversed(rows))}</tbody></table>"
+    body = render_table(names, rows, cell_style=CELL, row_attributes=styles)
     note = f"{escape(count)} <span style='color:{THEME.muted}'>{escape(hint)}</span>"
     return f'<div class="hasim-events" lang="{lang}" style="{PANEL_STYLE}">{note}{body}</div>'
 
 
-def _render_row(event: EventRow, lang: str) -> str:
+def _format_row(event: EventRow, lang: str) -> list[str]:
     seconds = f"{event.record.time / 1000:.1f}"
     go = escape(translate("panel.events.go", lang, seconds=seconds))
     link = f'<button type="button" data-value="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
     kind = describe_kind(event.record.kind, lang)
     if event.future:
         kind += " " + translate("panel.events.undone", lang)
-    cells = [escape(each) for each in (event.record.node, kind, describe_record(event.record, lang))]
-    ink = f' style="color:{THEME.muted};font-style:italic"' if event.future else ""
-    return f"<tr{ink}><td {CELL}>{link}</td>" + "".join(f"<td {CELL}>{cell}</td>" for cell in cells) + "</tr>"
+    return [SafeHtml(link), event.record.node, kind, describe_record(event.record, lang)]

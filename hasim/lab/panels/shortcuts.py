@@ -7,6 +7,7 @@ from typing import Final
 
 import ipywidgets as widgets
 
+from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.tabs import TABS
@@ -91,14 +92,11 @@ class ShortcutsPanel:
             for key, panel in PANEL_KEYS.items()
         ]
         rows += [("1 … 9", translate("shortcut.node", lang)), ("Tab, Enter", translate("shortcut.tab", lang))]
-        cells = "".join(
-            f'<tr><td style="padding-right:1.2em"><kbd>{escape(keys)}</kbd></td><td>{escape(text)}</td></tr>'
-            for keys, text in rows
-        )
+        cells = [(SafeHtml(f"<kbd>{escape(keys)}</kbd>"), text) for keys, text in rows]
+        table = render_table((), cells, cell_style="padding-right:1.2em")
         note = escape(translate("shortcut.hint", lang))
         page = f'<div class="hasim-keys" lang="{lang}" style="{PANEL_STYLE}"><p style="margin:2px 0 6px">{note}</p>'
-        columns = "columns:2 320px"
-        self.widget = widgets.HTML(f'{page}<div style="{columns}"><table>{cells}</table></div></div>')
+        self.widget = widgets.HTML(f'{page}<div style="columns:2 320px">{table}</div></div>')
 
     def refresh(self) -> None:
         """Do nothing: the list of keys never changes."""

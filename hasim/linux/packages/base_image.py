@@ -10,7 +10,7 @@ from hasim.data import read_rootfs
 from hasim.linux import kernel_parameters
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, SELinuxMode, UnitState
-from hasim.linux.network.state.firewall import OPEN_MARKER, with_boot_rules
+from hasim.linux.network.firewall import OPEN_MARKER, with_boot_rules
 from hasim.linux.os_profile import DEFAULT_PROFILE, OsProfile
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, get_catalog, get_repository_rpm
@@ -24,7 +24,7 @@ from hasim.linux.storage.disks import DISKS, PARTITIONS
 from hasim.util.fast_replace import replace
 
 SECOND_INTERFACE = "ens34"
-_BOOTED = -3_600_000
+_BOOT_TIME_MS = -3_600_000
 _LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "usr/lib64", "/var/run": "../run"}
 _STOCK_EQUIVALENTS = {REPOSITORY_PACKAGE: (), "pacemaker-all": ("pacemaker", "crmsh", "cluster-glue")}
 """The packages that give a server with an OS profile the same software as the default lesson servers."""

@@ -16,6 +16,7 @@ from functools import lru_cache
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import render_program
+from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"

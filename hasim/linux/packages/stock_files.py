@@ -9,6 +9,7 @@ from hasim.linux.os_profile import OsProfile
 from hasim.linux.packages.agent_files import render_init_script
 from hasim.linux.packages.config_files import PLACEHOLDER
 from hasim.linux.packages.distributions import list_entries
+from hasim.util.fast_replace import replace
 
 _NETWORK_SCRIPTS = {"rhel": "network", "debian": "networking"}
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import wraps
 
 from hasim.cib import Unsupported
+from hasim.data import load_toml
 from hasim.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineContext

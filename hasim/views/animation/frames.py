@@ -11,13 +11,14 @@ from typing import Any, Final
 from hasim.cluster import World
 from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
+from hasim.i18n.display import measure_width
 from hasim.linux.time_formats import to_local_time
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
 from hasim.views.animation.headline import compose_headline
 from hasim.views.animation.narrative import Narrative, build_narrative, locate_resources
-from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, measure_width, select_fitting
+from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
 from hasim.views.cluster_builder import build_cluster_view

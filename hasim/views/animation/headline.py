@@ -13,12 +13,13 @@ from typing import Final
 
 from hasim.cluster import World
 from hasim.i18n import join_sentences
+from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, STEP, Caption
 from hasim.views.animation.narrative import Narrative, build_narrative
 from hasim.views.animation.results import describe_client_impact, list_results, merge_results
-from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, measure_width, select_fitting
+from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 MAX_SETTINGS: Final = 2

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
-from unicodedata import east_asian_width
 
 from hasim.i18n import get_template, join_sentences, translate
 from hasim.views.animation.caption_context import CaptionContext
@@ -15,11 +14,6 @@ MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""
 CJK_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9fff\uff00-\uffef])")
 """A space between two CJK characters, left by a template that expected a Latin name."""
-
-
-def measure_width(text: str) -> int:
-    """Return the length of a text in half-width characters."""
-    return sum(2 if east_asian_width(character) in "WF" else 1 for character in text)
 
 
 def select_fitting(

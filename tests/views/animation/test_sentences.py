@@ -2,9 +2,10 @@
 
 import pytest
 
+from hasim.i18n.display import measure_width
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import RESULT, Caption
-from hasim.views.animation.sentences import format_sentence, measure_width
+from hasim.views.animation.sentences import format_sentence
 
 OFF, FENCED = (Caption(key, RESULT, nodes=("node1",)) for key in ("fault.power-off", "fenced"))
 GATEWAY = Caption("fault.host-down.gateway", RESULT, values={"host": "gw"})
