@@ -9,17 +9,14 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any
 
-from hasim import host_files
-from hasim.replay import storage
+from hasim._version import __version__
 
 if TYPE_CHECKING:
     from hasim.session import Session
 
 __all__ = ["Session", "__version__"]
-__version__ = "0.1.0"
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
-storage.set_storage(host_files.HostStorage())
 
 
 def __dir__() -> list[str]:

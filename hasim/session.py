@@ -1,64 +1,52 @@
-"""The `Session` class. Undo, saving, forking and grading all rely on replaying the same inputs deterministically."""
+"""`Session`, the public API. It adds actions, tables, plots, and explanations to the replay log."""
 
 from __future__ import annotations
 
 import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from copy import deepcopy
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
 
-from hasim import __version__
 from hasim.cib import Cib
-from hasim.cluster import Simulation, World
-from hasim.cluster.faults.kill_commands import index_resources
+from hasim.cluster import World
+from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.support.settings import format_setting_warnings
+from hasim.core.resource import Resource
 from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
-from hasim.i18n.display import display_text
 from hasim.linux.time_formats import get_timezone
+from hasim.replay import serialization
+from hasim.replay.admin_node import read_resources, require_admin_node
 from hasim.replay.dataframes import build_frame
 from hasim.replay.errors import UnknownNameError, VerbError, check_name
 from hasim.replay.fault_arguments import build_fault
 from hasim.replay.inputs import (
-    AUTOSAVE_KEY,
-    CLOCK_KEY,
-    JOINED_KEY,
-    Action,
+    FaultAction,
     RunAction,
     SessionError,
-    SessionInput,
     SettleAction,
-    WaitAction,
-    WriteAction,
-    format_session_file,
-    parse_input,
-    parse_session_file,
 )
-from hasim.replay.masking import mask_header, mask_inputs
-from hasim.replay.scenarios import build_initial_world
+from hasim.replay.replay import Replay, ReplayMismatch
+from hasim.replay.serialization import ReplayError
 from hasim.replay.share_link import decode_link, encode_link
-from hasim.replay.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
-from hasim.replay.storage import get_storage
-from hasim.replay.verbs import VerbMixin
+from hasim.replay.steps import Step
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 from hasim.tools.runtime.shell_runner import CommandResult
-from hasim.util.execution_budget import BudgetExceeded, limit_execution, spend
 
 if TYPE_CHECKING:
     import networkx as nx
     import pandas as pd
 
-    from hasim.engine import EventRecord
     from hasim.explain import ScoreBreakdown
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
     from hasim.plotting.accessor import PlotAccessor
-    from hasim.replay.timeline import Timeline, TimelineBuilder
 
 __all__ = [
     "ClusterStatus",
@@ -73,48 +61,7 @@ __all__ = [
 ]
 
 
-_REPLAY_BUDGET_INPUTS = 20
-
-
-@dataclass(frozen=True, slots=True)
-class ReplayMismatch:
-    """The first point at which a replayed session differs from the saved one.
-
-    Attributes
-    ----------
-    input_count : int
-        Number of inputs applied when the difference appeared.
-    version : str
-        The hasim version that saved the session.
-    """
-
-    input_count: int
-    version: str
-
-
-class ReplayError(SessionError):
-    """A line of a session file cannot be replayed.
-
-    Attributes
-    ----------
-    partial_session : Session
-        The session up to that line.
-
-    Examples
-    --------
-    >>> try:
-    ...     Session.loads(Session("bare").dumps() + '{"wait": -1}')
-    ... except ReplayError as error:
-    ...     print(error.partial_session.history)
-    ()
-    """
-
-    def __init__(self, text: str, beginning: Session) -> None:
-        super().__init__(text)
-        self.partial_session = beginning
-
-
-class Session(VerbMixin):
+class Session(Replay):
     """A simulated cluster and the history of its inputs.
 
     The simulation is deterministic, so a session is saved and pickled as its inputs and restored by replaying them.
@@ -182,9 +129,6 @@ class Session(VerbMixin):
     ['node2']
     """
 
-    replay_mismatch: ReplayMismatch | None = None
-    """The first difference between this replay and the saved session, or None."""
-
     def __init__(
         self,
         scenario: str = "tutorial",
@@ -224,7 +168,7 @@ class Session(VerbMixin):
             "scenario": scenario,
             **{name: value for name, value in options.items() if value is not None},
         }
-        self._initialize(header)
+        super().__init__(header)
         if lines := format_setting_warnings(cluster_status.read_unsimulated_settings(self.world), lang):
             warnings.warn("\n".join(lines), stacklevel=2)
 
@@ -294,379 +238,255 @@ class Session(VerbMixin):
         config = import_config(source, nodes, lang, corosync_conf)
         options = {**config.stack_options, **options}
         session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
-        config.record_gaps(session)
+        session.header.update(config.build_gap_metadata(lang))
         warn_about_differences(config, session.world, lang)
         return session
 
-    @classmethod
-    def from_header(cls, header: Mapping[str, Any]) -> Session:
-        """Create a session from the header of a session file.
+    # Actions. Each one records ordinary inputs as one undo step, or raises and records nothing.
+
+    def kill(self, resource: str, node: str | None = None, *, settle: bool = True) -> None:
+        """Make a running resource fail without notifying Pacemaker.
+
+        A daemon and its workers get SIGKILL. An address, mount, or state file is removed. A DRBD device or LVM volume
+        is unmounted and deactivated. For a remote connection, the daemon on the remote node is killed. Anything else
+        is stopped through its agent. Pacemaker detects the failure at the next monitor operation, if there is one.
 
         Parameters
         ----------
-        header : mapping
-            The parsed first line of the file.
-
-        Returns
-        -------
-        Session
-            A session with an empty history.
-
-        Raises
-        ------
-        ValueError
-            If the header is invalid.
-
-        Examples
-        --------
-        >>> Session.from_header({"hasim": 1, "scenario": "bare", "nodes": ["a", "b", "c"]}).nodes
-        ('a', 'b', 'c')
-        """
-        session = object.__new__(cls)
-        session._initialize(header)
-        return session
-
-    def _initialize(self, header: Mapping[str, Any]) -> None:
-        self.header = mask_header(header)
-        self.name = ""
-        self._scenario_world = build_initial_world(self.header)
-        self._setup_steps = run_setup_steps(self._scenario_world, self.header)
-        self._initial_world = self._setup_steps[-1].world if self._setup_steps else self._scenario_world
-        self._steps: list[Step] = []
-        self._undone: list[Step] = []
-        self._listeners: list[Callable[[], None]] = []
-        self._group_start: int | None = None
-        self._timeline: TimelineBuilder | None = None
-
-    _repr_pretty_ = display_text
-
-    def __repr__(self) -> str:
-        state = f"nodes={list(self.nodes)}, inputs={len(self._steps)}, time={self.time:.1f}s"
-        return f"<Session {self.name or self.scenario!r}, dialect={self.dialect}, {state}>"
-
-    def __str__(self) -> str:
-        return "\n".join(
-            [repr(self), *(f"  {name}: {', '.join(nodes) or '-'}" for name, nodes in self.running().items())]
-        )
-
-    def __getstate__(self) -> dict[str, Any]:
-        inputs = (step.input for step in (*self._steps, *self.redo_stack))
-        return {"text": format_session_file(self.header, inputs), "position": len(self._steps), "name": self.name}
-
-    def __setstate__(self, state: dict[str, Any]) -> None:
-        # A pickle is trusted, so the work limit of `loads` does not apply.
-        header, rows = parse_session_file(state["text"])
-        self._initialize(header)
-        self.name = state["name"]
-        for _, data in rows:
-            self.apply(data)
-        self.seek(state["position"])
-
-    def __copy__(self) -> Self:
-        duplicate = self.fork(self.name)
-        duplicate.header, duplicate._undone, duplicate.replay_mismatch = (
-            deepcopy(self.header),
-            list(self._undone),
-            self.replay_mismatch,
-        )
-        return duplicate
-
-    def __deepcopy__(self, memo: dict[int, object]) -> Self:
-        return self.__copy__()  # steps are immutable, so no replay is needed
-
-    # -- state --------------------------------------------------------------------------------------------------------
-
-    @property
-    def world(self) -> World:
-        """The current immutable state of all machines, the network, and the cluster software."""
-        return self._steps[-1].world if self._steps else self._initial_world
-
-    @property
-    def initial_world(self) -> World:
-        """The world before the first input in `history`."""
-        return self._initial_world
-
-    @property
-    def scenario_world(self) -> World:
-        """The world that the scenario built, before `setup_steps`."""
-        return self._scenario_world
-
-    @property
-    def setup_steps(self) -> tuple[Step, ...]:
-        """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
-        return self._setup_steps
-
-    @property
-    def history(self) -> tuple[Step, ...]:
-        """The applied inputs with their results, oldest first.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.wait(5)
-        >>> session.history
-        (<Step wait=5, time=5.0s>,)
-        """
-        return tuple(self._steps)
-
-    @property
-    def redo_stack(self) -> tuple[Step, ...]:
-        """The undone steps, starting with the next one to redo."""
-        return tuple(reversed(self._undone))
-
-    @property
-    def scenario(self) -> str:
-        """The name of the initial scenario."""
-        return str(self.header.get("scenario", "tutorial"))
-
-    @property
-    def lang(self) -> str:
-        """The language of explanations and errors, such as "en" or "ja"."""
-        return str(self.header.get("lang", "en"))
-
-    @property
-    def dialect(self) -> str:
-        """The Pacemaker version ("1.1", "2.1", or "3.0") whose syntax and output the tools use."""
-        return str(self.world.dialect)
-
-    @property
-    def nodes(self) -> tuple[str, ...]:
-        """The names of the cluster nodes, followed by those of any remote machines."""
-        return self.world.nodes
-
-    @property
-    def machines(self) -> tuple[str, ...]:
-        """The names in `nodes`, and those of all virtual machines and containers that have run on them."""
-        return tuple(self.world.machines)
-
-    @property
-    def time(self) -> float:
-        """The simulated time in seconds since the session started."""
-        return self.world.time / 1000
-
-    def timestamp(self) -> float:
-        """Return the simulated wall-clock time.
-
-        Returns
-        -------
-        float
-            Seconds since the Unix epoch.
-
-        Examples
-        --------
-        >>> Session("bare", start="2020-01-01T00:00:00").timestamp()
-        1577836800.0
-        """
-        return self.world.now
-
-    def view(self, node: str | None = None) -> ClusterStatus | None:
-        """Return the cluster status as one node sees it.
-
-        Parameters
-        ----------
+        resource : str
+            Resource id. A group or clone selects all of its members, and a bundle selects its containers.
         node : str, optional
-            By default, the first node in alphabetical order that is running Pacemaker.
-
-        Returns
-        -------
-        ClusterStatus or None
-            None if Pacemaker is not running there.
+            Node on which to kill the resource. By default, every node on which it is running.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
 
         Raises
         ------
         UnknownNameError
-            If the node does not exist.
+            If the resource or node does not exist.
+        VerbError
+            If the resource is not running there or is a fence device, or if the command fails.
 
         Examples
         --------
-        >>> Session("tutorial").view("node2").resources["httpd"]
-        {'node1': 'Started'}
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.view().failcounts
+        {'httpd': {'node1': 1}}
         """
+        selected = self._get_resource(resource)
+        targets = list(find_kill_targets(self.world, selected))
         if node is not None:
             self._check_node(node)
-            return cluster_status.read_status(self.world, node)
-        return next(iter(cluster_status.read_statuses(self.world).values()), None)
+            carrier = self.world.network.get_carrier
+            targets = [
+                target
+                for target in targets
+                if target.node == node or (selected.bundle and carrier(target.node) == node)
+            ]
+        if not targets:
+            key = "not_running" if node is None else "not_running_on"
+            if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
+                key = "fence_device"
+            raise VerbError(translate(f"session.{key}", self.lang, resource=resource, node=node))
+        with self._record(settle) as draft:
+            for target in targets:
+                if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
+                    draft._run_checked(*build_kill_command(draft.world, target))
 
-    def cib(self, node: str | None = None) -> Cib | None:
-        """Return one node's copy of the Cluster Information Base.
+    def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
+        """Clear the fail counts and failed operations of a resource.
 
         Parameters
         ----------
+        resource : str
+            Id of a primitive, group, clone, or bundle.
         node : str, optional
-            By default, the first node in alphabetical order that is running Pacemaker.
-
-        Returns
-        -------
-        Cib or None
-            None if Pacemaker is not running there.
+            Node whose failures to clear. By default, all nodes.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
         UnknownNameError
-            If the node does not exist.
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
 
         Examples
         --------
-        >>> Session("tutorial").cib().by_id("httpd").get("type")
-        'apache'
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.cleanup("httpd")
+        >>> session.view().failcounts
+        {}
         """
+        self._get_resource(resource)
         if node is not None:
             self._check_node(node)
-        names = [node] if node is not None else list(cluster_status.read_statuses(self.world))
-        return cluster_status.get_node_cib(self.world, names[0]) if names else None
+        self._administer("resource.cleanup", settle, tools, target=resource, node=node or "")
 
-    def running(self) -> dict[str, list[str]]:
-        """Return where each primitive actually runs, which can differ from what Pacemaker reports.
+    def move(self, resource: str, node: str, force: bool = False, *, settle: bool = True, tools: str = CRM) -> None:
+        """Add a location constraint that moves a resource to a node.
 
-        Returns
-        -------
-        dict of str to list of str
-            Sorted node names by primitive id. The list is empty for a stopped resource.
-
-        Examples
-        --------
-        >>> Session("tutorial").running()["ping"]
-        ['node1', 'node2']
-        """
-        return cluster_status.find_running(self.world)
-
-    def constraint_graph(self) -> nx.MultiDiGraph[str]:
-        """Return the constraints as a graph, with resource sets, tags, and patterns expanded.
-
-        Returns
-        -------
-        networkx.MultiDiGraph
-            Resources, nodes, and tickets by id, with an edge per constraint and pair.
-            `hasim.views.constraints.build_constraint_graph` lists the attributes.
-
-        Examples
-        --------
-        >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
-        ['vip', 'httpd']
-        """
-        from hasim.views.constraints import build_constraint_graph
-
-        return build_constraint_graph(self)
-
-    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
-        """Return the actions of a transition, with an edge from each action to those that wait for it.
+        The constraint stays until `unmove` removes it. It does not override a ban, standby mode, or a migration
+        threshold that was reached on the destination. Use `why` if the resource does not move.
 
         Parameters
         ----------
-        number : int, optional
-            The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
-            most recent one that had actions.
-
-        Returns
-        -------
-        networkx.DiGraph
-            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+        resource : str
+            Resource id. For a member of a clone or bundle, the parent is moved. For a promotable clone, the promoted
+            role moves.
+        node : str
+            Destination node.
+        force : bool, default False
+            Also ban the resource from its current node. This is needed if its stickiness is INFINITY, as in the
+            tutorial scenario.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
-        ValueError
-            If no transition with this number was recorded.
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
 
         Examples
         --------
-        >>> graph = Session("tutorial").transition_graph()
-        >>> "httpd_start_0" in dict(graph.nodes(data="key")).values()
+        >>> session = Session("tutorial")
+        >>> session.move("web", "node2", force=True)
+        >>> session.running()["httpd"]
+        ['node2']
+        """
+        movable = self._get_movable(resource)
+        self._check_node(node)
+        scope = "promotable" if movable.promotable else "resource"
+        self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=movable.id, node=node)
+
+    def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Remove the location constraints that `move` added.
+
+        Parameters
+        ----------
+        resource : str
+            The resource id that was passed to `move`.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.move("web", "node2")
+        >>> session.unmove("web")
+        >>> session.cib().by_id("cli-prefer-web") is None
         True
         """
-        from hasim.views.transition import build_transition_graph
+        self._administer("resource.clear", settle, tools, target=self._get_movable(resource).id)
 
-        return build_transition_graph(self, number)
-
-    def placement_graph(self) -> nx.DiGraph[str]:
-        """Return a graph with an edge from each primitive to each node on which it actually runs.
-
-        Returns
-        -------
-        networkx.DiGraph
-            The vertices are resource ids and node names, with the flags ``is_resource`` and ``is_node``. A remote
-            node has the name of its connection resource, so their shared vertex has both flags set.
-
-            * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
-              ``node_type`` ("member", "remote", or "guest").
-            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
-              limit) and ``fail_counts`` (by node).
-            * Edges have ``role`` (None if unknown to the cluster), ``fail_count``, and ``state``: "running",
-              "duplicate", "untracked" (unknown to the cluster), "pending", "failed", or "blocked".
-
-        Examples
-        --------
-        >>> graph = Session("tutorial").placement_graph()
-        >>> list(graph.predecessors("node1"))
-        ['vip', 'httpd', 'ping']
-        >>> graph.edges["httpd", "node1"]["role"]
-        'Started'
-        """
-        from hasim.views.placement import build_placement_graph
-
-        return build_placement_graph(self)
-
-    # -- inputs -------------------------------------------------------------------------------------------------------
-
-    def run(self, node: str, line: str) -> CommandResult:
-        r"""Run a command line in a node's simulated root shell.
-
-        Time passes only until the command exits. Call `settle` to let the cluster react.
+    def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Put a node into standby mode, in which it keeps its vote but runs no resources.
 
         Parameters
         ----------
         node : str
             Node name.
-        line : str
-            Shell command line.
-
-        Returns
-        -------
-        CommandResult
-            ``stdout``, ``stderr``, and ``exit``. A failed command does not raise an exception. The status is 255 if the
-            node is off.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
         UnknownNameError
-            If the node does not exist.
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
 
         Examples
         --------
-        >>> Session("bare").run("node1", "hostname").stdout
-        'node1\n'
+        >>> session = Session("tutorial")
+        >>> session.standby("node1")
+        >>> session.running()["httpd"]
+        ['node2']
         """
         self._check_node(node)
-        return self.apply(RunAction(node, line)).result
+        self._administer("node.standby", settle, tools, target=node)
 
-    def write(self, node: str, path: str, text: str) -> CommandResult:
-        """Create or overwrite a file on a simulated node.
+    def online(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Take a node out of standby mode.
 
         Parameters
         ----------
         node : str
             Node name.
-        path : str
-            Path on that node.
-        text : str
-            File content.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
-        Returns
-        -------
-        CommandResult
-            ``exit`` is 1 and ``stderr`` contains the reason if the file cannot be written.
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.standby("node1")
+        >>> session.online("node1")
+        >>> session.view().nodes["node1"]
+        'online'
+        """
+        self._check_node(node)
+        self._administer("node.online", settle, tools, target=node)
+
+    def power(self, node: str, on: bool, *, settle: bool = True) -> None:
+        """Switch a machine on, or cut its power without a shutdown.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+        on : bool
+            The new power state.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
 
         Raises
         ------
         UnknownNameError
             If the node does not exist.
+        SessionError
+            If `on` is not a boolean.
 
         Examples
         --------
-        >>> Session("bare").write("node1", "/root/note", "hello").exit
-        0
+        >>> session = Session("tutorial")
+        >>> session.power("node1", on=False)
+        >>> session.running()["httpd"]
+        ['node2']
         """
         self._check_node(node)
-        return self.apply(WriteAction(node, path, text)).result
+        if on not in (True, False):  # A string such as "off" would be truthy.
+            raise SessionError(translate("session.boolean", self.lang, name="on", value=on))
+        with self._record(settle) as draft:
+            draft.apply(FaultAction("power-on" if on else "power-off", {"node": node}))
 
     def fault(self, kind: str, **where: Any) -> Step:
         """Inject or repair a power, network, or disk fault.
@@ -708,620 +528,43 @@ class Session(VerbMixin):
         """
         return self.apply(build_fault(self.world, kind, where, self.lang))
 
-    def wait(self, seconds: float) -> Step:
-        """Advance the simulated time.
+    def _get_resource(self, name: str) -> Resource:
+        resources = read_resources(self.world)
+        check_name("resource", name, resources, self.lang)
+        return resources[name]
 
-        Parameters
-        ----------
-        seconds : float
-            Duration, from 0 to 10,000,000.
-
-        Returns
-        -------
-        Step
-            The new history entry.
-
-        Raises
-        ------
-        SessionError
-            If `seconds` is not a number in that range.
-
-        Examples
-        --------
-        >>> Session("bare").wait(30)
-        <Step wait=30, time=30.0s>
-        """
-        return self.apply({"wait": seconds})
-
-    def tick(self, seconds: float) -> Step:
-        """Advance the simulated time on behalf of a running clock.
-
-        Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
-        before it.
-
-        Parameters
-        ----------
-        seconds : float
-            Duration, from 0 to 10,000,000.
-
-        Returns
-        -------
-        Step
-            The last history entry, which includes the events of the earlier ticks that it replaces.
-
-        Raises
-        ------
-        SessionError
-            If `seconds` is not a number in that range.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.tick(0.5), session.tick(1)
-        >>> session.history
-        (<Step wait=1.5, time=1.5s>,)
-        """
-        step = self._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
-        before = self._steps[-2].world if len(self._steps) > 1 else self._initial_world
-        if self._steps and (merged := merge_ticks(before, self._steps[-1], step)):
-            self._steps.pop()
-            step = merged
-        return self._append(step)
-
-    def settle(self) -> bool:
-        """Advance the simulated time until the cluster is idle or 600 seconds have passed.
-
-        Returns
-        -------
-        bool
-            False if the cluster is still busy at the limit.
-
-        Examples
-        --------
-        >>> Session("tutorial").settle()
-        True
-        """
-        return self.apply(SettleAction()).settled
-
-    def step(self, limit: float = 600) -> Step | None:
-        """Advance the simulated time to the next event.
-
-        Parameters
-        ----------
-        limit : float, default 600
-            Maximum wait in seconds.
-
-        Returns
-        -------
-        Step or None
-            None if there is no event within the limit, in which case no time passes.
-
-        Examples
-        --------
-        >>> Session("tutorial").step() is None
-        True
-        """
-        sim = Simulation(self.world)
-        end = sim.time + int(limit * 1000)
-        while not sim.records:
-            due = sim.peek_time()
-            if due is None or due > end:
-                return None
-            sim.step()
-        return self.apply(WaitAction((sim.time - self.world.time) / 1000))
-
-    def apply(self, action: Action | Mapping[str, Any]) -> Step:
-        r"""Apply one input and add it to the history, discarding any undone inputs.
-
-        Parameters
-        ----------
-        action : mapping or action
-            A line of a session file, such as ``{"wait": 30}``, or the ``input.action`` of a `Step`. Unknown keys are
-            stored and otherwise ignored.
-
-        Returns
-        -------
-        Step
-            The new history entry.
-
-        Raises
-        ------
-        SessionError
-            If the input is invalid.
-
-        Examples
-        --------
-        >>> step = Session("bare").apply({"at": "node2", "run": "hostname"})
-        >>> Session("tutorial").apply(step.input.action).result.stdout
-        'node2\n'
-        """
-        data: Any = SessionInput(action).to_json() if isinstance(action, Action) else action
-        data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
-        session_input = parse_input(data, self.machines)
-        if self._group_start is not None:
-            session_input = session_input.with_joined(len(self._steps) > self._group_start)
-        return self._append(self._run_input(session_input))
+    def _get_movable(self, name: str) -> Resource:
+        resource = self._get_resource(name)
+        return resource.bundle or resource.in_clone or resource
 
     @contextmanager
-    def undo_group(self) -> Iterator[None]:
-        """Group the inputs of a ``with`` block into one undo step.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> with session.undo_group():
-        ...     session.standby("node1")
-        ...     session.online("node1")
-        >>> session.undo(), session.history
-        (True, ())
-        """
-        outer = self._group_start
-        self._group_start = len(self._steps) if outer is None else outer
-        try:
-            yield
-        finally:
-            self._group_start = outer
-
-    @contextmanager
-    def _open_transaction(self) -> Iterator[Self]:
-        draft = self.fork()
-        draft._group_start = self._group_start
-        with draft.undo_group():
+    def _record(self, settle: bool) -> Iterator[Self]:
+        with self._open_transaction() as draft:
             yield draft
-        self._steps = draft._steps
-        self._undone.clear()
-        self._notify_listeners()
-
-    def _run_input(self, session_input: SessionInput) -> Step:
-        step = run_step(self.world, session_input)
-        checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
-        version, _, saved = session_input.checksum.rpartition(" ")
-        if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
-            self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
-        return replace(step, input=replace(session_input, checksum=checksum))
-
-    def _append(self, step: Step) -> Step:
-        self._steps.append(step)
-        self._undone.clear()
-        self._notify_listeners()
-        return step
-
-    def set_metadata(self, name: str, value: Any) -> None:
-        """Store metadata in the header of the session.
-
-        Parameters
-        ----------
-        name : str
-            Key in the header.
-        value : object
-            A JSON-serializable value. A false value removes the key.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.set_metadata("author", "Kim")
-        >>> Session.loads(session.dumps()).header["author"]
-        'Kim'
-        """
-        self.header = {key: text for key, text in self.header.items() if key != name} | ({name: value} if value else {})
-        self._notify_listeners()
-
-    def add_listener(self, listener: Callable[[], None]) -> None:
-        """Register a callback for changes to the history or the header.
-
-        Parameters
-        ----------
-        listener : callable
-            Called without arguments after each change.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.add_listener(lambda: print(session.time))
-        >>> _ = session.wait(5)
-        5.0
-        """
-        self._listeners.append(listener)
-
-    def remove_listener(self, listener: Callable[[], None]) -> None:
-        """Remove a callback, if it is registered.
-
-        Parameters
-        ----------
-        listener : callable
-            The callback that was passed to `add_listener`.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.add_listener(print)
-        >>> session.remove_listener(print)
-        >>> _ = session.wait(5)
-        """
-        self._listeners = [other for other in self._listeners if other != listener]
-
-    def _notify_listeners(self) -> None:
-        for listener in tuple(self._listeners):
-            listener()
-
-    # -- time travel ------------------------------------------------------------------------------------------------
-
-    @property
-    def can_undo(self) -> bool:
-        """Whether `undo` would revert anything."""
-        return bool(self._steps)
-
-    @property
-    def can_redo(self) -> bool:
-        """Whether `redo` would restore anything."""
-        return bool(self._undone)
-
-    def undo(self) -> bool:
-        """Revert the last action (such as `kill`), click, `undo_group` block, or single input.
-
-        Use `seek` to move by individual inputs.
-
-        Returns
-        -------
-        bool
-            False if there is nothing to undo.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> session.kill("httpd")
-        >>> session.undo(), session.view().failcounts
-        (True, {})
-        """
-        before = len(self._steps)
-        self.seek(find_last_group(self._steps))
-        return len(self._steps) < before
-
-    def redo(self) -> bool:
-        """Restore what the last `undo` reverted.
-
-        Returns
-        -------
-        bool
-            False if there is nothing to redo. A new input discards everything that was undone.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.wait(5)
-        >>> session.undo(), session.redo(), session.time
-        (True, True, 5.0)
-        """
-        before = len(self._steps)
-        self.seek(before + 1 + count_joined(self.redo_stack[1:]))
-        return len(self._steps) > before
-
-    def seek(self, position: int) -> None:
-        """Move backward or forward in the history.
-
-        Parameters
-        ----------
-        position : int
-            Number of inputs to have applied, clipped to the available range.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.wait(5), session.wait(10)
-        >>> session.seek(1)
-        >>> session.time, len(session.redo_stack)
-        (5.0, 1)
-        """
-        before = len(self._steps)
-        while len(self._steps) > max(position, 0):
-            self._undone.append(self._steps.pop())
-        while len(self._steps) < position and self._undone:
-            self._steps.append(self._undone.pop())
-        if len(self._steps) != before:
-            self._notify_listeners()
-
-    def reset(self) -> None:
-        """Undo all inputs; `redo` and `seek` can restore them.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> session.standby("node1")
-        >>> session.reset()
-        >>> session.running()["httpd"]
-        ['node1']
-        """
-        self.seek(0)
-
-    def fork(self, name: str = "") -> Self:
-        """Return an independent session with the same history.
-
-        Parameters
-        ----------
-        name : str, optional
-            Label of the new session.
-
-        Returns
-        -------
-        Session
-            The fork, without callbacks or undone inputs.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> session.fork().standby("node1")
-        >>> session.running()["httpd"]
-        ['node1']
-        """
-        duplicate = object.__new__(type(self))
-        duplicate.header = dict(self.header)
-        duplicate.name = name
-        duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
-            self._scenario_world,
-            self._setup_steps,
-            self._initial_world,
-        )
-        duplicate._steps = list(self._steps)
-        duplicate._undone = []
-        duplicate._listeners = []
-        duplicate._group_start = None
-        duplicate._timeline = self._timeline.copy() if self._timeline else None
-        return duplicate
-
-    # -- saving -------------------------------------------------------------------------------------------------------
-
-    def dumps(self) -> str:
-        r"""Serialize the session.
-
-        Returns
-        -------
-        str
-            JSON Lines: the header, then one input per line. Undone inputs are omitted.
-
-        Examples
-        --------
-        >>> Session("bare").dumps()
-        '{"hasim": 1, "scenario": "bare", "lang": "en"}\n'
-        """
-        return format_session_file(self.header, (step.input for step in self._steps))
-
-    def save(self, path: str | PathLike[str]) -> None:
-        """Write the session to a file in the format of `dumps`.
-
-        Parameters
-        ----------
-        path : str or pathlib.Path
-            Path on the real machine.
-
-        Raises
-        ------
-        OSError
-            If writing fails. An existing file is then unchanged.
-
-        Examples
-        --------
-        >>> from tempfile import TemporaryDirectory
-        >>> with TemporaryDirectory() as directory:
-        ...     Session("bare").save(f"{directory}/session.jsonl")
-        ...     Session.load(f"{directory}/session.jsonl").scenario
-        'bare'
-        """
-        get_storage().write(str(path), self.dumps())
-
-    @classmethod
-    def loads(cls, text: str, progress: Callable[[int, int], None] | None = None) -> Session:
-        """Replay the text of a session file.
-
-        The total work is limited, so that an untrusted file cannot run indefinitely.
-
-        Parameters
-        ----------
-        text : str
-            The output of `dumps`.
-        progress : callable, optional
-            Called after each input with the number of inputs replayed and their total.
-
-        Returns
-        -------
-        Session
-            The session after its last input.
-
-        Raises
-        ------
-        SessionError
-            If the text is not a session file.
-        ReplayError
-            If an input is invalid or exceeds the limit. Its ``partial_session`` contains the inputs before it.
-
-        Examples
-        --------
-        >>> Session.loads(Session("bare").dumps()).scenario
-        'bare'
-        """
-        header, rows = parse_session_file(text)
-        with limit_execution(_REPLAY_BUDGET_INPUTS):
-            try:
-                session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
-            except BudgetExceeded:
-                raise SessionError("the configuration is too large to simulate in a session") from None
-            for count, (number, data) in enumerate(rows, 1):
-                try:
-                    session.apply(data)
-                    spend()
-                except SessionError as error:
-                    raise ReplayError(f"line {number}: {error}", session) from None
-                except BudgetExceeded:
-                    reason = "the session is too large to simulate beyond this line"
-                    raise ReplayError(f"line {number}: {reason}", session) from None
-                if progress is not None:
-                    progress(count, len(rows))
-        return session
-
-    def mask_secrets(self) -> Session:
-        """Return an equivalent session without the passwords that were typed into it.
-
-        Links, reports, and animations are created from this session. Passwords are recognized by their context, such as
-        ``password=X``, ``mysql -pX``, or ``user/X@db``. A replay verifies that every input has the same exit status,
-        events, and placement.
-
-        Returns
-        -------
-        Session
-            A new session, or this one if it contains no secrets.
-
-        Raises
-        ------
-        SessionError
-            If the outcome depends on too many values that look like passwords.
-
-        Warns
-        -----
-        UserWarning
-            If a value is kept because the outcome depends on it.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.run("node1", "mysql -u root -phunter2")
-        >>> session.mask_secrets().history[0].input.action.line
-        'mysql -u root -pREDACTED1'
-        """
-        header = mask_header(self.header, for_export=True)
-        inputs = [step.input.to_json() for step in self._steps]
-        replays: list[Session] = []
-
-        def is_equivalent(rows: list[Any]) -> bool:
-            replay = self.from_header(header)
-            for row, step in zip(rows, self._steps, strict=True):
-                replay.apply(row)
-                if _summarize_outcome(replay._steps[-1]) != _summarize_outcome(step):
-                    return False
-            replays.append(replay)
-            return True
-
-        masked = mask_inputs(inputs, is_equivalent)
-        if (header, masked) == (self.header, inputs):
-            return self
-        if not replays and not is_equivalent(masked):
-            raise SessionError("the configuration depends on a value that looks like a password")
-        return replays[-1]
-
-    def to_link(self) -> str:
-        """Encode the session for a URL or an email, without the secrets that `mask_secrets` finds.
-
-        Returns
-        -------
-        str
-            Compressed text for `from_link`.
-
-        Raises
-        ------
-        SessionError
-            If the session is too large.
-
-        Examples
-        --------
-        >>> Session.from_link(Session("bare").to_link()).scenario
-        'bare'
-        """
-        return encode_link(self.mask_secrets().dumps())
-
-    @classmethod
-    def from_link(cls, text: str) -> Session:
-        """Replay a session that `to_link` encoded.
-
-        Parameters
-        ----------
-        text : str
-            The encoded session, or a URL or message that contains it.
-
-        Returns
-        -------
-        Session
-            The session after its last input.
-
-        Raises
-        ------
-        SessionError
-            If the text contains no valid session.
-
-        Examples
-        --------
-        >>> Session.from_link("hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A").running()["httpd"]
-        ['node2']
-        """
-        return cls.loads(decode_link(text))
-
-    @classmethod
-    def load(cls, path: str | PathLike[str]) -> Session:
-        """Replay a session file; see `loads`.
-
-        Parameters
-        ----------
-        path : str or pathlib.Path
-            Path on the real machine.
-
-        Returns
-        -------
-        Session
-            The session after its last input.
-
-        Raises
-        ------
-        OSError
-            If the file cannot be read.
-        SessionError
-            If its content is invalid.
-
-        See Also
-        --------
-        save : Write a session file, with an example.
-        """
-        return cls.loads(get_storage().read(str(path)))
-
-    # -- tables and explanations --------------------------------------------------------------------------------------
-
-    def records(self) -> list[EventRecord]:
-        """Return the raw event records, including those that prepared an exercise.
-
-        Returns
-        -------
-        list of EventRecord
-            Oldest first. ``time`` is in simulated milliseconds.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> session.kill("httpd")
-        >>> [record.node for record in session.records() if record.kind == "monitor-failed"]
-        ['node1']
-        """
-        return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
-
-    def timeline(self) -> Timeline:
-        """Return the data behind `placement`, `failcounts`, `downtime`, and the time plots, without using pandas.
-
-        Returns
-        -------
-        hasim.replay.timeline.Timeline
-            Times are simulated seconds.
-
-        Examples
-        --------
-        >>> Session("tutorial").timeline().services
-        ('web',)
-        """
-        from hasim.replay.timeline import TimelineBuilder
-
-        self._timeline = self._timeline or TimelineBuilder()
-        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps)
-
-    @property
-    def plot(self) -> PlotAccessor:
-        """The matplotlib plots of this session; see :class:`hasim.plotting.accessor.PlotAccessor`."""
-        from hasim.plotting.accessor import PlotAccessor
-
-        return PlotAccessor(self)
+            if settle:
+                draft.apply(SettleAction())
+
+    def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
+        """Run a cluster command, with Pacemaker's own tools if the requested shell is not installed."""
+        check_name("tools", tools, (CRM, PCS, LOW), self.lang)
+        node = require_admin_node(self.world, self.lang)
+        installed = any(self.world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
+        with self._record(settle) as draft:
+            draft._run_checked(
+                node, get_verb(verb).format(tools if installed else LOW, arguments, str(self.world.dialect))
+            )
+
+    def _run_checked(self, node: str, command: str) -> None:
+        result = self.apply(RunAction(node, command)).result
+        if result.exit:
+            output = (result.stderr or result.stdout).strip()
+            raise VerbError(
+                translate(
+                    "session.command_failed", self.lang, command=command, node=node, status=result.exit, output=output
+                )
+            )
+
+    # Tables, graphs, and plots
 
     def events(self) -> pd.DataFrame:
         """Return the events that occurred since the session started.
@@ -1464,6 +707,90 @@ class Session(VerbMixin):
         )
         return build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
 
+    def placement_graph(self) -> nx.DiGraph[str]:
+        """Return a graph with an edge from each primitive to each node on which it actually runs.
+
+        Returns
+        -------
+        networkx.DiGraph
+            The vertices are resource ids and node names, with the flags ``is_resource`` and ``is_node``. A remote
+            node has the name of its connection resource, so their shared vertex has both flags set.
+
+            * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
+              ``node_type`` ("member", "remote", or "guest").
+            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
+              limit) and ``fail_counts`` (by node).
+            * Edges have ``role`` (None if unknown to the cluster), ``fail_count``, and ``state``: "running",
+              "duplicate", "untracked" (unknown to the cluster), "pending", "failed", or "blocked".
+
+        Examples
+        --------
+        >>> graph = Session("tutorial").placement_graph()
+        >>> list(graph.predecessors("node1"))
+        ['vip', 'httpd', 'ping']
+        >>> graph.edges["httpd", "node1"]["role"]
+        'Started'
+        """
+        from hasim.views.placement import build_placement_graph
+
+        return build_placement_graph(self)
+
+    def constraint_graph(self) -> nx.MultiDiGraph[str]:
+        """Return the constraints as a graph, with resource sets, tags, and patterns expanded.
+
+        Returns
+        -------
+        networkx.MultiDiGraph
+            Resources, nodes, and tickets by id, with an edge per constraint and pair.
+            `hasim.views.constraints.build_constraint_graph` lists the attributes.
+
+        Examples
+        --------
+        >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
+        ['vip', 'httpd']
+        """
+        from hasim.views.constraints import build_constraint_graph
+
+        return build_constraint_graph(self)
+
+    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
+        """Return the actions of a transition, with an edge from each action to those that wait for it.
+
+        Parameters
+        ----------
+        number : int, optional
+            The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
+            most recent one that had actions.
+
+        Returns
+        -------
+        networkx.DiGraph
+            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+
+        Raises
+        ------
+        ValueError
+            If no transition with this number was recorded.
+
+        Examples
+        --------
+        >>> graph = Session("tutorial").transition_graph()
+        >>> "httpd_start_0" in dict(graph.nodes(data="key")).values()
+        True
+        """
+        from hasim.views.transition import build_transition_graph
+
+        return build_transition_graph(self, number)
+
+    @property
+    def plot(self) -> PlotAccessor:
+        """The matplotlib plots of this session; see :class:`hasim.plotting.accessor.PlotAccessor`."""
+        from hasim.plotting.accessor import PlotAccessor
+
+        return PlotAccessor(self)
+
+    # Explanations
+
     @overload
     def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Explanation: ...
 
@@ -1590,6 +917,182 @@ class Session(VerbMixin):
         check_name("language", lang or self.lang, LANGUAGES, self.lang)
         return lang or self.lang
 
+    # Saving and sharing
+
+    def dumps(self) -> str:
+        r"""Serialize the session.
+
+        Returns
+        -------
+        str
+            JSON Lines: the header, then one input per line. Undone inputs are omitted.
+
+        Examples
+        --------
+        >>> Session("bare").dumps()
+        '{"hasim": 1, "scenario": "bare", "lang": "en"}\n'
+        """
+        return serialization.dumps(self)
+
+    @classmethod
+    def loads(cls, text: str, progress: Callable[[int, int], None] | None = None) -> Session:
+        """Replay the text of a session file.
+
+        The total work is limited, so that an untrusted file cannot run indefinitely.
+
+        Parameters
+        ----------
+        text : str
+            The output of `dumps`.
+        progress : callable, optional
+            Called after each input with the number of inputs replayed and their total.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        SessionError
+            If the text is not a session file.
+        ReplayError
+            If an input is invalid or exceeds the limit. Its ``partial_session`` contains the inputs before it.
+
+        Examples
+        --------
+        >>> Session.loads(Session("bare").dumps()).scenario
+        'bare'
+        """
+        return serialization.loads(cls, text, progress)
+
+    def save(self, path: str | PathLike[str]) -> None:
+        """Write the session to a file in the format of `dumps`.
+
+        Parameters
+        ----------
+        path : str or pathlib.Path
+            Path on the real machine.
+
+        Raises
+        ------
+        OSError
+            If writing fails. An existing file is then unchanged.
+
+        Examples
+        --------
+        >>> from tempfile import TemporaryDirectory
+        >>> with TemporaryDirectory() as directory:
+        ...     Session("bare").save(f"{directory}/session.jsonl")
+        ...     Session.load(f"{directory}/session.jsonl").scenario
+        'bare'
+        """
+        write_text(str(path), self.dumps())
+
+    @classmethod
+    def load(cls, path: str | PathLike[str]) -> Session:
+        """Replay a session file; see `loads`.
+
+        Parameters
+        ----------
+        path : str or pathlib.Path
+            Path on the real machine.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        OSError
+            If the file cannot be read.
+        SessionError
+            If its content is invalid.
+
+        See Also
+        --------
+        save : Write a session file, with an example.
+        """
+        return cls.loads(HostStorage().read(str(path)))
+
+    def mask_secrets(self) -> Session:
+        """Return an equivalent session without the passwords that were typed into it.
+
+        Links, reports, and animations are created from this session. Passwords are recognized by their context, such as
+        ``password=X``, ``mysql -pX``, or ``user/X@db``. A replay verifies that every input has the same exit status,
+        events, and placement.
+
+        Returns
+        -------
+        Session
+            A new session, or this one if it contains no secrets.
+
+        Raises
+        ------
+        SessionError
+            If the outcome depends on too many values that look like passwords.
+
+        Warns
+        -----
+        UserWarning
+            If a value is kept because the outcome depends on it.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.run("node1", "mysql -u root -phunter2")
+        >>> session.mask_secrets().history[0].input.action.line
+        'mysql -u root -pREDACTED1'
+        """
+        return serialization.mask_secrets(self)
+
+    def to_link(self) -> str:
+        """Encode the session for a URL or an email, without the secrets that `mask_secrets` finds.
+
+        Returns
+        -------
+        str
+            Compressed text for `from_link`.
+
+        Raises
+        ------
+        SessionError
+            If the session is too large.
+
+        Examples
+        --------
+        >>> Session.from_link(Session("bare").to_link()).scenario
+        'bare'
+        """
+        return encode_link(self.mask_secrets().dumps())
+
+    @classmethod
+    def from_link(cls, text: str) -> Session:
+        """Replay a session that `to_link` encoded.
+
+        Parameters
+        ----------
+        text : str
+            The encoded session, or a URL or message that contains it.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        SessionError
+            If the text contains no valid session.
+
+        Examples
+        --------
+        >>> Session.from_link("hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A").running()["httpd"]
+        ['node2']
+        """
+        return cls.loads(decode_link(text))
+
 
 def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
     """Validate the names against the CIB that explanations use, and return that CIB."""
@@ -1603,9 +1106,3 @@ def _require_subject(world: World, name: str, node: str | None, lang: str) -> Ci
     if node is not None:
         check_name("node", node, [node.name for node in cluster.nodes], lang)
     return copy
-
-
-def _summarize_outcome(step: Step) -> object:
-    """Return what a masked replay must reproduce: the exit status, the time, the events and the placement."""
-    events = [(record.time, record.node, record.kind) for record in step.records]
-    return step.result.exit, step.world.time, events, cluster_status.find_running(step.world)

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from matplotlib import pyplot
 
+from hasim import Session
 from tests.support import ROOT
 
 MODULES = [
@@ -20,7 +21,9 @@ MODULES = [
 def test_docstring_examples_pass(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     pyplot.switch_backend("agg")
-    results = doctest.testmod(import_module(name), optionflags=doctest.ELLIPSIS, verbose=False)
+    results = doctest.testmod(
+        import_module(name), extraglobs={"Session": Session}, optionflags=doctest.ELLIPSIS, verbose=False
+    )
     pyplot.close("all")
     assert results.attempted
     assert not results.failed

@@ -17,6 +17,7 @@ from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
 from hasim.analysis.verdict import CheckResult
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig, ImportMode
+from hasim.replay.replay import Replay
 
 FORMATS: Final = ("text", "json", "junit")
 DEFAULT_SEARCH_SECONDS: Final = 15
@@ -93,7 +94,7 @@ def _search_outages(
     lang = options.lang
     try:
         status(translate("check.progress.start", lang))
-        search = OutageSearch(config.create_session(lang), executor)
+        search = OutageSearch(Replay(config.build_header(lang)), executor)
     except KeyboardInterrupt:
         return OutageReport(config.nodes, (), (), (), CheckResult(gaps=(translate("check.gap.start", lang),)))
     trace_search = search.trace_search

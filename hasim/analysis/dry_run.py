@@ -13,8 +13,9 @@ from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.explain.reason_text import describe_reason
 from hasim.linux.time_formats import get_timezone
+from hasim.replay.replay import Replay
 from hasim.replay.sandbox import Sandbox
-from hasim.session import CommandResult, Session
+from hasim.tools.runtime.shell_runner import CommandResult
 
 CRM_PATH, XML_PATH, CIB_COPY_PATH = "/root/cluster.crm", "/root/configuration.xml", "/root/cluster.xml"
 """Paths on the node for the edited crm statements, the edited XML, and the trial copy of the CIB."""
@@ -71,13 +72,13 @@ class DryRun:
         return bool(self.command)
 
 
-def read_configuration(session: Session, node: str, *, xml: bool) -> str:
+def read_configuration(session: Replay, node: str, *, xml: bool) -> str:
     """Return a node's configuration as crm statements or XML."""
     line = "cibadmin --query --scope configuration" if xml else "crm configure show"
     return Sandbox(session.world).run(node, line).stdout
 
 
-def dry_run_config(session: Session, node: str, text: str, *, xml: bool) -> DryRun:
+def dry_run_config(session: Replay, node: str, text: str, *, xml: bool) -> DryRun:
     """Try a complete configuration on a copy of the session."""
     path = XML_PATH if xml else CRM_PATH
     before = read_configuration(session, node, xml=False)
@@ -97,7 +98,7 @@ def dry_run_config(session: Session, node: str, text: str, *, xml: bool) -> DryR
     return DryRun(node, path, text, before, _join_output(stored), command, after, verified, summary, impacts)
 
 
-def _write_file(session: Session, node: str, path: str, text: str) -> Sandbox:
+def _write_file(session: Replay, node: str, path: str, text: str) -> Sandbox:
     """Create a sandbox in which the node has this file."""
     sandbox = Sandbox(session.world)
     sandbox.apply({"at": node, "write": path, "text": text})
@@ -109,7 +110,7 @@ def _join_output(result: CommandResult) -> str:
     return re.sub(r"\x1b\[[0-9;]*m", "", result.stderr + result.stdout)
 
 
-def _is_update_sufficient(session: Session, node: str, text: str, expected: str) -> bool:
+def _is_update_sufficient(session: Replay, node: str, text: str, expected: str) -> bool:
     """Return whether ``crm configure load update`` gives the expected result, which it does if nothing is removed."""
     sandbox = _write_file(session, node, CRM_PATH, text)
     return not sandbox.run(node, f"{_COPY} {UPDATE_COMMAND}").exit and sandbox.run(node, _SHOW_COPY).stdout == expected
@@ -121,7 +122,7 @@ def _extract_summary(simulated: CommandResult) -> str:
     return match[1] if match else simulated.stderr
 
 
-def _assess_impacts(session: Session, node: str, offline: World, live: World) -> tuple[ResourceImpact, ...]:
+def _assess_impacts(session: Replay, node: str, offline: World, live: World) -> tuple[ResourceImpact, ...]:
     before, after = session.view(node), read_status(live, node)
     if before is None or after is None:
         return ()
@@ -142,7 +143,7 @@ def _find_new_failures(before: dict[str, int], after: dict[str, int]) -> tuple[s
     return tuple(node for node, count in after.items() if count > before.get(node, 0))
 
 
-def _schedule_copy(session: Session, node: str, offline: World) -> tuple[ResourceRow, ...]:
+def _schedule_copy(session: Replay, node: str, offline: World) -> tuple[ResourceRow, ...]:
     """Return the scheduler's actions for the copy of the CIB."""
     try:
         cib = Cib.parse(offline.machines[node].files.read(CIB_COPY_PATH))

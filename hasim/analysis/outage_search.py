@@ -28,7 +28,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
-from hasim.session import Session
+from hasim.replay.replay import Replay
 
 WARMUP_SECONDS: Final = 60
 """Time for a freshly imported cluster to set its node attributes."""
@@ -104,7 +104,7 @@ class OutageSearch:
     <Verdict.FAIL: 'fail'>
     """
 
-    def __init__(self, session: Session, executor: Executor | None = None) -> None:
+    def __init__(self, session: Replay, executor: Executor | None = None) -> None:
         self.session = session = session.fork()
         session.wait(WARMUP_SECONDS)
         session.settle()

@@ -14,7 +14,7 @@ from itertools import groupby, islice
 from threading import Lock
 from typing import Final, Protocol, TypeVar
 
-import hasim
+from hasim._version import __version__
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
@@ -22,7 +22,8 @@ from hasim.cluster.status.http_client import stop_client
 from hasim.cluster.status.service_availability import Service, find_services
 from hasim.cluster.world import World
 from hasim.replay.inputs import SessionInput
-from hasim.session import Session
+from hasim.replay.replay import Replay
+from hasim.replay.serialization import dumps, loads
 
 EventPath = tuple[Disturbance, ...]
 
@@ -144,12 +145,12 @@ _process_lock: Final = Lock()
 
 def _run_in_worker(version: str, text: str, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> ResultT:
     """Run a task against the state space of the serialized session."""
-    if version != hasim.__version__:
-        raise RuntimeError(f"the worker has hasim {hasim.__version__}, but {version} is required")
+    if version != __version__:
+        raise RuntimeError(f"the worker has hasim {__version__}, but {version} is required")
     with _process_lock:
         if text not in _process_cache:
             _process_cache.clear()
-            _process_cache[text] = StateSpace(Session.loads(text).world)
+            _process_cache[text] = StateSpace(loads(Replay, text).world)
         return function(_process_cache[text], task)
 
 
@@ -159,7 +160,7 @@ class InjectionRunner:
     Results are returned in request order, so they do not depend on the number of workers.
     """
 
-    def __init__(self, session: Session, executor: Executor | None = None) -> None:
+    def __init__(self, session: Replay, executor: Executor | None = None) -> None:
         self.state_space = StateSpace(session.world)
         self.injection_count = 0
         """The number of results delivered."""
@@ -167,7 +168,7 @@ class InjectionRunner:
         """Called once a second while waiting for a worker; may raise to abort."""
         self.worker_error = ""
         """The first failure of a worker. The remaining tasks then run in this process."""
-        self._text = session.dumps()
+        self._text = dumps(session)
         self._executor = executor
         self._results: dict[tuple[EventPath, Disturbance], InjectionSummary | None] = {}
         _process_cache.clear()
@@ -238,7 +239,7 @@ class InjectionRunner:
         if self._executor is None:
             return None
         try:
-            return self._executor.submit(_run_in_worker, hasim.__version__, self._text, function, task)
+            return self._executor.submit(_run_in_worker, __version__, self._text, function, task)
         except OSError:  # No worker process can be started, so fall back to running the tasks in this process.
             self._executor = None
         except Exception as error:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final, NamedTuple
 
-import hasim
+from hasim._version import __version__
 from hasim.cluster import World
 from hasim.cluster.status.event_text import describe_record
 from hasim.explain.live_cluster import explain_problems
@@ -15,8 +15,10 @@ from hasim.i18n import translate
 from hasim.linux.time_formats import to_local_time
 from hasim.plotting.rendering import render_plot
 from hasim.replay.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.replay import Replay
+from hasim.replay.serialization import dumps, mask_secrets
+from hasim.replay.steps import Step
 from hasim.replay.terminal.shell_input import format_prompt
-from hasim.session import Session, Step
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
@@ -62,7 +64,7 @@ class _ReportFigure(NamedTuple):
 
 
 def render_report(
-    session: Session,
+    session: Replay,
     lang: str | None = None,
     *,
     predictions: Sequence[PredictionRow] = (),
@@ -97,7 +99,7 @@ def render_report(
     >>> "[root@node1 ~]# hostname" in render_report(session)
     True
     """
-    session = session.mask_secrets()
+    session = mask_secrets(session)
     lang = lang or session.lang
     timeline = session.timeline()
     headers = [translate(f"report.column.{name}", lang) for name in _PREDICTION_COLUMNS]
@@ -105,7 +107,7 @@ def render_report(
         "report.html",
         lang=lang,
         translate=partial(translate, lang=lang),
-        version=hasim.__version__,
+        version=__version__,
         summary=_summarize(session, lang),
         history=_render_figure("history", timeline, describe_history(timeline, lang), lang),
         failcounts=_render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang),
@@ -114,11 +116,11 @@ def render_report(
         steps=list(_describe_steps(session, lang, progress)),
         predictions=predictions,
         prediction_table=render_table(headers, [_format_prediction(row, lang) for row in predictions]),
-        session_file=session.dumps(),
+        session_file=dumps(session),
     )
 
 
-def _summarize(session: Session, lang: str) -> dict[str, object]:
+def _summarize(session: Replay, lang: str) -> dict[str, object]:
     world = session.initial_world
     return {
         "scenario": session.scenario,
@@ -132,7 +134,7 @@ def _summarize(session: Session, lang: str) -> dict[str, object]:
 
 
 def _describe_steps(
-    session: Session, lang: str, progress: Callable[[int, int], None] | None
+    session: Replay, lang: str, progress: Callable[[int, int], None] | None
 ) -> Iterator[dict[str, object]]:
     """Yield the template variables of each step."""
     before = session.initial_world

@@ -46,10 +46,10 @@ from hasim.importers.scheduler_forecast import (
 from hasim.replay.digests import recompute_digests
 from hasim.replay.inputs import INCOMPLETE_KEY
 from hasim.replay.masking import strip_cib
+from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
 from hasim.replay.scenarios.sbd import validate_sbd_variables
 from hasim.replay.scenarios.site_network import is_host_name
-from hasim.session import Session
 from hasim.tools.crm.language.formatter.configuration import format_configuration
 from hasim.tools.crm.language.schema import CibSchema
 
@@ -81,7 +81,7 @@ class ImportedConfig:
     format : {"cib", "crm", "script", "pcs"}
         The detected input format: XML, crm statements, pcs commands, or ``pcs config`` output.
     mode : ImportMode
-        Whether `create_session` can run it.
+        Whether a session can run it.
     cib : hasim.cib.Cib
         The configuration and status, with passwords masked.
     dialect : hasim.cib.Dialect
@@ -126,10 +126,10 @@ class ImportedConfig:
         """
         if self.mode is not ImportMode.LIVE:
             return ()
-        return ForecastComparison(self.cib, self.create_session().world).differences
+        return ForecastComparison(self.cib, Replay(self.build_header()).world).differences
 
-    def create_session(self, lang: str = "en") -> Session:
-        """Run the configuration in a new session, resuming from its status if it has one.
+    def build_header(self, lang: str = "en") -> dict[str, Any]:
+        """Return the header of a session that runs the configuration, resuming from its status if it has one.
 
         Parameters
         ----------
@@ -138,8 +138,8 @@ class ImportedConfig:
 
         Returns
         -------
-        Session
-            A session with an empty history.
+        dict
+            The argument for `hasim.Session.from_header`, which does not repeat the warnings in `notes`.
 
         Raises
         ------
@@ -148,16 +148,12 @@ class ImportedConfig:
         """
         if self.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
-        # Unlike the constructor, this does not repeat the warnings that are in `notes`.
         header = {"hasim": 1, "scenario": "own", "dialect": str(self.dialect), "lang": lang, "cib": self.cib.text()}
-        session = Session.from_header({**header, **self.stack_options})
-        self.record_gaps(session)
-        return session
+        return {**header, **self.stack_options, **self.build_gap_metadata(lang)}
 
-    def record_gaps(self, session: Session) -> None:
-        """Store `list_gaps` in the header of a `session` of this configuration, so that it never passes a check."""
-        if gaps := self.list_gaps(session.lang):
-            session.header[INCOMPLETE_KEY] = gaps
+    def build_gap_metadata(self, lang: str) -> dict[str, Any]:
+        """Return the header entry that holds `list_gaps`, which keeps an incomplete import from passing a check."""
+        return {INCOMPLETE_KEY: gaps} if (gaps := self.list_gaps(lang)) else {}
 
     def dump_sanitized(self) -> str | None:
         """Return text that is safe to store in place of the input.

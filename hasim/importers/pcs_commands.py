@@ -14,9 +14,9 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_corosync import StackSettings
+from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.replay.scenarios.site_network import is_host_name
-from hasim.session import Session
 from hasim.tools.pcs.invocation import tolerate_unknown_agents
 
 _COMMAND: Final = re.compile(
@@ -199,7 +199,7 @@ def run_script(
     error = ""
     for text in dict.fromkeys((script, _keep_pcs_commands(script))):
         names = nodes or find_nodes(text)
-        session = Session("two-servers", nodes=list(names))
+        session = Replay({"hasim": 1, "scenario": "two-servers", "nodes": list(names)})
         node = session.nodes[0]
         session.write(node, _FILE, add_nodes(Cib.empty(), names).text())
         session.write(node, "/root/script", f"{_PREAMBLE}{text}\n")

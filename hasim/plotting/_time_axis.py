@@ -12,14 +12,14 @@ from matplotlib.transforms import ScaledTranslation
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
 from hasim.replay.errors import check_name
+from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.session import Session
 from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20
 
 
-def resolve_source(source: Session | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
+def resolve_source(source: Replay | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
     if isinstance(source, Timeline):

@@ -8,7 +8,7 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
     from matplotlib.figure import Figure
 
-    from hasim.session import Session
+    from hasim.replay.replay import Replay
 
 PLOT_KINDS = ("placement", "failcounts", "history", "constraints", "transition", "scores")
 
@@ -34,7 +34,7 @@ class PlotAccessor:
     True
     """
 
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: Replay) -> None:
         self._session = session
 
     def __repr__(self) -> str:

@@ -34,8 +34,8 @@ from hasim.plotting._time_axis import (
     resolve_source,
     set_time_axis,
 )
+from hasim.replay.replay import Replay
 from hasim.replay.timeline import ThresholdInterval, Timeline
-from hasim.session import Session
 from hasim.views.timeline_series import build_failcount_series, describe_failcounts, describe_outages
 
 _Series = Mapping[tuple[str, str], Sequence[tuple[float, int]]]
@@ -43,13 +43,13 @@ _LINE_STYLES = ("-", "--", ":", "-.")
 _MARKERS = "osD^P"
 
 
-def suggest_size(source: Session | Timeline) -> tuple[float, float]:
+def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
     return 6.4, 3.2 if len(build_failcount_series(resolve_source(source, None)[0])) < 6 else 4.0
 
 
 def plot_failcounts(
-    source: Session | Timeline, *, ax: Axes | None = None, lang: str | None = None, label_actions: bool = True
+    source: Replay | Timeline, *, ax: Axes | None = None, lang: str | None = None, label_actions: bool = True
 ) -> Axes:
     """Plot the fail count of each resource on each node over time.
 

@@ -31,8 +31,8 @@ from hasim.plotting._time_axis import (
     resolve_source,
     set_time_axis,
 )
+from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.session import Session
 from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
 
 LEAD_IN_FRACTION = 0.13
@@ -46,13 +46,13 @@ class _Lane(NamedTuple):
     segments: tuple[PlacementSegment, ...]
 
 
-def suggest_size(source: Session | Timeline) -> tuple[float, float]:
+def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
     return 6.4, 1.4 + 0.24 * min(len(resolve_source(source, None)[0].primitives), 30)
 
 
 def plot_history(
-    source: Session | Timeline, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
+    source: Replay | Timeline, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
 ) -> Axes:
     """Plot where each primitive actually ran over time.
 

@@ -16,8 +16,8 @@ from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, ge
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import LEAD_IN_FRACTION, MAX_LABEL_WIDTH, plot_history
+from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.session import Session
 from hasim.views.timeline_series import crop_to_recent
 
 _WIDTH_POINTS = 7.2 * 72
@@ -25,7 +25,7 @@ _PADDING_POINTS = 6.0
 
 
 def plot_overview(
-    session: Session, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
+    session: Replay, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
 ) -> Figure:
     """Plot the current placement and the fail-count timeline.
 
@@ -80,7 +80,7 @@ def plot_overview(
 
 
 def plot_timelines(
-    source: Session | Timeline, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
+    source: Replay | Timeline, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
 ) -> Figure:
     """Plot placement over time above the fail counts, on a shared time axis.
 

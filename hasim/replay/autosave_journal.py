@@ -11,7 +11,7 @@ import json
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Protocol
 
 from hasim.replay.inputs import (
     AUTOSAVE_KEY,
@@ -21,7 +21,6 @@ from hasim.replay.inputs import (
     format_session_file,
     parse_session_file,
 )
-from hasim.replay.storage import get_storage
 
 LEARNER_KEYS = ("answer", "asked", "verdict")
 """Header keys for a learner's answers and results, which do not affect the initial world."""
@@ -141,11 +140,25 @@ class JournalConflictError(Exception):
     """Another process has modified the autosave file."""
 
 
+class Storage(Protocol):
+    """A store of texts by path. All methods raise OSError on failure."""
+
+    def read(self, path: str) -> str:
+        """Return the text at `path`."""
+
+    def write(self, path: str, text: str) -> None:
+        """Replace the text at `path` atomically."""
+
+    def append(self, path: str, text: str) -> None:
+        """Append to the text at `path`. A crash may leave a partial write."""
+
+
 class AutosaveJournal:
     """An autosave file. After an OSError, the next `save` rewrites it completely."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, storage: Storage) -> None:
         self.path = path
+        self._storage = storage
         self._header: dict[str, Any] | None = None
         self._done: tuple[SessionInput, ...] = ()
         self._signature: tuple[int, int] | None = None
@@ -173,24 +186,24 @@ class AutosaveJournal:
 
     def _append(self, text: str, signature: tuple[int, int]) -> None:
         if text:
-            get_storage().append(self.path, text)
+            self._storage.append(self.path, text)
             self._signature = compute_signature(text, signature)
 
     def _write(self, text: str) -> None:
-        get_storage().write(self.path, text)
+        self._storage.write(self.path, text)
         self._signature = compute_signature(text)
 
     def _read_signature(self) -> tuple[int, int] | None:
         """Return the signature of the file, or None if it does not exist."""
         try:
-            return compute_signature(get_storage().read(self.path))
+            return compute_signature(self._storage.read(self.path))
         except FileNotFoundError:
             return None
 
     def read(self) -> JournalContents | None:
         """Parse the file; return None if it is missing or empty. Raises OSError or SessionError."""
         try:
-            text = get_storage().read(self.path)
+            text = self._storage.read(self.path)
         except FileNotFoundError:
             return None
         self._signature = compute_signature(text)
@@ -201,21 +214,21 @@ class AutosaveJournal:
 
         The file can then be overwritten.
         """
-        text = get_storage().read(self.path)
+        text = self._storage.read(self.path)
         self._signature = compute_signature(text)
         for name in iter_sibling_paths(self.path, "earlier"):
             try:
-                if get_storage().read(name) == text:
+                if self._storage.read(name) == text:
                     return name
             except FileNotFoundError:
-                get_storage().write(name, text)
+                self._storage.write(name, text)
                 return name
         raise OSError(f"{self.path}: too many earlier sessions are saved in this folder; delete some")
 
     def save_to_sibling(self, state: SavedState) -> AutosaveJournal:
         """Save to an unused sibling path and return its journal. Raises OSError."""
         for name in iter_sibling_paths(self.path, "other"):
-            journal = AutosaveJournal(name)
+            journal = AutosaveJournal(name, self._storage)
             try:
                 journal.save(state)
             except JournalConflictError:

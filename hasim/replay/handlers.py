@@ -32,7 +32,6 @@ HANDLER_MODULES = (
     "hasim.cluster.fencing.daemon",
     "hasim.cluster.remote.daemon",
     "hasim.cluster.remote.connection",
-    "hasim.cluster.remote.agent",
     "hasim.cluster.fencing.fence_action",
     "hasim.cluster.sbd.daemon",
     "hasim.cluster.sbd.inquisitor",
@@ -46,7 +45,7 @@ HANDLER_MODULES = (
     "hasim.linux.shell.background",
     "hasim.tools.runtime.shell_runner",
 )
-"""The subsystem modules, in dispatch order. Reordering them can change how a saved session replays."""
+"""The modules that declare handlers, in dispatch order. Reordering them can change how a saved session replays."""
 
 
 @cache

@@ -7,8 +7,9 @@ from typing import Any, Final
 
 from hasim.cluster import Simulation, World
 from hasim.replay.inputs import RunAction, SessionInput, SettleAction, parse_input
+from hasim.replay.serialization import ReplayT
 from hasim.replay.steps import Step, run_step
-from hasim.session import CommandResult, Session
+from hasim.tools.runtime.shell_runner import CommandResult
 
 Observer = Callable[[Simulation], bool]
 """Called before each simulation event; returning True ends the input early. Observed machines write no logs."""
@@ -51,7 +52,7 @@ class Sandbox:
         return step
 
 
-def simulate(session: Session, *inputs: Mapping[str, Any], settle: bool = True) -> Session:
+def simulate(session: ReplayT, *inputs: Mapping[str, Any], settle: bool = True) -> ReplayT:
     """Return a fork of the session after the inputs, even if commands fail; by default, settle after each input."""
     sandbox = Sandbox(session.world)
     for data in inputs:

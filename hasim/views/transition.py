@@ -19,7 +19,7 @@ from hasim.core.scheduler import Decision, Transition
 from hasim.core.scheduler.transition import GraphAction
 from hasim.engine import EventRecord
 from hasim.i18n import translate
-from hasim.session import Session
+from hasim.replay.replay import Replay
 from hasim.views.labels import abbreviate_list
 from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
 
@@ -70,7 +70,7 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     current = find_scheduler_input(source)
     world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
     records: Sequence[EventRecord] = world.records if world else ()
-    if isinstance(source, Session):
+    if isinstance(source, Replay):
         records = [*source.scenario_world.setup_transitions, *source.records()]
     starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
     matches = [index for index, start in starts.items() if number in (None, start.number)]

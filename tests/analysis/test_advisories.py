@@ -5,6 +5,7 @@ from __future__ import annotations
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
+from hasim.session import Session
 
 MOVED = """\
 node 1: a
@@ -44,7 +45,11 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def collect_advisories(text: str) -> list[AvoidableInterruption]:
-    return [item for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for item in some]
+    return [
+        item
+        for some in OutageSearch(Session.from_header(parse_config(text).build_header())).iter_advisories()
+        for item in some
+    ]
 
 
 def test_failback_without_stickiness_is_reported() -> None:
@@ -91,7 +96,7 @@ def test_read_only_address_is_not_reported() -> None:
 
 
 def test_unmonitored_failure_is_diagnosed() -> None:
-    search = OutageSearch(parse_config(UNMONITORED).create_session())
+    search = OutageSearch(Session.from_header(parse_config(UNMONITORED).build_header()))
     for _ in search.run(lambda: False, 1):
         pass
     (dead,) = [finding for finding in search.list_findings() if finding.trace.events[0].kind == "fails"]

@@ -191,10 +191,10 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
             raise KeyboardInterrupt
         return asked < 2
 
-    serial = OutageSearch(parse_config(ONE_SERVICE).create_session())
+    serial = OutageSearch(Session.from_header(parse_config(ONE_SERVICE).build_header()))
     assert list(serial.run(lambda: False, 1))
     full, asked = serial.failover_table, 0
-    search = OutageSearch(parse_config(ONE_SERVICE).create_session(), Stuck())
+    search = OutageSearch(Session.from_header(parse_config(ONE_SERVICE).build_header()), Stuck())
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", time_left, lambda message: None)
     assert [entry.finding for entry in report.findings] == serial.list_findings()

@@ -44,7 +44,7 @@ def only_power_losses(monkeypatch: pytest.MonkeyPatch) -> None:
     ids=["correct", "host-map", "banned-device", "banned-service"],
 )
 def test_unusable_idle_node_fails_check(text: str, failures: tuple[str, ...]) -> None:
-    search = OutageSearch(parse_config(text).create_session())
+    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
     list(search.run(lambda: False, max_depth=1))
     assert search.assess().failures == failures
 
@@ -161,7 +161,7 @@ def test_invalid_watchdog_timeout_is_diagnosed(setting: str, expected: str) -> N
 
 def test_duplicate_address_is_an_error() -> None:
     text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5\nlocation at-{n} {n}ip inf: {n}\n" for n in "ab")
-    search = OutageSearch(parse_config(BASE + text).create_session())
+    search = OutageSearch(Session.from_header(parse_config(BASE + text).build_header()))
     assert [error.key for error in search.config_errors] == ["resource:bip duplicate"]
     next(
         summary
@@ -173,7 +173,7 @@ def test_duplicate_address_is_an_error() -> None:
 
 
 def test_offline_node_is_listed_in_assumptions() -> None:
-    session = parse_config(BASE).create_session()
+    session = Session.from_header(parse_config(BASE).build_header())
     session.run("a", "systemctl stop pacemaker")
     session.settle()
     assert (
@@ -185,7 +185,9 @@ def test_offline_node_is_listed_in_assumptions() -> None:
 def test_either_winner_of_fence_race_promotes() -> None:
     monitors = "op monitor interval=10 role=Master op monitor interval=11 role=Slave"
     search = OutageSearch(
-        parse_config(f"{BASE}primitive db ocf:pacemaker:Stateful {monitors}\nms dbs db").create_session()
+        Session.from_header(
+            parse_config(f"{BASE}primitive db ocf:pacemaker:Stateful {monitors}\nms dbs db").build_header()
+        )
     )
     result = inject_disturbance(search.initial_world, Disturbance("cut", "a", "b"), search.services)
     assert result is not None

@@ -6,6 +6,7 @@ import pytest
 
 from hasim.analysis import OutageSearch
 from hasim.importers import parse_config
+from hasim.session import Session
 
 CLUSTER = """\
 node 1: a
@@ -18,7 +19,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 @pytest.mark.packaging
 def test_dask_search_matches_serial() -> None:
     distributed = pytest.importorskip("distributed")
-    serial = OutageSearch(parse_config(CLUSTER).create_session())
+    serial = OutageSearch(Session.from_header(parse_config(CLUSTER).build_header()))
     list(serial.run(lambda: serial.trace_search.injection_count < 24, 2))
     with (
         distributed.LocalCluster(
@@ -26,7 +27,7 @@ def test_dask_search_matches_serial() -> None:
         ) as cluster,
         distributed.Client(cluster) as client,
     ):
-        shared = OutageSearch(parse_config(CLUSTER).create_session(), client.get_executor())
+        shared = OutageSearch(Session.from_header(parse_config(CLUSTER).build_header()), client.get_executor())
         list(shared.run(lambda: shared.trace_search.injection_count < 24, 2))
         assert shared.failover_table == serial.failover_table
         assert shared.list_findings() == serial.list_findings()

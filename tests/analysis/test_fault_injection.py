@@ -48,7 +48,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def build_world(text: str = "") -> World:
-    session = parse_config(text).create_session() if text else Session("tutorial")
+    session = Session.from_header(parse_config(text).build_header()) if text else Session("tutorial")
     session.wait(60)
     session.settle()
     return session.world
@@ -228,7 +228,7 @@ primitive fence stonith:{agent} op monitor interval=60s
     ("agent", "verdict"), [("fence_vmware_rest", ServiceVerdict.MOVES), ("fence_ilo5", ServiceVerdict.DOWN)]
 )
 def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict) -> None:
-    session = parse_config(SWITCHED.format(agent=agent)).create_session()
+    session = Session.from_header(parse_config(SWITCHED.format(agent=agent)).build_header())
     session.settle()
     result = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
     assert result is not None
@@ -237,9 +237,9 @@ def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict)
 
 @pytest.mark.parametrize("home", ["node1", "node2"])
 def test_fence_race_tries_both_dcs(home: str) -> None:
-    session = parse_config(
-        SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")
-    ).create_session()
+    session = Session.from_header(
+        parse_config(SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")).build_header()
+    )
     session.settle()
     result = inject_disturbance(session.world, Disturbance("cut", "node1", "node2"), find_services(session.world))
     assert result is not None
@@ -267,7 +267,7 @@ rsc_defaults migration-threshold=1
 
 
 def test_failure_timeout_is_awaited() -> None:
-    session = parse_config(EXPIRING).create_session()
+    session = Session.from_header(parse_config(EXPIRING).build_header())
     session.settle()
     for name in ("soon", "later"):
         result = inject_disturbance(session.world, Disturbance("fails", "a", name), find_services(session.world))

@@ -15,6 +15,7 @@ from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import MAX_UNGROUPED_FINDINGS, build_report
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
+from hasim.session import Session
 
 NODES = "abcdefg"
 """Enough nodes for their pairs to exceed the limit on ungrouped findings."""
@@ -29,7 +30,7 @@ UNFENCED = "\n".join(
 
 
 def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
-    search = OutageSearch(parse_config(UNFENCED).create_session())
+    search = OutageSearch(Session.from_header(parse_config(UNFENCED).build_header()))
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", lambda: True, lambda words: None)
     pairs = {f"cut:{node}:{peer}" for node, peer in combinations(NODES, 2)}

@@ -2,6 +2,7 @@
 
 from hasim.analysis.outage_search import OutageSearch, rank_findings
 from hasim.importers import parse_config
+from hasim.session import Session
 from tests.analysis.configurations import SHARED_DISK_CONFIG
 
 ALONE = """\
@@ -17,7 +18,7 @@ property stonith-enabled=false
 
 def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
     """Return the event kinds of each finding and the number of similar traces."""
-    search = OutageSearch(parse_config(text).create_session())
+    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
     for _ in search.run(lambda: search.trace_search.injection_count < 60, max_depth):
         pass
     return [
@@ -27,7 +28,7 @@ def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
 
 
 def test_data_corruption_ranks_first() -> None:
-    search = OutageSearch(parse_config(SHARED_DISK_CONFIG).create_session())
+    search = OutageSearch(Session.from_header(parse_config(SHARED_DISK_CONFIG).build_header()))
     for _ in search.run(lambda: search.trace_search.injection_count < 60, 2):
         pass
     corrupts_data = [

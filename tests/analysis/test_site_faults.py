@@ -13,6 +13,7 @@ from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.world import World
 from hasim.importers import parse_config
 from hasim.replay.inputs import FaultAction, SettleAction
+from hasim.session import Session
 
 NODES = ["t1", "t2", "o1", "o2"]
 TWO_SITES = """\
@@ -29,7 +30,7 @@ property stonith-enabled=true no-quorum-policy=stop
 
 @cache
 def build_world() -> World:
-    session = parse_config(TWO_SITES).create_session()
+    session = Session.from_header(parse_config(TWO_SITES).build_header())
     session.settle()
     return session.world
 

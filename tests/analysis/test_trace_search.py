@@ -46,7 +46,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def create_search(text: str = "", executor: Executor | None = None) -> TraceSearch:
-    session = parse_config(text).create_session() if text else Session("tutorial")
+    session = Session.from_header(parse_config(text).build_header()) if text else Session("tutorial")
     session.wait(60)
     session.settle()
     return TraceSearch(InjectionRunner(session, executor))
@@ -143,7 +143,7 @@ def test_standby_node_fences_active_node() -> None:
 
 
 def test_representative_trace_ends_with_fault() -> None:
-    search = OutageSearch(parse_config(TINY).create_session())
+    search = OutageSearch(Session.from_header(parse_config(TINY).build_header()))
     for _ in search.run(lambda: True, 2):
         pass
     series = [finding for finding in search.list_findings() if not finding.is_single_fault]

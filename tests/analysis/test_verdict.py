@@ -202,7 +202,9 @@ def test_scheduler_only_analysis_is_inconclusive(tmp_path: Path) -> None:
 )
 def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]) -> None:
     members = f"primitive second ocf:pacemaker:Dummy {setting}\nprimitive third Dummy\ngroup all app second third\n"
-    search = OutageSearch(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").create_session())
+    search = OutageSearch(
+        Session.from_header(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").build_header())
+    )
     assert search.assess().failures == tuple(f"begins {name}=down" for name in missing)
 
 
@@ -219,7 +221,7 @@ def test_baseline_is_ascii_without_configuration(tmp_path: Path, capsys: pytest.
 
 
 def test_analysis_leaves_the_session_unchanged() -> None:
-    session = parse_config(UNFENCED + APP).create_session()
+    session = Session.from_header(parse_config(UNFENCED + APP).build_header())
     session.wait(5)
     session.wait(7)
     session.undo()
@@ -238,7 +240,7 @@ def test_analysis_leaves_the_session_unchanged() -> None:
 def test_slow_monitor_delays_recovery_and_is_reported(interval: int) -> None:
     slow = f"primitive addr IPaddr2 params ip=10.49.0.5 cidr_netmask=32 op monitor interval={interval}\n"
     text = f"{UNFENCED}primitive app Dummy op monitor interval=7200\n{slow}group all app addr\n"
-    search = OutageSearch(parse_config(text).create_session())
+    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
     summary = StateSpace(search.initial_world).inject((), Disturbance("fails", "a", "addr"))
     assert summary is not None
     (outcome,) = summary.outcomes
@@ -256,7 +258,7 @@ def test_slow_ping_monitor_does_not_hide_an_outage() -> None:
 
 
 def diagnose(text: str, event: Disturbance) -> Diagnosis:
-    space = StateSpace(OutageSearch(parse_config(text).create_session()).initial_world)
+    space = StateSpace(OutageSearch(Session.from_header(parse_config(text).build_header())).initial_world)
     summary = space.inject((), event)
     assert summary is not None
     assert summary.outages

@@ -28,7 +28,7 @@ class ProblemCase:
 
     def session(self) -> Session:
         """Return the broken cluster."""
-        session = parse_config((NODES + self.configure).encode()).create_session()
+        session = Session.from_header(parse_config((NODES + self.configure).encode()).build_header())
         session.settle()
         for step in self.steps:
             if isinstance(step, str):
@@ -134,7 +134,7 @@ def test_earlier_moment_can_be_explained() -> None:
 
 
 def test_actual_placement_is_reported_during_split_brain() -> None:
-    session = parse_config((NODES + DUMMY).encode()).create_session()
+    session = Session.from_header(parse_config((NODES + DUMMY).encode()).build_header())
     session.settle()
     session.fault("cut", between=["n1", "n2"])
     session.settle()

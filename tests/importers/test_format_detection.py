@@ -15,6 +15,7 @@ from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.crmsh import extract_statements
 from hasim.importers.format_detection import MAX_BYTES, ConfigFormat, detect_format
+from hasim.session import Session
 from tests.support.cib_xml import cib, primitive
 
 XML = cib(primitive("sap", "ocf:heartbeat:SAPInstance"))
@@ -88,7 +89,7 @@ def test_statements_are_extracted_from_prompts(text: str) -> None:
     assert config.format is ConfigFormat.CRM
     assert config.nodes == ("alpha", "beta")
     assert config.resource_count == 2
-    assert config.create_session().nodes == ("alpha", "beta")
+    assert Session.from_header(config.build_header()).nodes == ("alpha", "beta")
 
 
 @pytest.mark.parametrize(

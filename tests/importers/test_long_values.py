@@ -6,6 +6,7 @@ import pytest
 
 from hasim.cib.secrets import MASK, mask_text
 from hasim.importers import parse_config
+from hasim.session import Session
 from tests.support.cib_xml import cib, primitive
 
 LENGTH = 100_000
@@ -17,7 +18,7 @@ def test_long_description_and_parameter_are_imported(unit: str) -> None:
     text = f"x{unit * (LENGTH // len(unit))}x"
     resource = primitive("app", "ocf:pacemaker:Dummy", state=text)
     config = parse_config(cib(resource.replace("<primitive ", f'<primitive description="{text}" ', 1)))
-    assert ["app"] == list(config.create_session().running())
+    assert ["app"] == list(Session.from_header(config.build_header()).running())
 
 
 @pytest.mark.parametrize("unit", [" ", "\n"])

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from hasim.cib import Cib, Element
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.pcs_config import parse_pcs_config
+from hasim.session import Session
 from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
@@ -262,7 +263,7 @@ def test_pasted_output_is_imported(text: str) -> None:
     for item in (pasted, "\n".join(f"> {line}" for line in pasted.split("\n"))):
         config = parse_config(item)
         assert config.nodes == ("a", "b")
-        assert config.create_session().nodes == ("a", "b")
+        assert Session.from_header(config.build_header()).nodes == ("a", "b")
         assert "hunter2" not in (config.dump_sanitized() or "")
         assert "pcs-config" in {note.key for note in config.notes}
 

@@ -54,7 +54,7 @@ SHOW_COMMANDS = (
 @pytest.mark.parametrize("form", INPUT_FORMS)
 def test_no_output_contains_secrets(form: str) -> None:
     config = parse_config(INPUT_FORMS[form])
-    session = config.create_session()
+    session = Session.from_header(config.build_header())
     answers = [session.run(session.nodes[0], line) for line in SHOW_COMMANDS]
     out = [
         config.cib.text(),
@@ -114,7 +114,7 @@ def restore_passwords(cleaned: Cib) -> Cib:
 
 
 def test_digests_hide_passwords_but_detect_changes() -> None:
-    session = parse_config(STORED).create_session()
+    session = Session.from_header(parse_config(STORED).build_header())
     session.settle()
     clean = session.cib()
     assert clean is not None

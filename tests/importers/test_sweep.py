@@ -16,6 +16,7 @@ from hasim.importers import DifferenceReason, ImportMode, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_until_idle
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
+from hasim.session import Session
 from scripts.fetch_suite import list_known_cases
 from tests.support.conformance import SUITE, list_cases
 from tests.support.scheduler_oracle import run_simulated
@@ -78,7 +79,7 @@ def check_import(name: str) -> None:
     assert (config.mode is ImportMode.STATIC) == (name in NOT_SIMULATED)
     if config.mode is ImportMode.STATIC:
         return
-    initial = config.create_session().world
+    initial = Session.from_header(config.build_header()).world
     comparison = ForecastComparison(config.cib, initial)
     reasons = {difference.reason for difference in comparison.differences}
     if name in BOUND_TO_FAIL:

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from hasim.cli import main
 from hasim.host_files import HostStorage
-from hasim.replay import autosave_journal, storage
+from hasim.replay import autosave_journal
 from hasim.replay.autosave_journal import AutosaveJournal, BranchLog, JournalConflictError, SavedState
 from hasim.session import Session, SessionError
 
@@ -22,7 +22,7 @@ def capture_state(session: Session) -> SavedState:
 
 
 def test_file_can_be_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"))
+    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"), HostStorage())
     for name in ("node1", "node2"):
         session.run(name, "hostname")
         file.save(capture_state(session))
@@ -32,7 +32,6 @@ def test_file_can_be_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]
 
 
 def test_inputs_append_and_undo_rewrites(tmp_path: Path) -> None:
-    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"))
     seen: list[str] = []
 
     class Spy(HostStorage):
@@ -44,19 +43,16 @@ def test_inputs_append_and_undo_rewrites(tmp_path: Path) -> None:
             seen.append("append")
             super().append(path, text)
 
-    storage.set_storage(Spy())
-    try:
-        session.add_listener(lambda: file.save(capture_state(session)))
-        session.wait(1)
-        session.wait(2)
-        session.undo()
-        session.redo()
-        session.undo()
-        session.wait(3)
-        session.wait(4)
-        session.reset()
-    finally:
-        storage.set_storage(HostStorage())
+    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"), Spy())
+    session.add_listener(lambda: file.save(capture_state(session)))
+    session.wait(1)
+    session.wait(2)
+    session.undo()
+    session.redo()
+    session.undo()
+    session.wait(3)
+    session.wait(4)
+    session.reset()
     assert seen == ["write", "append", "write", "write", "write", "write", "append", "write"]
 
 
@@ -67,7 +63,7 @@ def test_undone_inputs_and_branches_are_restored(tmp_path: Path) -> None:
     other = session.fork("other")
     other.wait(9)
     session.seek(1)
-    file = AutosaveJournal(str(tmp_path / "x"))
+    file = AutosaveJournal(str(tmp_path / "x"), HostStorage())
     others = (BranchLog("other", tuple(step.input for step in other.history)),)
     done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
     file.save(SavedState(session.header, BranchLog("main", done, undone), others))
@@ -90,7 +86,7 @@ def test_truncated_file_keeps_complete_lines(tmp_path: Path, cut: int) -> None:
     """The cut may fall inside a multi-byte character."""
     data = ("\n".join(LINES) + "\n").encode()[:cut]
     (tmp_path / "x").write_bytes(data)
-    contents = AutosaveJournal(str(tmp_path / "x")).read()
+    contents = AutosaveJournal(str(tmp_path / "x"), HostStorage()).read()
     lines = [line for line in LINES if f"{line}".encode() in data]
     if not lines:
         assert contents is None
@@ -123,7 +119,7 @@ def test_invalid_autosave_data_is_ignored(extra: object) -> None:
 
 def test_file_is_rewritten_after_error(tmp_path: Path) -> None:
     folder = tmp_path / "gone"
-    session, file = Session("bare"), AutosaveJournal(str(folder / "x"))
+    session, file = Session("bare"), AutosaveJournal(str(folder / "x"), HostStorage())
     session.wait(1)
     with pytest.raises(OSError, match="gone"):
         file.save(capture_state(session))
@@ -134,7 +130,7 @@ def test_file_is_rewritten_after_error(tmp_path: Path) -> None:
 
 
 def test_identical_backup_is_reused(tmp_path: Path) -> None:
-    file = AutosaveJournal(str(tmp_path / "n.c.hasim.jsonl"))
+    file = AutosaveJournal(str(tmp_path / "n.c.hasim.jsonl"), HostStorage())
     Path(file.path).write_text("one\n")
     assert [file.back_up(), file.back_up()] == [str(tmp_path / "n.c.earlier-1.hasim.jsonl")] * 2
     Path(file.path).write_text("two\n")
@@ -144,7 +140,10 @@ def test_identical_backup_is_reused(tmp_path: Path) -> None:
 
 def test_conflict_prevents_writing(tmp_path: Path) -> None:
     one, other = Session("bare"), Session("bare")
-    mine, yours = AutosaveJournal(str(tmp_path / "x.hasim.jsonl")), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"))
+    mine, yours = (
+        AutosaveJournal(str(tmp_path / "x.hasim.jsonl"), HostStorage()),
+        AutosaveJournal(str(tmp_path / "x.hasim.jsonl"), HostStorage()),
+    )
     one.run("node1", "true")
     mine.save(capture_state(one))
     other.run("node2", "true")  # Same length as the first session's line.
@@ -161,7 +160,7 @@ def test_conflict_prevents_writing(tmp_path: Path) -> None:
 
 
 def test_deleted_file_is_rewritten(tmp_path: Path) -> None:
-    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"))
+    session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"), HostStorage())
     session.wait(1)
     file.save(capture_state(session))
     Path(file.path).unlink()
@@ -193,25 +192,21 @@ def test_file_matches_session_after_any_navigation(walk: list[str], moment: int)
         def append(self, path: str, text: str) -> None:
             memory[path] += text
 
-    session, file = Session("bare"), AutosaveJournal("x")
-    storage.set_storage(Memory())
-    try:
-        session.add_listener(lambda: file.save(capture_state(session)))
-        for number, action in enumerate(walk):
-            if action == "wait":
-                session.wait(number)
-            elif action == "seek":
-                session.seek(moment)
-            else:
-                getattr(session, action)()
-        if memory:
-            contents = file.read()
-            assert contents is not None
-            assert contents.branches[""] == (
-                tuple(step.input.to_json() for step in session.history),
-                tuple(step.input.to_json() for step in session.redo_stack),
-            )
+    session, file = Session("bare"), AutosaveJournal("x", Memory())
+    session.add_listener(lambda: file.save(capture_state(session)))
+    for number, action in enumerate(walk):
+        if action == "wait":
+            session.wait(number)
+        elif action == "seek":
+            session.seek(moment)
         else:
-            assert session.dumps() == Session("bare").dumps()
-    finally:
-        storage.set_storage(HostStorage())
+            getattr(session, action)()
+    if memory:
+        contents = file.read()
+        assert contents is not None
+        assert contents.branches[""] == (
+            tuple(step.input.to_json() for step in session.history),
+            tuple(step.input.to_json() for step in session.redo_stack),
+        )
+    else:
+        assert session.dumps() == Session("bare").dumps()

@@ -87,7 +87,7 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
 def test_pickle_bypasses_replay_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session("tutorial")
     session.kill("httpd")
-    monkeypatch.setattr("hasim.session._REPLAY_BUDGET_INPUTS", 0)
+    monkeypatch.setattr("hasim.replay.serialization._REPLAY_BUDGET_INPUTS", 0)
     with pytest.raises(SessionError, match="too large to simulate"):
         Session.loads(session.dumps())
     assert pickle.loads(pickle.dumps(session)).dumps() == session.dumps()

@@ -7,8 +7,8 @@ import pytest
 
 from hasim import Session
 from hasim.cluster.status.http_client import find_client_outages
+from hasim.replay.admin_node import read_resources
 from hasim.replay.inputs import parse_session_file
-from hasim.replay.verbs import read_resources
 from hasim.session import SessionError, VerbError
 
 CONFIG = """

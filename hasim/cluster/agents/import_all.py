@@ -12,3 +12,4 @@ __all__ = ["list_agents"]
 
 for _module in sorted(info.name for info in walk_packages(agents.__path__, f"{agents.__name__}.")):
     import_module(_module)
+import_module("hasim.cluster.remote.agent")

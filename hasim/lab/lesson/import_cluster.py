@@ -10,6 +10,7 @@ from hasim.importers import ImportedConfig
 from hasim.lab.board import Board
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.config_upload import ConfigUpload
+from hasim.session import Session
 
 
 class ClusterImportPanel:
@@ -23,7 +24,7 @@ class ClusterImportPanel:
         self.widget.add_class("hasim-import-cluster")
 
     def _open(self, imported: ImportedConfig) -> None:
-        session = imported.create_session(self.lang)
+        session = Session.from_header(imported.build_header(self.lang))
         if self.board is not None:
             self.board.controller.open(session, imported_config=imported)
             return

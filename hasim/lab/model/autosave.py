@@ -13,6 +13,7 @@ from weakref import WeakValueDictionary
 
 from IPython.core.getipython import get_ipython
 
+from hasim.host_files import HostStorage
 from hasim.i18n import translate
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
@@ -50,7 +51,7 @@ class Autosave:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang
-        self.journal = autosave_journal.AutosaveJournal(path)
+        self.journal = autosave_journal.AutosaveJournal(path, HostStorage())
         self.resumable: autosave_journal.JournalContents | None = None
         self.messages: list[str] = []
         self.error = ""

@@ -4,7 +4,7 @@ from hasim.cluster.faults.kill_commands import find_kill_targets
 from hasim.cluster.faults.targets import find_fault_target
 from hasim.core.resource import Primitive
 from hasim.linux.process import Process
-from hasim.replay.verbs import read_resources
+from hasim.replay.admin_node import read_resources
 from hasim.session import Session
 from hasim.views.resource_hierarchy import list_primitives
 

@@ -169,5 +169,7 @@ class ImportConfigPanel:
     def _open(self, config: ImportedConfig) -> None:
         controller = self._controller
         controller.open(
-            config.create_session(self._lang), imported_config=config, note=translate("import.command", self._lang)
+            Session.from_header(config.build_header(self._lang)),
+            imported_config=config,
+            note=translate("import.command", self._lang),
         )

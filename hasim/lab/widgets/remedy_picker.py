@@ -12,7 +12,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.verbs import require_admin_node
+from hasim.replay.admin_node import require_admin_node
 from hasim.views.palette import THEME
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"

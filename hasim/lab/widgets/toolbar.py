@@ -13,7 +13,7 @@ from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import choose_resource, find_kill_node, list_movable
 from hasim.lab.widgets.base import ObservingView, create_button, set_disabled, set_options, update_traits
-from hasim.replay.verbs import read_resources
+from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError
 from hasim.views.palette import THEME
 from hasim.views.session_protocol import find_scheduler_input

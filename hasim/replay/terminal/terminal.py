@@ -41,7 +41,8 @@ from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.runtime.shell_runner import format_connection_lost, render_live_output, run_line
 
 if TYPE_CHECKING:
-    from hasim.session import Session, Step
+    from hasim.replay.replay import Replay
+    from hasim.replay.steps import Step
 
 MAX_OUTPUT_LENGTH = 20_000
 """The number of characters above which the middle of a command's output is omitted."""
@@ -72,11 +73,11 @@ class Terminal:
     PromptMode(prompt='crm(live/node2)configure# ', echo=True)
     """
 
-    def __init__(self, session: Session, node: str, lang: str = "en") -> None:
+    def __init__(self, session: Replay, node: str, lang: str = "en") -> None:
         self.node, self.lang = node, lang
         self._attach(session)
 
-    def _attach(self, session: Session) -> None:
+    def _attach(self, session: Replay) -> None:
         """Reset the terminal to show the commands that a session has run on the node."""
         self.session = session
         self._typeahead: deque[str] = deque()
@@ -231,7 +232,7 @@ class Terminal:
         """Press Ctrl-L."""
         self._update(replace(self._state, scrollback=()))
 
-    def sync(self, session: Session | None = None) -> None:
+    def sync(self, session: Replay | None = None) -> None:
         """Update the terminal after time has passed or the history has changed. This never modifies the session.
 
         Parameters

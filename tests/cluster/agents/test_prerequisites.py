@@ -26,7 +26,7 @@ order disk-first Mandatory: ms-disk:promote fs:start
 
 
 def create_settled_session(text: str) -> Session:
-    session = parse_config(NODES + text).create_session()
+    session = Session.from_header(parse_config(NODES + text).build_header())
     session.settle()
     return session
 

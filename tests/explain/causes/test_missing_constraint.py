@@ -20,7 +20,7 @@ ORDERED = "order volumes-first Mandatory: volumes files\norder files-first Manda
 
 
 def start_cluster(text: str) -> Session:
-    session = parse_config(text).create_session()
+    session = Session.from_header(parse_config(text).build_header())
     session.settle()
     return session
 

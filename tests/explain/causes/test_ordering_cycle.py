@@ -37,7 +37,7 @@ REAL_LOG = [  # The log of Pacemaker 2.1.5 for this configuration without resour
 
 def standby(text: str) -> Session:
     """Return a cluster in which `a` must move from node1 to the node of `b`."""
-    session = parse_config(text).create_session()
+    session = Session.from_header(parse_config(text).build_header())
     session.settle()
     assert "node1" in session.run("node1", "crm_resource -W -r a").stdout
     session.run("node1", "crm_standby -N node1 -v on")
@@ -87,9 +87,11 @@ def test_remedy_lists_stopped_resources() -> None:
 
 def test_cycle_between_clones_is_explained() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
-    session = parse_config(
-        CYCLE_CONFIG.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
-    ).create_session()
+    session = Session.from_header(
+        parse_config(
+            CYCLE_CONFIG.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
+        ).build_header()
+    )
     session.settle()
     (cause,) = session.why("a").causes
     assert cause.elements == ("one", "other")

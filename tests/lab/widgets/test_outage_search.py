@@ -150,7 +150,7 @@ def test_search_without_services_is_inconclusive() -> None:
 
 
 def test_cluster_without_single_point_of_failure_passes() -> None:
-    board = Board(parse_config(choose_cluster(1).text).create_session())
+    board = Board(Session.from_header(parse_config(choose_cluster(1).text).build_header()))
 
     async def search() -> None:
         board.view.outage_search.toggle()

@@ -1,0 +1,775 @@
+"""The replay log. Undo, saving, forking, and grading all rely on replaying the same inputs deterministically."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from copy import deepcopy
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, Self
+
+from hasim._version import __version__
+from hasim.cib import Cib
+from hasim.cluster import Simulation, World
+from hasim.cluster.status import cluster_status
+from hasim.cluster.status.cluster_status import ClusterStatus
+from hasim.i18n.display import display_text
+from hasim.replay.errors import check_name
+from hasim.replay.inputs import (
+    CLOCK_KEY,
+    JOINED_KEY,
+    Action,
+    RunAction,
+    SessionInput,
+    SettleAction,
+    WaitAction,
+    WriteAction,
+    format_session_file,
+    parse_input,
+    parse_session_file,
+)
+from hasim.replay.masking import mask_header
+from hasim.replay.scenarios import build_initial_world
+from hasim.replay.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
+from hasim.tools.runtime.shell_runner import CommandResult
+
+if TYPE_CHECKING:
+    from hasim.engine import EventRecord
+    from hasim.replay.timeline import Timeline, TimelineBuilder
+
+
+@dataclass(frozen=True, slots=True)
+class ReplayMismatch:
+    """The first point at which a replayed session differs from the saved one.
+
+    Attributes
+    ----------
+    input_count : int
+        Number of inputs applied when the difference appeared.
+    version : str
+        The hasim version that saved the session.
+    """
+
+    input_count: int
+    version: str
+
+
+class Replay:
+    """A list of inputs, together with the world that results from each one.
+
+    Importers, analyses, and plots depend on this class. `hasim.Session` extends it with the user-facing methods.
+
+    Parameters
+    ----------
+    header : mapping
+        The parsed first line of a session file, which describes the initial world.
+
+    Raises
+    ------
+    ValueError
+        If the header is invalid.
+
+    Examples
+    --------
+    >>> replay = Replay({"hasim": 1, "scenario": "bare"})
+    >>> replay.wait(5)
+    <Step wait=5, time=5.0s>
+    """
+
+    replay_mismatch: ReplayMismatch | None = None
+    """The first difference between this replay and the saved session, or None."""
+
+    def __init__(self, header: Mapping[str, Any]) -> None:
+        self.header = mask_header(header)
+        self.name = ""
+        self._scenario_world = build_initial_world(self.header)
+        self._setup_steps = run_setup_steps(self._scenario_world, self.header)
+        self._initial_world = self._setup_steps[-1].world if self._setup_steps else self._scenario_world
+        self._steps: list[Step] = []
+        self._undone: list[Step] = []
+        self._listeners: list[Callable[[], None]] = []
+        self._group_start: int | None = None
+        self._timeline: TimelineBuilder | None = None
+
+    @classmethod
+    def from_header(cls, header: Mapping[str, Any]) -> Self:
+        """Create a session from the header of a session file.
+
+        Parameters
+        ----------
+        header : mapping
+            The parsed first line of the file.
+
+        Returns
+        -------
+        Session
+            A session with an empty history.
+
+        Raises
+        ------
+        ValueError
+            If the header is invalid.
+
+        Examples
+        --------
+        >>> Session.from_header({"hasim": 1, "scenario": "bare", "nodes": ["a", "b", "c"]}).nodes
+        ('a', 'b', 'c')
+        """
+        session = object.__new__(cls)
+        Replay.__init__(session, header)
+        return session
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        state = f"nodes={list(self.nodes)}, inputs={len(self._steps)}, time={self.time:.1f}s"
+        return f"<{type(self).__name__} {self.name or self.scenario!r}, dialect={self.dialect}, {state}>"
+
+    def __str__(self) -> str:
+        return "\n".join(
+            [repr(self), *(f"  {name}: {', '.join(nodes) or '-'}" for name, nodes in self.running().items())]
+        )
+
+    def __getstate__(self) -> dict[str, Any]:
+        inputs = (step.input for step in (*self._steps, *self.redo_stack))
+        return {"text": format_session_file(self.header, inputs), "position": len(self._steps), "name": self.name}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        # A pickle is trusted, so the work limit of `loads` does not apply.
+        header, rows = parse_session_file(state["text"])
+        Replay.__init__(self, header)
+        self.name = state["name"]
+        for _, data in rows:
+            self.apply(data)
+        self.seek(state["position"])
+
+    def __copy__(self) -> Self:
+        duplicate = self.fork(self.name)
+        duplicate.header, duplicate._undone, duplicate.replay_mismatch = (
+            deepcopy(self.header),
+            list(self._undone),
+            self.replay_mismatch,
+        )
+        return duplicate
+
+    def __deepcopy__(self, memo: dict[int, object]) -> Self:
+        return self.__copy__()  # steps are immutable, so no replay is needed
+
+    # State
+
+    @property
+    def world(self) -> World:
+        """The current immutable state of all machines, the network, and the cluster software."""
+        return self._steps[-1].world if self._steps else self._initial_world
+
+    @property
+    def initial_world(self) -> World:
+        """The world before the first input in `history`."""
+        return self._initial_world
+
+    @property
+    def scenario_world(self) -> World:
+        """The world that the scenario built, before `setup_steps`."""
+        return self._scenario_world
+
+    @property
+    def setup_steps(self) -> tuple[Step, ...]:
+        """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
+        return self._setup_steps
+
+    @property
+    def history(self) -> tuple[Step, ...]:
+        """The applied inputs with their results, oldest first.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5)
+        >>> session.history
+        (<Step wait=5, time=5.0s>,)
+        """
+        return tuple(self._steps)
+
+    @property
+    def redo_stack(self) -> tuple[Step, ...]:
+        """The undone steps, starting with the next one to redo."""
+        return tuple(reversed(self._undone))
+
+    @property
+    def scenario(self) -> str:
+        """The name of the initial scenario."""
+        return str(self.header.get("scenario", "tutorial"))
+
+    @property
+    def lang(self) -> str:
+        """The language of explanations and errors, such as "en" or "ja"."""
+        return str(self.header.get("lang", "en"))
+
+    @property
+    def dialect(self) -> str:
+        """The Pacemaker version ("1.1", "2.1", or "3.0") whose syntax and output the tools use."""
+        return str(self.world.dialect)
+
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """The names of the cluster nodes, followed by those of any remote machines."""
+        return self.world.nodes
+
+    @property
+    def machines(self) -> tuple[str, ...]:
+        """The names in `nodes`, and those of all virtual machines and containers that have run on them."""
+        return tuple(self.world.machines)
+
+    @property
+    def time(self) -> float:
+        """The simulated time in seconds since the session started."""
+        return self.world.time / 1000
+
+    def timestamp(self) -> float:
+        """Return the simulated wall-clock time.
+
+        Returns
+        -------
+        float
+            Seconds since the Unix epoch.
+
+        Examples
+        --------
+        >>> Session("bare", start="2020-01-01T00:00:00").timestamp()
+        1577836800.0
+        """
+        return self.world.now
+
+    def view(self, node: str | None = None) -> ClusterStatus | None:
+        """Return the cluster status as one node sees it.
+
+        Parameters
+        ----------
+        node : str, optional
+            By default, the first node in alphabetical order that is running Pacemaker.
+
+        Returns
+        -------
+        ClusterStatus or None
+            None if Pacemaker is not running there.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("tutorial").view("node2").resources["httpd"]
+        {'node1': 'Started'}
+        """
+        if node is not None:
+            self._check_node(node)
+            return cluster_status.read_status(self.world, node)
+        return next(iter(cluster_status.read_statuses(self.world).values()), None)
+
+    def cib(self, node: str | None = None) -> Cib | None:
+        """Return one node's copy of the Cluster Information Base.
+
+        Parameters
+        ----------
+        node : str, optional
+            By default, the first node in alphabetical order that is running Pacemaker.
+
+        Returns
+        -------
+        Cib or None
+            None if Pacemaker is not running there.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("tutorial").cib().by_id("httpd").get("type")
+        'apache'
+        """
+        if node is not None:
+            self._check_node(node)
+        names = [node] if node is not None else list(cluster_status.read_statuses(self.world))
+        return cluster_status.get_node_cib(self.world, names[0]) if names else None
+
+    def running(self) -> dict[str, list[str]]:
+        """Return where each primitive actually runs, which can differ from what Pacemaker reports.
+
+        Returns
+        -------
+        dict of str to list of str
+            Sorted node names by primitive id. The list is empty for a stopped resource.
+
+        Examples
+        --------
+        >>> Session("tutorial").running()["ping"]
+        ['node1', 'node2']
+        """
+        return cluster_status.find_running(self.world)
+
+    # Inputs
+
+    def run(self, node: str, line: str) -> CommandResult:
+        r"""Run a command line in a node's simulated root shell.
+
+        Time passes only until the command exits. Call `settle` to let the cluster react.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+        line : str
+            Shell command line.
+
+        Returns
+        -------
+        CommandResult
+            ``stdout``, ``stderr``, and ``exit``. A failed command does not raise an exception. The status is 255 if the
+            node is off.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("bare").run("node1", "hostname").stdout
+        'node1\n'
+        """
+        self._check_node(node)
+        return self.apply(RunAction(node, line)).result
+
+    def write(self, node: str, path: str, text: str) -> CommandResult:
+        """Create or overwrite a file on a simulated node.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+        path : str
+            Path on that node.
+        text : str
+            File content.
+
+        Returns
+        -------
+        CommandResult
+            ``exit`` is 1 and ``stderr`` contains the reason if the file cannot be written.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("bare").write("node1", "/root/note", "hello").exit
+        0
+        """
+        self._check_node(node)
+        return self.apply(WriteAction(node, path, text)).result
+
+    def wait(self, seconds: float) -> Step:
+        """Advance the simulated time.
+
+        Parameters
+        ----------
+        seconds : float
+            Duration, from 0 to 10,000,000.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If `seconds` is not a number in that range.
+
+        Examples
+        --------
+        >>> Session("bare").wait(30)
+        <Step wait=30, time=30.0s>
+        """
+        return self.apply({"wait": seconds})
+
+    def tick(self, seconds: float) -> Step:
+        """Advance the simulated time on behalf of a running clock.
+
+        Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
+        before it.
+
+        Parameters
+        ----------
+        seconds : float
+            Duration, from 0 to 10,000,000.
+
+        Returns
+        -------
+        Step
+            The last history entry, which includes the events of the earlier ticks that it replaces.
+
+        Raises
+        ------
+        SessionError
+            If `seconds` is not a number in that range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.tick(0.5), session.tick(1)
+        >>> session.history
+        (<Step wait=1.5, time=1.5s>,)
+        """
+        step = self._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
+        before = self._steps[-2].world if len(self._steps) > 1 else self._initial_world
+        if self._steps and (merged := merge_ticks(before, self._steps[-1], step)):
+            self._steps.pop()
+            step = merged
+        return self._append(step)
+
+    def settle(self) -> bool:
+        """Advance the simulated time until the cluster is idle or 600 seconds have passed.
+
+        Returns
+        -------
+        bool
+            False if the cluster is still busy at the limit.
+
+        Examples
+        --------
+        >>> Session("tutorial").settle()
+        True
+        """
+        return self.apply(SettleAction()).settled
+
+    def step(self, limit: float = 600) -> Step | None:
+        """Advance the simulated time to the next event.
+
+        Parameters
+        ----------
+        limit : float, default 600
+            Maximum wait in seconds.
+
+        Returns
+        -------
+        Step or None
+            None if there is no event within the limit, in which case no time passes.
+
+        Examples
+        --------
+        >>> Session("tutorial").step() is None
+        True
+        """
+        sim = Simulation(self.world)
+        end = sim.time + int(limit * 1000)
+        while not sim.records:
+            due = sim.peek_time()
+            if due is None or due > end:
+                return None
+            sim.step()
+        return self.apply(WaitAction((sim.time - self.world.time) / 1000))
+
+    def apply(self, action: Action | Mapping[str, Any]) -> Step:
+        r"""Apply one input and add it to the history, discarding any undone inputs.
+
+        Parameters
+        ----------
+        action : mapping or action
+            A line of a session file, such as ``{"wait": 30}``, or the ``input.action`` of a `Step`. Unknown keys are
+            stored and otherwise ignored.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If the input is invalid.
+
+        Examples
+        --------
+        >>> step = Session("bare").apply({"at": "node2", "run": "hostname"})
+        >>> Session("tutorial").apply(step.input.action).result.stdout
+        'node2\n'
+        """
+        data: Any = SessionInput(action).to_json() if isinstance(action, Action) else action
+        data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
+        session_input = parse_input(data, self.machines)
+        if self._group_start is not None:
+            session_input = session_input.with_joined(len(self._steps) > self._group_start)
+        return self._append(self._run_input(session_input))
+
+    @contextmanager
+    def undo_group(self) -> Iterator[None]:
+        """Group the inputs of a ``with`` block into one undo step.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> with session.undo_group():
+        ...     session.standby("node1")
+        ...     session.online("node1")
+        >>> session.undo(), session.history
+        (True, ())
+        """
+        outer = self._group_start
+        self._group_start = len(self._steps) if outer is None else outer
+        try:
+            yield
+        finally:
+            self._group_start = outer
+
+    @contextmanager
+    def _open_transaction(self) -> Iterator[Self]:
+        draft = self.fork()
+        draft._group_start = self._group_start
+        with draft.undo_group():
+            yield draft
+        self._steps = draft._steps
+        self._undone.clear()
+        self._notify_listeners()
+
+    def _run_input(self, session_input: SessionInput) -> Step:
+        step = run_step(self.world, session_input)
+        checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
+        version, _, saved = session_input.checksum.rpartition(" ")
+        if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
+            self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
+        return replace(step, input=replace(session_input, checksum=checksum))
+
+    def _append(self, step: Step) -> Step:
+        self._steps.append(step)
+        self._undone.clear()
+        self._notify_listeners()
+        return step
+
+    def set_metadata(self, name: str, value: Any) -> None:
+        """Store metadata in the header of the session.
+
+        Parameters
+        ----------
+        name : str
+            Key in the header.
+        value : object
+            A JSON-serializable value. A false value removes the key.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.set_metadata("author", "Kim")
+        >>> Session.loads(session.dumps()).header["author"]
+        'Kim'
+        """
+        self.header = {key: text for key, text in self.header.items() if key != name} | ({name: value} if value else {})
+        self._notify_listeners()
+
+    def add_listener(self, listener: Callable[[], None]) -> None:
+        """Register a callback for changes to the history or the header.
+
+        Parameters
+        ----------
+        listener : callable
+            Called without arguments after each change.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.add_listener(lambda: print(session.time))
+        >>> _ = session.wait(5)
+        5.0
+        """
+        self._listeners.append(listener)
+
+    def remove_listener(self, listener: Callable[[], None]) -> None:
+        """Remove a callback, if it is registered.
+
+        Parameters
+        ----------
+        listener : callable
+            The callback that was passed to `add_listener`.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.add_listener(print)
+        >>> session.remove_listener(print)
+        >>> _ = session.wait(5)
+        """
+        self._listeners = [other for other in self._listeners if other != listener]
+
+    def _notify_listeners(self) -> None:
+        for listener in tuple(self._listeners):
+            listener()
+
+    # Undo and branches
+
+    @property
+    def can_undo(self) -> bool:
+        """Whether `undo` would revert anything."""
+        return bool(self._steps)
+
+    @property
+    def can_redo(self) -> bool:
+        """Whether `redo` would restore anything."""
+        return bool(self._undone)
+
+    def undo(self) -> bool:
+        """Revert the last action (such as `kill`), click, `undo_group` block, or single input.
+
+        Use `seek` to move by individual inputs.
+
+        Returns
+        -------
+        bool
+            False if there is nothing to undo.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.undo(), session.view().failcounts
+        (True, {})
+        """
+        before = len(self._steps)
+        self.seek(find_last_group(self._steps))
+        return len(self._steps) < before
+
+    def redo(self) -> bool:
+        """Restore what the last `undo` reverted.
+
+        Returns
+        -------
+        bool
+            False if there is nothing to redo. A new input discards everything that was undone.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5)
+        >>> session.undo(), session.redo(), session.time
+        (True, True, 5.0)
+        """
+        before = len(self._steps)
+        self.seek(before + 1 + count_joined(self.redo_stack[1:]))
+        return len(self._steps) > before
+
+    def seek(self, position: int) -> None:
+        """Move backward or forward in the history.
+
+        Parameters
+        ----------
+        position : int
+            Number of inputs to have applied, clipped to the available range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5), session.wait(10)
+        >>> session.seek(1)
+        >>> session.time, len(session.redo_stack)
+        (5.0, 1)
+        """
+        before = len(self._steps)
+        while len(self._steps) > max(position, 0):
+            self._undone.append(self._steps.pop())
+        while len(self._steps) < position and self._undone:
+            self._steps.append(self._undone.pop())
+        if len(self._steps) != before:
+            self._notify_listeners()
+
+    def reset(self) -> None:
+        """Undo all inputs; `redo` and `seek` can restore them.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.standby("node1")
+        >>> session.reset()
+        >>> session.running()["httpd"]
+        ['node1']
+        """
+        self.seek(0)
+
+    def fork(self, name: str = "") -> Self:
+        """Return an independent session with the same history.
+
+        Parameters
+        ----------
+        name : str, optional
+            Label of the new session.
+
+        Returns
+        -------
+        Session
+            The fork, without callbacks or undone inputs.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.fork().standby("node1")
+        >>> session.running()["httpd"]
+        ['node1']
+        """
+        duplicate = object.__new__(type(self))
+        duplicate.header = dict(self.header)
+        duplicate.name = name
+        duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
+            self._scenario_world,
+            self._setup_steps,
+            self._initial_world,
+        )
+        duplicate._steps = list(self._steps)
+        duplicate._undone = []
+        duplicate._listeners = []
+        duplicate._group_start = None
+        duplicate._timeline = self._timeline.copy() if self._timeline else None
+        return duplicate
+
+    # Event history
+
+    def records(self) -> list[EventRecord]:
+        """Return the raw event records, including those that prepared an exercise.
+
+        Returns
+        -------
+        list of EventRecord
+            Oldest first. ``time`` is in simulated milliseconds.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> [record.node for record in session.records() if record.kind == "monitor-failed"]
+        ['node1']
+        """
+        return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
+
+    def timeline(self) -> Timeline:
+        """Return the data behind `placement`, `failcounts`, `downtime`, and the time plots, without using pandas.
+
+        Returns
+        -------
+        hasim.replay.timeline.Timeline
+            Times are simulated seconds.
+
+        Examples
+        --------
+        >>> Session("tutorial").timeline().services
+        ('web',)
+        """
+        from hasim.replay.timeline import TimelineBuilder
+
+        self._timeline = self._timeline or TimelineBuilder()
+        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps)
+
+    def _check_node(self, node: str) -> None:
+        check_name("node", node, self.world.machines, self.lang)

@@ -1,0 +1,100 @@
+"""Conversion between a replay log and the text of a session file."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from hasim.cluster.status import cluster_status
+from hasim.replay.inputs import (
+    AUTOSAVE_KEY,
+    SessionError,
+    format_session_file,
+    parse_session_file,
+)
+from hasim.replay.masking import mask_header, mask_inputs
+from hasim.replay.replay import Replay
+from hasim.replay.steps import Step
+from hasim.util.execution_budget import BudgetExceeded, limit_execution, spend
+
+ReplayT = TypeVar("ReplayT", bound=Replay)
+_REPLAY_BUDGET_INPUTS = 20
+"""The execution budget for loading a file, as a multiple of the budget of one input."""
+
+
+class ReplayError(SessionError):
+    """A line of a session file cannot be replayed.
+
+    Attributes
+    ----------
+    partial_session : Session
+        The session up to that line.
+
+    Examples
+    --------
+    >>> try:
+    ...     Session.loads(Session("bare").dumps() + '{"wait": -1}')
+    ... except ReplayError as error:
+    ...     print(error.partial_session.history)
+    ()
+    """
+
+    def __init__(self, text: str, partial_session: Any) -> None:
+        super().__init__(text)
+        self.partial_session = partial_session
+
+
+def dumps(session: Replay) -> str:
+    """Return the text of the session file, without undone inputs."""
+    return format_session_file(session.header, (step.input for step in session.history))
+
+
+def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None) -> ReplayT:
+    """Replay the text of a session file in a new instance of `cls`; see `hasim.Session.loads`."""
+    header, rows = parse_session_file(text)
+    with limit_execution(_REPLAY_BUDGET_INPUTS):
+        try:
+            session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
+        except BudgetExceeded:
+            raise SessionError("the configuration is too large to simulate in a session") from None
+        for count, (number, data) in enumerate(rows, 1):
+            try:
+                session.apply(data)
+                spend()
+            except SessionError as error:
+                raise ReplayError(f"line {number}: {error}", session) from None
+            except BudgetExceeded:
+                reason = "the session is too large to simulate beyond this line"
+                raise ReplayError(f"line {number}: {reason}", session) from None
+            if progress is not None:
+                progress(count, len(rows))
+    return session
+
+
+def mask_secrets(session: ReplayT) -> ReplayT:
+    """Return an equivalent session without the passwords that were typed; see `hasim.Session.mask_secrets`."""
+    header = mask_header(session.header, for_export=True)
+    inputs = [step.input.to_json() for step in session.history]
+    replays: list[ReplayT] = []
+
+    def is_equivalent(rows: list[Any]) -> bool:
+        replay = session.from_header(header)
+        for row, step in zip(rows, session.history, strict=True):
+            replay.apply(row)
+            if _summarize_outcome(replay.history[-1]) != _summarize_outcome(step):
+                return False
+        replays.append(replay)
+        return True
+
+    masked = mask_inputs(inputs, is_equivalent)
+    if (header, masked) == (session.header, inputs):
+        return session
+    if not replays and not is_equivalent(masked):
+        raise SessionError("the configuration depends on a value that looks like a password")
+    return replays[-1]
+
+
+def _summarize_outcome(step: Step) -> object:
+    """Return what a masked replay must reproduce: the exit status, the time, the events and the placement."""
+    events = [(record.time, record.node, record.kind) for record in step.records]
+    return step.result.exit, step.world.time, events, cluster_status.find_running(step.world)
