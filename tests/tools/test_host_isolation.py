@@ -63,7 +63,6 @@ def test_isolated_modules_have_no_host_access() -> None:
 
 SCRIPT = r"""
 import sys
-import pytest
 from pathlib import Path
 import hasim.data
 from hasim.i18n.catalog import load_catalog

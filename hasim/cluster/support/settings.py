@@ -1,6 +1,6 @@
 """The cluster properties and meta-attributes of Pacemaker 1.1, 2.1, and 3.0, with their level of support.
 
-`tests/cluster/test_settings.py` checks the table against the recordings.
+`tests/cluster/test_settings.py` checks the table, `data/settings.toml`, against the recordings.
 `docs/reference/settings.md` is generated from it.
 Pacemaker also ignores names that are not in the table. Agents use such names to store their own data.
 """
@@ -18,6 +18,7 @@ from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.schema.enumerations import has_legacy_schema
 from hasim.cib.value_parsing import parse_boolean
+from hasim.data import load_toml
 from hasim.i18n import translate
 
 
@@ -74,144 +75,12 @@ class Setting:
     note: str = ""
 
 
-def _list_recorded(recording: str, names: str, note: str = "") -> list[Setting]:
-    path = recording if "/" in recording else f"setting-sessions/{recording}"
-    return [Setting(name, SettingSupport.RECORDED, path, note=note) for name in names.split()]
-
-
-def _list_settings(support: SettingSupport, names: str, note: str = "", default: str = "") -> list[Setting]:
-    return [Setting(name, support, default=default, note=note) for name in names.split()]
-
-
-_SCHEDULER, _INFORMATIONAL = SettingSupport.SCHEDULER, SettingSupport.INFORMATIONAL
-_UNVERIFIED, _MINOR, _IGNORED = SettingSupport.UNVERIFIED, SettingSupport.MINOR, SettingSupport.IGNORED
-_REMOVED_IN_2 = "Removed in Pacemaker 2.0."
-_REMOVED_IN_3 = "Removed in Pacemaker 3.0."
-_NO_TIMEOUT = "Simulated elections and joins never time out."
-_STUCK_CANCEL = (
-    "Known difference: in Pacemaker 2.1.5, entering maintenance mode blocks the transition if a monitor is delayed by "
-    "more than five minutes and has not run yet."
-)
-_ALL_INPUTS = "All scheduler inputs are kept."
-
-_PROPERTIES = (
-    *_list_recorded("action-limits", "batch-limit node-action-limit stop-all-resources"),
-    *_list_recorded("concurrent-fencing", "concurrent-fencing", "The default is true, as in Pacemaker 3.0."),
-    *_list_recorded("crmd-transition-delay", "crmd-transition-delay", "The older name of `transition-delay`."),
-    *_list_recorded("disabled-monitor", "stop-orphan-actions"),
-    *_list_recorded("fence-reaction", "fence-reaction"),
-    *_list_recorded("fencing-attempts", "stonith-max-attempts"),
-    *_list_recorded("fencing-timeout", "stonith-timeout"),
-    *_list_recorded("migration-limit", "migration-limit"),
-    *_list_recorded("no-probes", "enable-startup-probes"),
-    *_list_recorded("node-health", "node-health-strategy node-health-base"),
-    *_list_recorded("node-health", "node-health-green node-health-yellow node-health-red"),
-    *_list_recorded("on-fail-fence", "stonith-enabled stonith-action"),
-    *_list_recorded("priority-fencing", "priority-fencing-delay"),
-    *_list_recorded("quorum-policies", "no-quorum-policy no-quorum-policy=demote no-quorum-policy=freeze"),
-    *_list_recorded("recheck-fencing", "cluster-recheck-interval"),
-    *_list_recorded("shutdown-escalation", "shutdown-escalation"),
-    *_list_recorded("startup-fencing", "startup-fencing dc-deadtime"),
-    *_list_recorded("transition-delay", "transition-delay"),
-    *_list_recorded(
-        "watchdog-without-sbd",
-        "stonith-watchdog-timeout have-watchdog",
-        "The recording does not use SBD, so watchdog resets have not been verified on real nodes.",
-    ),
-    *_list_recorded("real-sessions/orphans", "stop-orphan-resources"),
-    *_list_recorded("real-sessions/properties", "placement-strategy symmetric-cluster"),
-    *_list_recorded("real-sessions/start-fails", "start-failure-is-fatal"),
-    *_list_recorded("recorded-sessions/line-by-line", "no-quorum-policy=ignore"),
-    *_list_recorded("recorded-sessions/maintenance", "maintenance-mode"),
-    *_list_recorded("recorded-sessions/quorum-stop", "no-quorum-policy=stop"),
-    *_list_recorded("daemon-sessions/suicide-split", "no-quorum-policy=suicide"),
-    *_list_settings(_UNVERIFIED, "no-quorum-policy=fence", "Pacemaker 3.0 uses this name for `suicide`."),
-    *_list_recorded("daemon-sessions/shutdown-lock-refresh", "shutdown-lock"),
-    *_list_recorded("daemon-sessions/shutdown-lock-limit", "shutdown-lock-limit"),
-    *_list_settings(_SCHEDULER, "cluster-name", "The value of `#cluster-name` in rules."),
-    *_list_settings(_SCHEDULER, "fence-remote-without-quorum node-pending-timeout"),
-    *_list_settings(
-        _INFORMATIONAL, "dc-version cluster-infrastructure", "The cluster sets this property automatically."
-    ),
-    *_list_settings(
-        _INFORMATIONAL, "last-lrm-refresh", "Like any configuration change, a new value starts a transition."
-    ),
-    *_list_settings(_INFORMATIONAL, "expected-quorum-votes", "Not used with Corosync 2 or later."),
-    *_list_settings(_UNVERIFIED, "fence-reaction=panic", "The node resets itself."),
-    *_list_settings(_MINOR, "cluster-delay", "The DC waits indefinitely for the result of an action.", "60s"),
-    *_list_settings(_MINOR, "cluster-ipc-limit", "Messages between daemons are never queued.", "500"),
-    *_list_settings(_MINOR, "election-timeout", _NO_TIMEOUT, "2min"),
-    *_list_settings(_MINOR, "join-integration-timeout crmd-integration-timeout", _NO_TIMEOUT, "3min"),
-    *_list_settings(_MINOR, "join-finalization-timeout crmd-finalization-timeout", _NO_TIMEOUT, "30min"),
-    *_list_settings(_MINOR, "enable-acl", "Every command runs as root.", "false"),
-    *_list_settings(_MINOR, "load-threshold", "Simulated machines have no load.", "80%"),
-    *_list_settings(_MINOR, "notification-agent", f"{_REMOVED_IN_2} Use alerts.", "/dev/null"),
-    *_list_settings(_MINOR, "notification-recipient", f"{_REMOVED_IN_2} Use alerts."),
-    *_list_settings(_MINOR, "pe-error-series-max", _ALL_INPUTS, "-1"),
-    *_list_settings(_MINOR, "pe-input-series-max", _ALL_INPUTS, "4000"),
-    *_list_settings(_MINOR, "pe-warn-series-max", _ALL_INPUTS, "5000"),
-    *_list_settings(_IGNORED, "default-action-timeout", f"{_REMOVED_IN_2} Use `op_defaults`.", "20s"),
-    *_list_settings(
-        _IGNORED,
-        "default-resource-stickiness",
-        f"{_REMOVED_IN_2} Simulated only with an older schema, as in dialect 1.1.",
-        "0",
-    ),
-    *_list_settings(_IGNORED, "is-managed-default", f"{_REMOVED_IN_2} Use `rsc_defaults`.", "true"),
-    *_list_settings(_IGNORED, "default-migration-threshold", f"{_REMOVED_IN_2} Use `rsc_defaults`."),
-    *_list_settings(_IGNORED, "default-resource-failure-stickiness", _REMOVED_IN_2, "0"),
-    *_list_settings(_IGNORED, "remove-after-stop", _REMOVED_IN_3, "false"),
-)
-
-_RESOURCE_META = (
-    *_list_recorded("clone-order", "clone-min interleave ordered"),
-    *_list_recorded("critical", "critical is-managed maintenance migration-threshold"),
-    *_list_recorded("loose-groups", "collocated"),
-    *_list_recorded("migration-limit", "allow-migrate"),
-    *_list_recorded("multiple-active", "multiple-active"),
-    *_list_recorded("node-health", "allow-unhealthy-nodes"),
-    *_list_recorded("notifications", "notify promotable"),
-    *_list_recorded("priority-fencing", "priority"),
-    *_list_recorded("restart-container", "container"),
-    *_list_recorded("transition-delay", "target-role"),
-    *_list_recorded("unfencing", "provides requires"),
-    *_list_recorded("unique-clones", "globally-unique clone-max clone-node-max promoted-max promoted-node-max"),
-    *_list_recorded("real-sessions/stickiness", "resource-stickiness"),
-    *_list_recorded("recorded-sessions/failure-expires", "failure-timeout"),
-    *_list_settings(_SCHEDULER, "master-max master-node-max remote-allow-migrate"),
-    *_list_settings(_INFORMATIONAL, "description clone-state"),
-    *_list_settings(
-        _UNVERIFIED,
-        "remote-node remote-addr remote-port remote-connect-timeout container-attribute-target=host",
-        "The nodes used for the recordings cannot run virtual machines or containers.",
-    ),
-    *_list_settings(_SCHEDULER, "container-attribute-target"),
-    *_list_settings(_IGNORED, "restart-type", _REMOVED_IN_3, "ignore"),
-    *_list_settings(_IGNORED, "isolation isolation-host isolation-instance isolation-wrapper", _REMOVED_IN_2),
-)
-
-_OPERATION_META = (
-    *_list_recorded("delayed-monitor", "name interval"),
-    *_list_recorded("delayed-start", "start-delay", _STUCK_CANCEL),
-    *_list_recorded("disabled-monitor", "enabled"),
-    *_list_recorded("on-fail-demote", "role on-fail on-fail=demote"),
-    *_list_recorded("on-fail-fence", "on-fail=fence"),
-    *_list_recorded("operation-defaults", "on-fail=restart"),
-    *_list_recorded("record-pending", "record-pending"),
-    *_list_recorded("restart-container", "on-fail=restart-container"),
-    *_list_recorded("shutdown-escalation", "timeout"),
-    *_list_recorded("real-sessions/on-fail", "on-fail=block on-fail=ignore on-fail=stop"),
-    *_list_recorded("real-sessions/start-on-fail", "on-fail=standby"),
-    *_list_settings(_INFORMATIONAL, "description"),
-    *_list_settings(_UNVERIFIED, "interval-origin", _STUCK_CANCEL),
-    *_list_settings(_IGNORED, "can_fail", _REMOVED_IN_3, "false"),
-    *_list_settings(_IGNORED, "requires", f"{_REMOVED_IN_2} Use the resource meta-attribute."),
-)
-
 SETTINGS: Final = {
-    SettingScope.CLUSTER: {setting.name: setting for setting in _PROPERTIES},
-    SettingScope.RESOURCE: {setting.name: setting for setting in _RESOURCE_META},
-    SettingScope.OPERATION: {setting.name: setting for setting in _OPERATION_META},
+    scope: {
+        name: Setting(name, **row | {"support": SettingSupport(row["support"])})
+        for name, row in load_toml("settings")[scope.name.lower()].items()
+    }
+    for scope in SettingScope
 }
 
 NEWER_NAMES: Final = {

@@ -9,48 +9,9 @@ from ipaddress import IPv4Network, ip_address
 from typing import Any, NamedTuple
 
 from hasim.cib import Unsupported
+from hasim.data import load_toml
 
-_SERVICE_PORTS = {
-    "cockpit": "9090/tcp",
-    "corosync-qnetd": "5403/tcp",
-    "ctdb": "4379/tcp 4379/udp",
-    "dhcp": "67/udp",
-    "dhcpv6-client": "546/udp",
-    "dns": "53/tcp 53/udp",
-    "ftp": "21/tcp",
-    "galera": "3306/tcp 4444/tcp 4567-4568/tcp",
-    "high-availability": "2224/tcp 3121/tcp 5403/tcp 5404/udp 5405-5412/udp 9929/tcp 9929/udp 21064/tcp",
-    "http": "80/tcp",
-    "https": "443/tcp",
-    "imap": "143/tcp",
-    "imaps": "993/tcp",
-    "iscsi-target": "3260/tcp 3260/udp",
-    "ldap": "389/tcp",
-    "ldaps": "636/tcp",
-    "libvirt": "16509/tcp",
-    "memcache": "11211/tcp 11211/udp",
-    "mountd": "20048/tcp 20048/udp",
-    "mssql": "1433/tcp",
-    "mysql": "3306/tcp",
-    "nfs": "2049/tcp",
-    "nfs3": "2049/tcp 2049/udp",
-    "ntp": "123/udp",
-    "pop3": "110/tcp",
-    "postgresql": "5432/tcp",
-    "redis": "6379/tcp",
-    "rpc-bind": "111/tcp 111/udp",
-    "rsyncd": "873/tcp 873/udp",
-    "samba": "137-138/udp 139/tcp 445/tcp",
-    "samba-client": "137-138/udp",
-    "smtp": "25/tcp",
-    "snmp": "161/udp",
-    "squid": "3128/tcp",
-    "ssh": "22/tcp",
-    "syslog": "514/udp",
-    "zabbix-agent": "10050/tcp",
-    "zabbix-server": "10051/tcp",
-}
-SERVICES = {name: tuple(ports.split()) for name, ports in _SERVICE_PORTS.items()}
+SERVICES = {name: tuple(ports) for name, ports in load_toml("firewall_services").items()}
 """The ports of the services that can be opened by name."""
 
 _FIELDS = {

@@ -11,69 +11,8 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
+from hasim.data import load_toml
 from hasim.linux.filesystem import FileSystem, normalize_path
-
-CORE = frozenset(
-    """
-    acceptfilter acceptpathinfo accessfilename adddefaultcharset allowencodedslashes allowoverride
-    allowoverridelist bufferedlogs coredumpdirectory contentdigest define defaultruntimedir defaulttype
-    documentroot enableexceptionhook enablemmap enablesendfile error errordocument errorlog errorlogformat
-    extendedstatus fileetag forcetype gracefulshutdowntimeout group hostnamelookups httpprotocoloptions
-    include includeoptional keepalive keepalivetimeout limitinternalrecursion limitrequestbody
-    limitrequestfields limitrequestfieldsize limitrequestline limitxmlrequestbody listen listenbacklog
-    loadfile loadmodule loglevel maxclients maxconnectionsperchild maxkeepaliverequests maxmemfree
-    maxrangeoverlaps maxranges maxrequestsperchild maxrequestworkers mutex namevirtualhost options pidfile
-    protocols receivebuffersize registerhttpmethod regexdefaultoptions rlimitcpu rlimitmem rlimitnproc
-    scoreboardfile seerequesttail sendbuffersize serveradmin serveralias serverlimit servername serverpath
-    serverroot serversignature servertokens sethandler setinputfilter setoutputfilter startservers timeout
-    traceenable undefine usecanonicalname usecanonicalphysicalport user
-    """.split()  # noqa: SIM905 (the string is more readable than a list)
-)
-
-MODULES: dict[str, frozenset[str]] = {
-    module: frozenset(names.split())
-    for module, names in {
-        "access_compat": "order allow deny satisfy",
-        "actions": "action script",
-        "alias": "alias aliasmatch redirect redirectmatch redirectpermanent redirecttemp scriptalias scriptaliasmatch",
-        "allowmethods": "allowmethods",
-        "auth_basic": "authbasicauthoritative authbasicprovider authbasicfake authbasicusedigestalgorithm",
-        "authn_core": "authname authtype",
-        "authn_file": "authuserfile",
-        "authz_core": "require authmerging authzsendforbiddenonfailure",
-        "autoindex": (
-            "addalt addaltbyencoding addaltbytype adddescription addicon addiconbyencoding addiconbytype defaulticon"
-            " headername indexheadinsert indexignore indexignorereset indexoptions indexorderdefault indexstylesheet"
-            " readmename"
-        ),
-        "dir": "directoryindex directorycheckhandler directoryindexredirect directoryslash fallbackresource",
-        "env": "passenv setenv unsetenv",
-        "log_config": "customlog logformat transferlog globallog",
-        "mime": (
-            "addcharset addencoding addhandler addinputfilter addlanguage addoutputfilter addtype defaultlanguage"
-            " mimeoptions modmimeusepathinfo multiviewsmatch removecharset removeencoding removehandler removetype"
-            " typesconfig"
-        ),
-        "mpm_prefork": "minspareservers maxspareservers",
-        "mpm_event": "minsparethreads maxsparethreads threadsperchild threadlimit threadstacksize",
-        "proxy": "proxypass proxypassreverse proxypreservehost proxyrequests proxytimeout proxyset proxyvia",
-        "rewrite": "rewriteengine rewriterule rewritecond rewritebase rewritemap rewriteoptions",
-        "setenvif": "setenvif setenvifnocase browsermatch browsermatchnocase",
-        "status": "seerequesttail",
-        "unixd": "chrootdir suexec",
-        "vhost_alias": "virtualdocumentroot virtualscriptalias",
-        "version": "",
-    }.items()
-}
-"""The lowercase directives of each module, by its name in ``LoadModule NAME_module``."""
-
-SECTIONS = frozenset(
-    """
-    directory directorymatch files filesmatch location locationmatch ifmodule ifdefine ifversion virtualhost
-    limit limitexcept if elseif else requireall requireany requirenone proxy proxymatch
-    """.split()  # noqa: SIM905 (the string is more readable than a list)
-)
-
 
 _LOCAL_ONLY = frozenset({"order", "allow", "deny", "require", "satisfy"})
 _ORDERS = frozenset({"deny,allow", "allow,deny", "mutual-failure"})
@@ -157,7 +96,7 @@ class _ConfigParser:
         self.files = files
         self.defines = defines
         self.configuration = defaults
-        self.directives = set(CORE)
+        self.directives = set(load_toml("apache")["core"])
         """The known directives in lowercase, extended by each loaded module."""
         self.depth = 0
 
@@ -190,7 +129,7 @@ class _ConfigParser:
     def _open(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], position: _SourcePosition) -> None:
         name, *arguments = _split_words(line[1:].removesuffix(">"))
         kind = name.lower()
-        if kind not in SECTIONS:
+        if kind not in load_toml("apache")["sections"]:
             raise position.error(
                 f"Invalid command '<{name}', perhaps misspelled or defined by a module not included in the server"
                 " configuration"
@@ -275,7 +214,7 @@ class _ConfigParser:
         elif key == "loadmodule":
             module = first.removesuffix("_module")
             configuration.modules.add(module)
-            self.directives.update(MODULES.get(module, ()))
+            self.directives.update(load_toml("apache")["modules"].get(module, ()))
         elif key == "listen":
             configuration.listen.append(_parse_listen(first, position))
         elif key == "servername":

@@ -2,107 +2,12 @@
 
 from __future__ import annotations
 
-PROPERTIES: dict[str, str | None] = {
-    "dc-version": "none",
-    "cluster-infrastructure": "corosync",
-    "cluster-name": None,
-    "dc-deadtime": "20s",
-    "cluster-recheck-interval": "15min",
-    "load-threshold": "80%",
-    "node-action-limit": "0",
-    "fence-reaction": "stop",
-    "election-timeout": "2min",
-    "shutdown-escalation": "20min",
-    "join-integration-timeout": "3min",
-    "join-finalization-timeout": "30min",
-    "transition-delay": "0s",
-    "stonith-watchdog-timeout": "0",
-    "stonith-max-attempts": "10",
-    "no-quorum-policy": "stop",
-    "shutdown-lock": "false",
-    "symmetric-cluster": "true",
-    "maintenance-mode": "false",
-    "start-failure-is-fatal": "true",
-    "enable-startup-probes": "true",
-    "shutdown-lock-limit": "0",
-    "stonith-enabled": "true",
-    "stonith-action": "reboot",
-    "stonith-timeout": "60s",
-    "have-watchdog": "false",
-    "concurrent-fencing": "false",
-    "startup-fencing": "true",
-    "priority-fencing-delay": "0",
-    "cluster-delay": "60s",
-    "batch-limit": "0",
-    "migration-limit": "-1",
-    "stop-all-resources": "false",
-    "stop-orphan-resources": "true",
-    "stop-orphan-actions": "true",
-    "remove-after-stop": "false",
-    "pe-error-series-max": "-1",
-    "pe-warn-series-max": "5000",
-    "pe-input-series-max": "4000",
-    "node-health-strategy": "none",
-    "node-health-base": "0",
-    "node-health-green": "0",
-    "node-health-yellow": "0",
-    "node-health-red": "-INFINITY",
-    "placement-strategy": "default",
-    "enable-acl": "false",
-    "cluster-ipc-limit": "500",
-}
+from hasim.data import load_toml
+
+PROPERTIES: dict[str, str | None] = {name: value or None for name, value in load_toml("crmsh")["properties"].items()}
 """The properties and defaults in the metadata of Pacemaker 2.1.5's daemons, in its order, or None for no default."""
 
 WRITTEN_PROPERTIES = ("last-lrm-refresh",)
 """Properties that the cluster itself writes and that are in no daemon's metadata."""
 
-_COMMON = ("priority", "target-role", "is-managed")
-RESOURCE_META = (
-    "allow-migrate",
-    "maintenance",
-    "is-managed",
-    "interval-origin",
-    "migration-threshold",
-    "priority",
-    "multiple-active",
-    "failure-timeout",
-    "resource-stickiness",
-    "target-role",
-    "restart-type",
-    "description",
-    "remote-node",
-    "requires",
-    "provides",
-    "remote-port",
-    "remote-addr",
-    "remote-connect-timeout",
-)
-GROUP_META = (*_COMMON, "container")
-CLONE_META = (
-    *_COMMON,
-    "ordered",
-    "notify",
-    "interleave",
-    "globally-unique",
-    "clone-max",
-    "clone-node-max",
-    "clone-state",
-    "description",
-    "clone-min",
-    "promotable",
-    "promoted-max",
-    "promoted-node-max",
-)
-MASTER_META = (
-    *_COMMON,
-    "clone-max",
-    "clone-node-max",
-    "notify",
-    "globally-unique",
-    "ordered",
-    "interleave",
-    "master-max",
-    "master-node-max",
-    "description",
-)
-"""The meta-attributes that crmsh 4.4.1 accepts for a promotable clone of the older form (``ms``)."""
+META_ATTRIBUTES: dict[str, list[str]] = load_toml("crmsh")["meta"]

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
-from hasim.tools.crm.language import constraint_references, properties
+from hasim.tools.crm.language import constraint_references
 from hasim.tools.crm.language.agents import AgentMetadata, get_agent, get_agent_name
 from hasim.tools.crm.language.create import merge_elements
 from hasim.tools.crm.language.diagnostics import DiagnosticList
@@ -18,6 +18,7 @@ from hasim.tools.crm.language.draft_cib import DraftCib, Key
 from hasim.tools.crm.language.duration import parse_milliseconds
 from hasim.tools.crm.language.object_index import CibObject
 from hasim.tools.crm.language.object_kinds import CONTAINER_TAGS
+from hasim.tools.crm.language.properties import META_ATTRIBUTES, PROPERTIES, WRITTEN_PROPERTIES
 
 NO_INTERVAL = ("start", "stop", "promote", "demote")
 _AUTOMATIC = ("action", "port")
@@ -123,7 +124,7 @@ class ObjectValidator:
                 users.setdefault((agent_name, name, value), []).append(item.id)
 
     def _check_primitive(self, item: CibObject) -> int:
-        worst = self._check_meta(item, properties.RESOURCE_META)
+        worst = self._check_meta(item, META_ATTRIBUTES["resource"])
         expanded = expand_template(self.draft, item.element)
         if expanded is None:
             self.messages.error(f"{item.element.get('template')}: no such resource template")
@@ -239,11 +240,11 @@ class ObjectValidator:
 
     def _check_container(self, item: CibObject) -> int:
         allowed = {
-            "group": properties.GROUP_META,
-            "clone": properties.CLONE_META,
-            "ms": (*properties.CLONE_META, *properties.MASTER_META),
+            "group": META_ATTRIBUTES["group"],
+            "clone": META_ATTRIBUTES["clone"],
+            "ms": (*META_ATTRIBUTES["clone"], *META_ATTRIBUTES["ms"]),
         }[item.kind.keyword]
-        return self._check_meta(item, (*properties.RESOURCE_META, *allowed))
+        return self._check_meta(item, (*META_ATTRIBUTES["resource"], *allowed))
 
     def _is_node(self, name: str) -> bool:
         return name.lower() in (node_name.lower() for node_name in self.draft.inventory.node_names)
@@ -286,8 +287,8 @@ class ObjectValidator:
         if item.kind.keyword == "property":
             if item.id != item.kind.default_id:
                 return 0
-            return self._check_names(item.id, item.element, (*properties.PROPERTIES, *properties.WRITTEN_PROPERTIES))
-        known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else properties.RESOURCE_META
+            return self._check_names(item.id, item.element, (*PROPERTIES, *WRITTEN_PROPERTIES))
+        known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else META_ATTRIBUTES["resource"]
         return self._check_names(item.id, item.element, known)
 
     def _check_topology(self, item: CibObject) -> int:
