@@ -52,7 +52,12 @@ DOCUMENTED = {
 """Documented names and values that are missing from the metadata of Pacemaker 2.1.5 and from crmsh's lists."""
 METADATA = {
     CLUSTER: {*properties.PROPERTIES, *properties.WRITTEN_PROPERTIES},
-    RESOURCE: {*properties.RESOURCE_META, *properties.GROUP_META, *properties.CLONE_META, *properties.MASTER_META}
+    RESOURCE: {
+        *properties.META_ATTRIBUTES["resource"],
+        *properties.META_ATTRIBUTES["group"],
+        *properties.META_ATTRIBUTES["clone"],
+        *properties.META_ATTRIBUTES["ms"],
+    }
     - {"interval-origin"},  # crmsh lists it for resources, but Pacemaker reads it from operations
     OPERATION: set(),
 }
