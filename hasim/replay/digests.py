@@ -19,7 +19,7 @@ PLACEHOLDER_DIGEST: Final = "0" * 32
 
 
 def recompute_digests(before: Cib, after: Cib) -> Cib:
-    """Update the digests in `after`, the masked copy of `before`, so that exactly the same ones match."""
+    """Update the digests in `after`, a masked copy of `before`, so that masking causes no parameter change."""
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
     operations: dict[tuple[str, ...], str] = {}
     for key, digest in _iter_operation_digests(old, new):

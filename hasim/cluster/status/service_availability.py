@@ -222,7 +222,7 @@ def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind
 
 
 class ServingPrimitives(NamedTuple):
-    """The ids of the primitives and unique instances that serve clients on one machine, and of the promoted ones."""
+    """The IDs of the serving primitives, unique instances, and promoted instances on one machine."""
 
     serving: frozenset[str] = frozenset()
     promoted: frozenset[str] = frozenset()

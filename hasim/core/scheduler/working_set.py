@@ -61,7 +61,7 @@ class RequestedAction:
 
 @dataclass(frozen=True, slots=True)
 class ClusterOptions:
-    """The cluster options that the scheduler uses; `values` holds all configured ones as text."""
+    """The cluster options that the scheduler uses. `values` holds every configured option as a string."""
 
     values: Mapping[str, str]
     symmetric: bool = True

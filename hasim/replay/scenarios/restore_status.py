@@ -182,7 +182,7 @@ def _restore_quorum(sim: Simulation, cib: Cib) -> None:
     corosync, recorded = sim.stacks[find_first_online(sim)].corosync, cib.root.get("have-quorum")
     if corosync is not None and recorded is not None and corosync.quorate != is_true(recorded):
         for name in corosync.members:
-            set_corosync(sim, name, waiting=not is_true(recorded))  # wait_for_all withholds quorum
+            set_corosync(sim, name, waiting=not is_true(recorded))  # Use wait_for_all to withhold quorum.
         set_expected_votes(sim, corosync.members, corosync.total if is_true(recorded) else 2 * corosync.total + 1)
 
 

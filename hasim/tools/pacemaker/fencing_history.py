@@ -46,7 +46,7 @@ def _is_duplicate(operation: FenceOperation, other: FenceOperation) -> bool:
 
 
 def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool = False) -> FencingHistory:
-    """Return the history of the local fencer; empty without one. ``calendar`` selects the older format of times."""
+    """Return the local fencer's history, which is empty if it is not running. ``calendar`` selects legacy times."""
     cluster = context.cluster
     if not isinstance(cluster, FencerClient):
         return FencingHistory()

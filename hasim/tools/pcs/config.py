@@ -43,7 +43,7 @@ def print_header(run: Invocation) -> None:
     """Print the name of the cluster and its nodes."""
     run.out(f"Cluster Name: {_format_name(run)}")
     show_configured_nodes(run)
-    load_corosync_conf(run)  # raises PcsError if the file that --corosync_conf names is missing
+    load_corosync_conf(run)  # This raises PcsError if the --corosync_conf file is missing.
 
 
 def _format_name(run: Invocation) -> str:

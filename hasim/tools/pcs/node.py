@@ -139,7 +139,7 @@ def _show_utilization(run: Invocation, node: str, name: str) -> None:
 
 
 def _filter_utilization(element: Element, name: str) -> Element:
-    """Return the node with only the utilization attribute of this name; unchanged if `name` is empty."""
+    """Return the node with only the named utilization attribute, or unchanged if `name` is empty."""
     if not name:
         return element
     return element.with_children(

@@ -192,7 +192,7 @@ def _find_combined_key(earlier: Caption, later: Caption) -> str:
 
 
 def _count_settings(captions: list[Caption]) -> list[Caption]:
-    """Replace many changes to options and constraints with their count, in the place of the last one."""
+    """Replace a long series of option and constraint changes with a count, at the position of the last change."""
     settings = [caption for caption in captions if caption.key in SETTING_KEYS]
     if len(settings) <= MAX_SETTINGS and sum(caption.key == "changed" for caption in settings) < 2:
         return captions

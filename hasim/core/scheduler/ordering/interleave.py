@@ -47,7 +47,7 @@ def _placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Res
 
 
 def withdraw_instance(instance: Resource) -> bool:
-    """Unassign an instance, so that it will run nowhere; return whether it was assigned to a node."""
+    """Unassign an instance so that it cannot run, and return whether it was assigned to a node."""
     changed = False
     for leaf in instance.leaves():
         changed = changed or leaf.assigned is not None

@@ -70,7 +70,7 @@ def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
 
 
 def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
-    """Return the top-level resources whose ids match; with a leading "!", those whose ids do not."""
+    """Return the top-level resources whose IDs match a pattern. A leading "!" inverts the match."""
     inverted = pattern.startswith("!")
     try:
         compiled = compile_pattern(pattern[1:] if inverted else pattern)
@@ -104,7 +104,7 @@ def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | 
 
 
 def _filter(text: str | None) -> Role:
-    """Return the role to which a constraint is limited; UNKNOWN (any role) unless it is Stopped or Promoted."""
+    """Parse a location constraint's role. Any role other than Stopped or Promoted becomes UNKNOWN (any role)."""
     role = Role.parse(text)
     return role if role in (Role.STOPPED, Role.PROMOTED) else Role.UNKNOWN
 

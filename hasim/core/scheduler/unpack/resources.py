@@ -96,7 +96,7 @@ def _uses_unfencing(section: Element) -> bool:
 
 
 def link_launcher(cluster: WorkingSet, resource: Resource) -> None:
-    """Link a resource and the one that launches it (meta-attribute ``container``) to each other."""
+    """Link a resource with its launcher, which the ``container`` meta-attribute names."""
     launcher = cluster.by_id.get(resource.meta.get("container", ""))
     if isinstance(launcher, Primitive) and launcher is not resource:
         resource.launcher = launcher
@@ -342,7 +342,7 @@ def _read_management(resource: Resource) -> None:
 
 
 def _target_role(resource: Resource) -> Role:
-    """Return the target-role if it is Stopped, or Unpromoted in a promotable clone; else UNKNOWN."""
+    """Return the target-role if it is Stopped, or Unpromoted in a promotable clone. Otherwise, return UNKNOWN."""
     role = Role.parse(resource.meta.get("target-role"))
     if role is Role.UNPROMOTED:
         top = resource.top

@@ -290,7 +290,7 @@ def merge_elements(old: Element, new: Element) -> Element:
 
 
 def merge_pairs(old: Element, new: Element, tag: str) -> Element:
-    """Merge another set's pairs (or operations) into a set; overwritten ones keep their ids."""
+    """Merge another set's nvpairs or operations into a set. Overwritten elements keep their IDs."""
     children = list(old.children)
     for incoming in new.all(tag):
         position = next(
@@ -334,7 +334,7 @@ def append_operation(primitive: Element, operation: Element) -> Element:
 
 
 def find_operation(primitive: Element, name: str, interval: str | None = None) -> Element | None:
-    """Find an operation by name and interval. Without an interval, take the only one, or the one with interval 0."""
+    """Find an operation by name and interval. Without an interval, use the only match or the match with interval 0."""
     named = [op for block in primitive.all("operations") for op in block.all("op") if op.get("name") == name]
     if interval is None and len(named) == 1:
         return named[0]

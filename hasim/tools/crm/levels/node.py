@@ -45,7 +45,7 @@ def _print_node(shell: CrmShell, element: Element, offline: bool) -> None:
 
 
 def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
-    """Select the reachable nodes among those named (default: this one). Raises CommandError for an unknown name."""
+    """Return the reachable named nodes, or the local node by default. Raises CommandError for an unknown name."""
     all_nodes = "--all" in arguments
     names = [argument for argument in arguments if argument != "--all"]
     if all_nodes and names:

@@ -1,4 +1,4 @@
-"""The text sections about fencing: failed and pending operations, and with -m also successful ones."""
+"""The text sections for failed, pending, and (with -m) successful fencing operations."""
 
 from __future__ import annotations
 

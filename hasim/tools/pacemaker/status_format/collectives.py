@@ -35,7 +35,7 @@ def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = 
 
 
 def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Iterator[ListEntry]:
-    """Yield the parts of each replica; if there are several replicas, below a line with the number."""
+    """Yield the parts of each replica, under a numbered heading if there are several replicas."""
     for replica in list_visible_replicas(bundle, style):
         shown = (
             part

@@ -111,7 +111,7 @@ def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> 
 
 
 def format_feature_set(node: Node, style: DisplayOptions) -> str:
-    """Return the text for the feature set of an online cluster node, if details are shown; else empty."""
+    """Return the feature set label of an online cluster node, or an empty string if details are not shown."""
     shown = style.detail and node.kind is NodeKind.CLUSTER and node.online
     return f", feature set {get_node_feature_set(node)}" if shown else ""
 
@@ -132,7 +132,7 @@ _HIDDEN_SINCE_2 = ("shutdown", "terminate", "standby", "fail-count", "last-failu
 
 
 def list_attribute_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]:
-    """Return the nodes whose attributes are listed: the online ones; since 2.0 only those with attributes to show."""
+    """Return the online nodes for the attribute list. Pacemaker 2.0 and later omit nodes without attributes."""
     online = [node for node in cluster.nodes if node.online and style.is_node_visible(node.name)]
     return [node for node in online if style.dialect.uses_legacy_status_format or list_visible_attributes(node, style)]
 

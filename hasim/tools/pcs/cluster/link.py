@@ -124,7 +124,7 @@ def _set_addresses(tree: ConfSection, number: str, addresses: Mapping[str, str])
 
 
 def _set_link_options(tree: ConfSection, number: str, options: Mapping[str, str]) -> ConfSection:
-    """Return the file with these options of a link; they get a new section if the link has none."""
+    """Return the configuration with a link's options set, adding a section for the link if necessary."""
     knet = get_transport(tree) == "knet"
     given = {LINK_NAMES.get(name, name) if knet else name: value for name, value in options.items()}
     if "broadcast" in given:

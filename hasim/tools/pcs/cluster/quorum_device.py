@@ -148,7 +148,7 @@ def _remove_node_votes(nodelist: ConfSection) -> ConfSection:
 
 
 def _with_net_options(device: ConfSection, options: Mapping[str, str]) -> ConfSection:
-    """Set the model's options and the votes: one for ffsplit, and Corosync's default for lms."""
+    """Set the model's options and its votes, which are 1 for ffsplit and Corosync's default for lms."""
     device = set_section_options(device, "net", options)
     return set_options(device, {"votes": "1" if device.first("net").keys.get("algorithm") == "ffsplit" else ""})
 

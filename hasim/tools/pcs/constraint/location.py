@@ -113,7 +113,7 @@ def add_location(run: Invocation, words: list[str]) -> None:
 
 
 def _add(run: Invocation, id: str, resource: str, node: str, score: str, options: dict[str, str]) -> None:
-    """Store a location constraint; it replaces one with the same id, or for the same resource and node."""
+    """Store a location constraint, replacing any with the same ID or with the same resource and node."""
     problem = find_id_error(id, "constraint id")
     if problem:
         raise PcsError(problem)

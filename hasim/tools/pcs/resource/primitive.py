@@ -149,7 +149,7 @@ def _check_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
 
 
 def list_advised_operations(cib: Cib, resolved: ResolvedAgent, defaults: bool) -> list[Operation]:
-    """Return the operations that the agent's metadata recommends; without `defaults` only monitors."""
+    """Return the operations that the agent recommends. If `defaults` is false, return only monitors."""
     if not defaults or resolved.name.standard == "stonith":
         chosen = [action for action in resolved.actions if action.name == "monitor"]
     else:

@@ -112,7 +112,7 @@ def _query_state(run: Invocation, id: str, state: str, words: list[str]) -> bool
 
 
 def _list_instances(run: Invocation, id: str) -> list[Element]:
-    """Return the elements of crm_mon's XML for a resource; one for each instance if it is cloned."""
+    """Return a resource's elements in crm_mon's XML, one per instance if it is cloned."""
     status, text = run.run_program("crm_mon", "--one-shot", "--inactive", "--output-as", "xml")
     if status:
         raise PcsError("error running crm_mon, is pacemaker running?")

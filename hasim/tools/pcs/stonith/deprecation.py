@@ -11,7 +11,7 @@ from hasim.tools.pcs.releases import PcsRelease
 
 
 def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
-    """Write a deprecation warning if one of the ids belongs to a fence device; `instead` is the right command."""
+    """Print a deprecation warning if any ID is a fence device. `instead` is the command to suggest."""
     resources = [find_resource(run.cib, id, "primitive") for id in ids]
     if any(resource is not None and resource.get("class") == "stonith" for resource in resources):
         _report(run, "stonith resources", instead)

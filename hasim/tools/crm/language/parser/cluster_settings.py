@@ -63,7 +63,7 @@ def _parse_settings(cursor: TokenCursor, tag: str) -> Element:
 
 
 def parse_fencing_topology(cursor: TokenCursor) -> Element:
-    """``fencing_topology {DEVICES... | {TARGET DEVICES...}...}``; without a target the levels apply to every node."""
+    """Parse ``fencing_topology {DEVICES... | {TARGET DEVICES...}...}``. The default target is every node."""
     target: dict[str, str] | None = None
     levels: list[tuple[dict[str, str] | None, str]] = []
     while cursor.remaining:
