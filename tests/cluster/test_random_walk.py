@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from random import Random
 
 import pytest
@@ -15,7 +14,7 @@ from hasim.linux.process import find_pids as processes
 from hasim.linux.process import kill
 from hasim.tools.runtime.shell_runner import run_line
 from tests.support import generate_seeds
-from tests.support.clusters import tutorial
+from tests.support.clusters import Intervention, tutorial
 
 COMMANDS = """\
 systemctl start pacemaker
@@ -46,10 +45,9 @@ crm_resource -F -r httpd -N node1
 crm_resource -R
 attrd_updater -n bar -U 5 -d 5s""".splitlines()
 GATEWAY = "192.168.0.1"
-Deed = Callable[[Simulation], object]
 
 
-def choose_kill(random: Random, world: World) -> Deed:
+def choose_kill(random: Random, world: World) -> Intervention:
     node = random.choice(world.nodes)
     name = random.choice([*(daemon_name(world.dialect, role) for role in ROLES), "corosync", "pacemakerd", "httpd"])
 
@@ -60,7 +58,7 @@ def choose_kill(random: Random, world: World) -> Deed:
     return intervention
 
 
-def choose_fault(random: Random, world: World) -> Deed:
+def choose_fault(random: Random, world: World) -> Intervention:
     node, pair = random.choice(world.nodes), random.sample(world.nodes, 2)
     name, where = random.choice(
         [
@@ -76,12 +74,12 @@ def choose_fault(random: Random, world: World) -> Deed:
     return lambda sim: apply_fault(sim, name, where)
 
 
-def choose_command(random: Random, world: World) -> Deed:
+def choose_command(random: Random, world: World) -> Intervention:
     node, line = random.choice(world.nodes), random.choice(COMMANDS)
     return lambda sim: run_line(sim, node, line)
 
 
-def repair_all(random: Random, world: World) -> Deed:
+def repair_all(random: Random, world: World) -> Intervention:
     def intervention(sim: Simulation) -> None:
         for node in sim.nodes:
             apply_fault(sim, "power-on", {"node": node})
