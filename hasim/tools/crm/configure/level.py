@@ -134,7 +134,7 @@ def load_file(shell: CrmShell, arguments: list[str]) -> bool:
     try:
         text = shell.context.stdin if name == "-" else shell.context.files.read(shell.context.resolve_path(name))
     except OSError:
-        if method == "replace":  # The real one erases before it opens the file.
+        if method == "replace":  # The real crm erases the configuration before it opens the file.
             erase(draft)
             shell.flush_messages(draft.messages)
         shell.console.error(f"could not open {name}: [Errno 2] No such file or directory: '{name}'")
