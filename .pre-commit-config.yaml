@@ -19,7 +19,14 @@ repos:
         entry: npx --yes @biomejs/biome@2.6.11 lint --error-on-warnings
         language: system
         files: \.m?js$
+        exclude: \.bundle\.js$
         require_serial: true
+      - id: esbuild
+        name: esbuild
+        entry: npm run --silent build # pre-commit fails if this changes the committed bundle
+        language: system
+        files: ^(hasim/views/static/.*\.js|package\.json)$
+        pass_filenames: false
       - id: import-linter
         name: import-linter
         entry: lint-imports

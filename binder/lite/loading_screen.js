@@ -22,8 +22,8 @@
     #hasim-loading p { margin: 0; font-variant-numeric: tabular-nums; }
     #hasim-loading button { font: inherit; color: #1d5c8f; background: none; border: 0; text-decoration: underline;
       cursor: pointer; padding: 6px; }`;
-  const TIMEOUT_SECONDS = 180; // then the screen closes, so that JupyterLite's own errors are visible
-  const MAX_IDLE_SECONDS = 4; // an idle kernel means that the lesson has been run before and does not start by itself
+  const TIMEOUT_SECONDS = 180; // close the screen after this time, so that JupyterLite's own errors are visible
+  const MAX_IDLE_SECONDS = 4; // the kernel stays idle if the lesson has been run before and is not run automatically
 
   const lesson = new URLSearchParams(location.search).get("path") ?? "";
   const lang = lesson.slice(0, 2), messages = MESSAGES[lang];

@@ -41,6 +41,14 @@ ADVANCE_ANIMATIONS = """(elapsed) => {
 }"""
 """Steps the CSS and script animations, which Playwright's clock does not control."""
 
+RENDER_VIEW = """async ([source, traits]) => {
+  const widget = await import(URL.createObjectURL(new Blob([source], { type: "text/javascript" })));
+  Object.assign(window, { traits, listeners: {} });
+  const model = { get: (name) => window.traits[name], on(event, call) { window.listeners[event] = call; }, off() {} };
+  widget.default.render({ model, el: document.body });
+}"""
+"""Loads the cluster view's module and renders it with a stub of the anywidget model."""
+
 Traits = dict[str, Any]
 
 
@@ -135,12 +143,9 @@ def collect_scenes(lang: str) -> Iterator[tuple[str, Traits]]:
 
 def show_scene(page: Any, traits: Traits, size: tuple[int, int] = SIZE) -> None:
     """Render a cluster view that fills a page of the given size."""
-    script = CLUSTER_VIEW_SCRIPT.replace("export default { render };", "")
     page.set_viewport_size({"width": size[0], "height": size[1]})
     page.set_content(f'<style>{PALETTE_CSS}{CLUSTER_VIEW_CSS}</style><body style="margin: 0; height: 100vh"></body>')
-    model = "{ get: (name) => window.traits[name], on(event, call) { window.listeners[event] = call; }, off() {} }"
-    setup = "window.traits = traits; window.listeners = {}"
-    page.evaluate(f"(traits) => {{ {setup}; {script}; render({{ model: {model}, el: document.body }}); }}", traits)
+    page.evaluate(RENDER_VIEW, [CLUSTER_VIEW_SCRIPT, traits])
 
 
 def take_screenshot(page: Any) -> Image.Image:

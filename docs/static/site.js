@@ -1,6 +1,6 @@
-// Whoever reads Japanese and comes from elsewhere gets the Japanese front page; the link to the other one stays.
+// Redirects Japanese-language browsers to the Japanese home page, unless they followed a link within the site.
 {
-  const front = /\/(index\.html)?$/.test(location.pathname) && document.querySelector(".hasim-course");
-  const inside = document.referrer.startsWith(location.origin);
-  if (front && !inside && navigator.language.startsWith("ja")) location.replace("index-ja.html");
+  const isHomePage = /\/(index\.html)?$/.test(location.pathname) && document.querySelector(".hasim-course");
+  const isInternalLink = document.referrer.startsWith(location.origin);
+  if (isHomePage && !isInternalLink && navigator.language.startsWith("ja")) location.replace("index-ja.html");
 }

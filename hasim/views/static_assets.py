@@ -7,13 +7,11 @@ from hasim.i18n import translate
 
 _STATIC: Final = Path(__file__).with_name("static")
 
-
-def _concatenate(*names: str) -> str:
-    return "".join((_STATIC / name).read_text(encoding="utf-8") for name in names)
-
-
-CLUSTER_VIEW_SCRIPT: Final = _concatenate("diagram.js", "caption.js", "cluster_view.js")
-CLUSTER_VIEW_CSS: Final = _concatenate("cluster_view.css", "caption.css", "diagram.css")
+CLUSTER_VIEW_SCRIPT: Final = (_STATIC / "cluster_view.bundle.js").read_text(encoding="utf-8")
+"""``cluster_view.js`` and its imports as one ES module, built by ``npm run build``."""
+CLUSTER_VIEW_CSS: Final = "".join(
+    (_STATIC / f"{name}.css").read_text(encoding="utf-8") for name in ("cluster_view", "caption", "diagram")
+)
 
 
 def get_labels(lang: str) -> dict[str, str]:

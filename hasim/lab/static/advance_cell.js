@@ -6,19 +6,19 @@ const TEXT_INPUT = "textarea, select, input, [contenteditable=true]";
 
 function focusNextCell({ target, currentTarget: question, detail: clickCount }) {
   const isAnswer = target.closest(".hasim-predict-choice");
-  const isClickOnResult = !question.matches(".hasim-unanswered") && clickCount && !target.closest(TEXT_INPUT); // 0 for a key
+  const isClickOnResult = !question.matches(".hasim-unanswered") && clickCount && !target.closest(TEXT_INPUT); // 0 for keyboard activation
   const next = question.closest(".jp-Notebook .jp-Cell")?.nextElementSibling;
   if (isAnswer || isClickOnResult) next?.focus({ preventScroll: true });
 }
 
 function render({ el }) {
   let question = null;
-  const attachRequest = requestAnimationFrame(() => {
+  const attachFrameId = requestAnimationFrame(() => {
     question = el.closest(".hasim-predict");
     question?.addEventListener("click", focusNextCell);
   });
   return () => {
-    cancelAnimationFrame(attachRequest);
+    cancelAnimationFrame(attachFrameId);
     question?.removeEventListener("click", focusNextCell);
   };
 }

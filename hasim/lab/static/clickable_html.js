@@ -1,5 +1,5 @@
 // Shows HTML in which clicks on elements with data-value are reported to the kernel.
-// An element with data-scroll keeps its scroll position when the HTML changes; with data-scroll="end" it stays at its end.
+// An element with data-scroll keeps its scroll position when the HTML changes; with data-scroll="end" it stays scrolled to the end.
 
 function render({ model, el }) {
   const draw = () => {
@@ -15,7 +15,7 @@ function render({ model, el }) {
   });
   model.on("change:html", draw);
   draw();
-  requestAnimationFrame(draw); // an element can only be scrolled once it is in the page
+  requestAnimationFrame(draw); // an element cannot be scrolled until it is attached
   return () => model.off("change:html", draw);
 }
 

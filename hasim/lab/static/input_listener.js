@@ -4,13 +4,21 @@
 const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
 const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
-const OVERFLOW = "overflow"; // stands for the toolbar's menu button where a selection is expected
+const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab]";
+const MENU_MARGIN_PX = 8;
+
+/** Return the position of a menu that overlaps its anchor and, if it fits, stays inside the viewport. */
+export function computeMenuPosition(anchor, menu, viewport) {
+  const left = Math.min(anchor.left + Math.min(anchor.width / 2, 40), viewport.width - menu.width - MENU_MARGIN_PX);
+  const top = Math.min(anchor.top + Math.min(anchor.height, 34), viewport.height - menu.height - MENU_MARGIN_PX);
+  return { left: Math.max(MENU_MARGIN_PX, left), top: Math.max(MENU_MARGIN_PX, top) };
+}
 
 /** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
 function labelFields(root) {
   root.querySelector(".hasim-action-more")?.setAttribute("aria-haspopup", "menu");
-  for (const page of root.querySelectorAll(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)")) page.tabIndex = 0; // it may scroll
+  for (const page of root.querySelectorAll(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)")) page.tabIndex = 0; // allow scrolling with the keyboard
   for (const field of root.querySelectorAll("select, textarea, input:not([type=hidden]), [role=slider]")) {
     const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
     if (field.hasAttribute("aria-label") || field.hasAttribute("aria-labelledby") || labels.length) continue;
@@ -28,15 +36,15 @@ function labelFields(root) {
 
 /** For each view of the Board, label its fields and report whether it is in or near the viewport. */
 function render({ model, el }) {
-  let labelRequest = 0;
+  let labelFrameId = 0;
   let root = null;
-  const relabel = () => { labelRequest = 0; if (root) labelFields(root); };
-  const mutationObserver = new MutationObserver(() => { labelRequest = labelRequest || requestAnimationFrame(relabel); });
+  const relabel = () => { labelFrameId = 0; if (root) labelFields(root); };
+  const mutationObserver = new MutationObserver(() => { labelFrameId = labelFrameId || requestAnimationFrame(relabel); });
   const visibilityObserver = new IntersectionObserver((entries) => {
     model.set("visible", entries.some((entry) => entry.isIntersecting));
     model.save_changes();
   }, { rootMargin: "1500px" });
-  const attachRequest = requestAnimationFrame(() => {
+  const attachFrameId = requestAnimationFrame(() => {
     root = el.closest(".hasim-controls");
     if (!root) return;
     labelFields(root);
@@ -44,7 +52,7 @@ function render({ model, el }) {
     visibilityObserver.observe(root);
   });
   return () => {
-    cancelAnimationFrame(attachRequest);
+    cancelAnimationFrame(attachFrameId);
     mutationObserver.disconnect();
     visibilityObserver.disconnect();
   };
@@ -118,10 +126,9 @@ function initialize({ model }) {
     const { box, selection } = menu;
     const anchor = (findElement(selection) || findView() || document.body).getBoundingClientRect();
     if (anchor.bottom < 0 || anchor.top > innerHeight) return closeMenu(false);
-    const left = Math.min(anchor.left + Math.min(anchor.width / 2, 40), innerWidth - box.offsetWidth - 8);
-    const top = Math.min(anchor.top + Math.min(anchor.height, 34), innerHeight - box.offsetHeight - 8);
-    box.style.left = `${Math.max(8, left)}px`;
-    box.style.top = `${Math.max(8, top)}px`;
+    const size = { width: box.offsetWidth, height: box.offsetHeight };
+    const { left, top } = computeMenuPosition(anchor, size, { width: innerWidth, height: innerHeight });
+    Object.assign(box.style, { left: `${left}px`, top: `${top}px` });
   }
 
   function onMenuKey(event) {

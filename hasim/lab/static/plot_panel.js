@@ -1,54 +1,54 @@
-// The figure in the Plots tab. The page requests it for its own size and theme, so a hidden tab costs nothing.
+// The figure in the Plots tab. The page requests it for its own size and theme, so nothing is rendered for a hidden tab.
 
-const PLOT_DELAY = 300; // ms without a change or a click before the kernel is asked to render
-const MIN_WIDTH = 400; // px; a smaller tab scales the image down
-const MIN_HEIGHT = 150;
+const DEBOUNCE_DELAY_MS = 300; // the time without a change or a click before the kernel is asked to render
+const MIN_WIDTH_PX = 400; // a smaller tab scales the image down
+const MIN_HEIGHT_PX = 150;
 
 const getKey = ({ revision, width, height, ratio, dark }) => [revision, width, height, ratio, dark].join();
 
 /** A new image replaces the old one once it is decoded and the diagram's animation has ended. */
 function render({ model, el }) {
-  let wantedKey = "", pending = null, ready = null, timer = 0;
+  let requestedKey = "", pending = null, ready = null, timer = 0;
   let box = { width: 0, height: 0 }; // cached, because measuring would force a layout before the first frame
-  el.tabIndex = 0; // it may scroll
+  el.tabIndex = 0; // allow scrolling with the keyboard
   el.setAttribute("aria-busy", "true");
 
   function update() {
     if (!box.height) { // hidden: request the plot again when the tab is opened
-      [pending, ready, wantedKey] = [null, null, ""];
+      [pending, ready, requestedKey] = [null, null, ""];
       return el.setAttribute("aria-busy", "true");
     }
     const request = {
       revision: model.get("revision"),
-      width: Math.max(Math.round(box.width), MIN_WIDTH), height: Math.max(Math.round(box.height), MIN_HEIGHT),
+      width: Math.max(Math.round(box.width), MIN_WIDTH_PX), height: Math.max(Math.round(box.height), MIN_HEIGHT_PX),
       ratio: Math.max(2, devicePixelRatio), dark: document.body.dataset.jpThemeLight === "false",
     };
-    if (getKey(request) === wantedKey) return;
-    wantedKey = getKey(request);
+    if (getKey(request) === requestedKey) return;
+    requestedKey = getKey(request);
     ready = null;
     pending = request;
     el.setAttribute("aria-busy", "true");
-    postpone();
+    scheduleRequest();
   }
 
-  function postpone() {
+  function scheduleRequest() {
     clearTimeout(timer);
     timer = setTimeout(() => {
       if (pending && !el.closest(".hasim-disconnected")) model.send({ plot: pending });
       pending = null;
-    }, PLOT_DELAY);
+    }, DEBOUNCE_DELAY_MS);
   }
 
   async function receive({ plot, retry, status, src, alt, width, download }) {
     if (download && el.offsetParent) Object.assign(document.createElement("a"), { href: src, download }).click();
-    if (!plot || getKey(plot) !== wantedKey) return;
+    if (!plot || getKey(plot) !== requestedKey) return;
     if (retry) {
-      wantedKey = "";
+      requestedKey = "";
       return update();
     }
     const content = src ? Object.assign(new Image(), { src, alt }, width ? { width } : {}) : new Text(status);
     if (src) await content.decode().catch(() => {});
-    if (getKey(plot) !== wantedKey) return;
+    if (getKey(plot) !== requestedKey) return;
     ready = content;
     reveal();
   }
@@ -71,9 +71,9 @@ function render({ model, el }) {
   themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
   model.on("change:revision", update);
   model.on("msg:custom", receive);
-  window.addEventListener("click", postpone, { capture: true });
+  window.addEventListener("click", scheduleRequest, { capture: true });
   return () => {
-    window.removeEventListener("click", postpone, { capture: true });
+    window.removeEventListener("click", scheduleRequest, { capture: true });
     clearTimeout(timer);
     for (const observer of [animationObserver, sizeObserver, themeObserver]) observer.disconnect();
     model.off("change:revision", update);

@@ -1,10 +1,10 @@
-// The handle between the diagram and the tabs. `share` is the diagram's percentage of their common space.
+// The handle between the diagram and the tabs. `share` is the diagram's percentage of the space that they share.
 
-const MIN_SHARE = 25, MAX_SHARE = 85, KEY_STEP = 5;
+const MIN_PERCENT = 25, MAX_PERCENT = 85, KEY_STEP_PERCENT = 5;
 
 function render({ model, el }) {
   el.tabIndex = 0;
-  const attributes = { role: "separator", "aria-label": model.get("label"), "aria-valuemin": MIN_SHARE, "aria-valuemax": MAX_SHARE };
+  const attributes = { role: "separator", "aria-label": model.get("label"), "aria-valuemin": MIN_PERCENT, "aria-valuemax": MAX_PERCENT };
   for (const [name, value] of Object.entries(attributes)) el.setAttribute(name, value);
 
   function apply() {
@@ -12,7 +12,7 @@ function render({ model, el }) {
     el.parentElement?.style.setProperty("--hasim-share", `${model.get("share")}%`);
   }
 
-  const resize = (share) => model.set("share", Math.round(Math.min(MAX_SHARE, Math.max(MIN_SHARE, share))));
+  const resize = (share) => model.set("share", Math.round(Math.min(MAX_PERCENT, Math.max(MIN_PERCENT, share))));
   el.onpointerdown = (event) => el.setPointerCapture(event.pointerId);
   el.onpointermove = (event) => {
     if (!el.hasPointerCapture(event.pointerId)) return;
@@ -25,10 +25,10 @@ function render({ model, el }) {
     if (!direction) return;
     event.preventDefault();
     event.stopPropagation();
-    resize(model.get("share") + direction * KEY_STEP);
+    resize(model.get("share") + direction * KEY_STEP_PERCENT);
     model.save_changes();
   };
-  const attachObserver = new ResizeObserver(apply); // the parent is not known before the handle is in the page
+  const attachObserver = new ResizeObserver(apply); // the parent is unknown until the handle is attached
   attachObserver.observe(el);
   model.on("change:share", apply);
   apply();

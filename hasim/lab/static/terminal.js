@@ -1,4 +1,4 @@
-// One terminal pane. The line is edited in the browser, so typing needs no kernel; finished lines are sent as requests.
+// One terminal pane. The line is edited in the browser, so typing needs no kernel; complete lines are sent as requests.
 // The screen is JupyterLab's xterm.js and the editor is its CodeMirror. Other front ends get an input and a textarea.
 
 const CLEAR_SCREEN = "\x1b[H\x1b[2J\x1b[3J", SAVE_CURSOR = "\x1b7", RESTORE_CURSOR = "\x1b8";
@@ -12,15 +12,15 @@ function createElement(tag, className, properties = {}, attributes = {}) {
   return element;
 }
 
-/** Remove the control characters with which simulated output could drive xterm.js. */
+/** Remove control characters and escape sequences, so that simulated output cannot control xterm.js. */
 const stripControls = (text) => text.replace(/[^\P{Cc}\n\t](\[[0-9;?]*[a-zA-Z])?/gu, "");
 
-/** Replace tabs with spaces, because a tab does not wrap and would vanish at the edge of a narrow pane. */
+/** Replace tabs with spaces, because a tab does not wrap and would be cut off at the edge of a narrow pane. */
 const expandTabs = (text) => text.replace(/^.*\t/gm, (line) =>
   line.split("\t").reduce((left, right) => left + " ".repeat(8 - (left.length % 8)) + right));
 
 /** Return a name such as "Enter", "Shift+Tab" or "Ctrl+c". */
-function nameKey({ ctrlKey, altKey, metaKey, shiftKey, key }) {
+function getKeyName({ ctrlKey, altKey, metaKey, shiftKey, key }) {
   const modifiers = [ctrlKey && "Ctrl", altKey && "Alt", metaKey && "Meta", shiftKey && "Shift"].filter(Boolean);
   return [...modifiers, key.length === 1 ? key.toLowerCase() : key].join("+");
 }
@@ -74,7 +74,7 @@ class TerminalInput extends EventTarget {
   cursor = 0;
   queue = []; // requests that have not been sent
   sent = null; // the request that the kernel has not answered
-  held = []; // keys that must see the result of a pending completion
+  deferred = []; // input that is deferred until a pending completion returns
   recalled = null; // {lines, index} while browsing the history
 
   constructor(model) {
@@ -87,7 +87,7 @@ class TerminalInput extends EventTarget {
 
   get isCompleting() { return this.state.mode === "prompt" && [this.sent, ...this.queue].some((request) => request?.type === "complete"); }
 
-  /** Take in a change from the kernel, and send the next request. */
+  /** Apply a change from the kernel, and send the next request. */
   receive() {
     const previous = this.state, reply = this.model.get("reply");
     this.state = this.model.get("state");
@@ -98,7 +98,7 @@ class TerminalInput extends EventTarget {
     }
     const isPasswordAbandoned = previous.echo === false && this.state.echo !== false && !isAnswer;
     if (this.state.mode === "closed" || isPasswordAbandoned) this.discard();
-    while (this.held.length && !this.isCompleting) this.held.shift()();
+    while (this.deferred.length && !this.isCompleting) this.deferred.shift()();
     this.flush();
   }
 
@@ -126,7 +126,7 @@ class TerminalInput extends EventTarget {
 
   discard() {
     this.queue = this.queue.filter((request) => request.type === "select");
-    this.held = [];
+    this.deferred = [];
     this.recalled = null;
     this.setLine("");
   }
@@ -135,11 +135,11 @@ class TerminalInput extends EventTarget {
     Object.assign(this, { line, cursor });
   }
 
-  /** Insert typed or pasted text. Its finished lines are submitted together. */
+  /** Insert typed or pasted text. Complete lines are submitted together. */
   insert(text) {
     const clean = stripControls(text.replace(/\r\n?/g, "\n")), end = clean.lastIndexOf("\n");
     if (this.state.mode === "closed") return;
-    if ((this.held.length || end >= 0) && this.hold(() => this.insert(text))) return;
+    if ((this.deferred.length || end >= 0) && this.deferWhileCompleting(() => this.insert(text))) return;
     const before = this.line.slice(0, this.cursor), after = this.line.slice(this.cursor);
     if (end >= 0) {
       this.line = before + clean.slice(0, end);
@@ -150,13 +150,13 @@ class TerminalInput extends EventTarget {
     this.flush();
   }
 
-  hold(action) {
-    if (this.isCompleting) this.held.push(action);
+  deferWhileCompleting(action) {
+    if (this.isCompleting) this.deferred.push(action);
     return this.isCompleting;
   }
 
   press(key) {
-    if (key !== "Ctrl+c" && this.hold(() => this.press(key))) return;
+    if (key !== "Ctrl+c" && this.deferWhileCompleting(() => this.press(key))) return;
     if (key in MOVE_KEYS) this.cursor = MOVE_KEYS[key](this.line, this.cursor);
     else if (key in DELETE_KEYS) {
       const other = DELETE_KEYS[key](this.line, this.cursor);
@@ -189,18 +189,18 @@ class TerminalInput extends EventTarget {
     if (this.state.echo === false) return;
     const lines = [...this.state.history, ...this.listPendingLines().filter(Boolean), this.line];
     this.recalled ??= { lines, index: lines.length - 1 };
-    const { lines: known, index } = this.recalled;
-    if (known[index + step] === undefined) return;
-    known[index] = this.line;
+    const { lines: entries, index } = this.recalled;
+    if (entries[index + step] === undefined) return;
+    entries[index] = this.line;
     this.recalled.index += step;
-    this.setLine(known[index + step]);
+    this.setLine(entries[index + step]);
   }
 
   listPendingLines() {
     return [this.sent, ...this.queue].filter((request) => request?.type === "submit").flatMap(({ text }) => text.split("\n"));
   }
 
-  /** Return what to show: the output, the prompt, and the visible line with the position of its cursor. */
+  /** Return the output, the prompt, and the visible line with the position of its cursor. */
   getDisplay() {
     const { mode, screen, prompt = "", echo = true } = this.state, pending = this.listPendingLines();
     if (typeof screen === "string") return { output: screen.trimEnd(), prompt: "", line: "", cursor: 0, isFullScreen: true };
@@ -223,7 +223,7 @@ class XtermScreen {
     const connection = {
       name: "", connectionStatus: "connected", isDisposed: false,
       send({ type, content }) {
-        // Escape sequences are the keys that have no function here.
+        // Ignore escape sequences, which come from unbound keys.
         if (type === "stdin" && !content[0].startsWith("\x1b")) input.insert(content[0]);
       },
     };
@@ -363,7 +363,7 @@ class PlainScreen {
   dispose() {}
 }
 
-/** Put CodeMirror, or else a textarea, into `parent`. */
+/** Add a CodeMirror editor to `parent`, or a textarea if CodeMirror is unavailable. */
 function createTextField(modules, parent, text, label, onChange) {
   if (!modules) {
     const area = createElement("textarea", "", { value: text, spellcheck: false }, { "aria-label": label });
@@ -389,7 +389,7 @@ const drafts = {
   remove(key) { try { sessionStorage.removeItem(key); } catch {} },
 };
 
-/** A text field with buttons, and a command line for those who type `:wq`. */
+/** A text field with buttons, and a command line for vi commands such as `:wq`. */
 class Editor {
   constructor(parent, input, labels, modules) {
     const { title, text, key } = input.state;
@@ -421,7 +421,7 @@ class Editor {
 
   onKey(event, isInText) {
     if (event.isComposing || ["Shift", "Control", "Alt", "Meta"].includes(event.key)) return;
-    const key = nameKey(event), isInCommand = event.target === this.command, isFirstKey = this.isUntouched;
+    const key = getKeyName(event), isInCommand = event.target === this.command, isFirstKey = this.isUntouched;
     this.isUntouched = false;
     if (["Ctrl+s", "Meta+s", "Ctrl+o"].includes(key)) this.save();
     else if (key === "Escape") this.showCommandLine(true);
@@ -519,7 +519,7 @@ class Pane {
     if (this.model.get("wants_focus") && el.offsetParent) {
       this.model.set("wants_focus", false);
       this.model.save_changes();
-      if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus(); // the user may have been faster
+      if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus(); // the user may already have focused a pane
     }
   }
 
@@ -544,7 +544,7 @@ class Pane {
 
   onKey(event) {
     if (event.isComposing || event.keyCode === 229) return; // Enter confirms IME input instead of running the line
-    const key = nameKey(event), { input, screen } = this;
+    const key = getKeyName(event), { input, screen } = this;
     if (key === "Shift+Tab") return event.stopPropagation(); // xterm.js would trap the focus
     if (key === "Ctrl+c" && screen.hasSelection()) return;
     if (key === "Escape") this.el.focus({ preventScroll: true });
@@ -559,11 +559,11 @@ class Pane {
     consume(event);
   }
 
-  /** After Escape, the pane itself has the focus: Tab goes on to the next control, and Enter returns. */
+  /** After Escape, the pane itself has the focus: Tab moves to the next control, and Enter returns to the terminal. */
   onPaneKey(event) {
     event.stopPropagation();
     if (event.target !== this.el) return;
-    if (nameKey(event) === "Tab") this.exit.focus({ preventScroll: true });
+    if (getKeyName(event) === "Tab") this.exit.focus({ preventScroll: true });
     if (event.key === "Enter") {
       event.preventDefault();
       this.focus();

@@ -9,15 +9,12 @@ import traitlets
 from hasim.lab.model.context_menu import MenuItem
 from hasim.lab.widgets.base import STATIC, load_css
 
-SCRIPT = STATIC.joinpath("input_listener.js").read_text(encoding="utf-8")
-STYLE = load_css("board")
-
 
 class InputListener(anywidget.AnyWidget):
     """A listener on the page elements of the Board named `board`. `visible` is whether it is on or near the screen."""
 
-    _esm = SCRIPT
-    _css = STYLE
+    _esm = STATIC / "input_listener.js"
+    _css = load_css("board")
     board = traitlets.Unicode().tag(sync=True)
     known_keys = traitlets.List(traitlets.Unicode()).tag(sync=True)
     large = traitlets.Bool(False).tag(sync=True)

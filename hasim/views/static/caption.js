@@ -1,11 +1,9 @@
-// The caption of the cluster view: the headline of a step, and a disclosure with its events that overlays the diagram.
-// This file is concatenated with diagram.js, which defines `createElement`, and cluster_view.js.
+// The caption of the cluster view: the headline of a step, and an expandable list of its events that overlays the diagram.
 
-const createButton = (className, text, onclick) => Object.assign(createElement("button", className, text), { type: "button", onclick });
+import { createButton, createElement } from "./dom.js";
 
 /** Create the caption. `onSelect` receives the index of the frame whose events were clicked. */
-// biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
-function createCaption({ onSelect, onReplay }) {
+export function createCaption({ onSelect, onReplay }) {
   const element = createElement("div", "hasim-caption"), headline = createElement("div", "hasim-headline");
   const clock = createElement("time", "hasim-clock"), disclosure = createElement("details", "hasim-caption-events");
   const toggle = createElement("summary", ""), overlay = createElement("div", "hasim-event-list"), list = createElement("ol", "");
@@ -32,7 +30,7 @@ function createCaption({ onSelect, onReplay }) {
     if (isDismissal || (!event.shiftKey && ["Enter", " "].includes(event.key))) event.stopImmediatePropagation();
   }
 
-  // A cell's output holds the headline too, for saved notebooks. Hide that copy while this one is on screen.
+  // The cell output also contains the headline, so that it is saved with the notebook. Hide that copy while this one is on screen.
   const duplicateStyle = document.head.appendChild(document.createElement("style"));
   function hideDuplicate() {
     const selector = `.hasim-result[data-hasim-animation="${animationId}"] > figcaption`;

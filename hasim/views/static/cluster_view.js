@@ -1,4 +1,9 @@
-// The cluster view: plays the frames of `hasim.views.animation.serialize`. diagram.js draws them.
+// The entry point of the cluster view widget, which plays the frames from `hasim.views.animation.serialize`.
+// Python loads cluster_view.bundle.js. Run `npm run build` after changing this module or one that it imports.
+
+import { createCaption } from "./caption.js";
+import { createElement } from "./dom.js";
+import { createRenderer } from "./renderer.js";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -7,21 +12,21 @@ function render({ model, el }) {
   root.dataset.hasimBoard = model.get("board");
   root.tabIndex = 0;
   root.setAttribute("role", "region");
-  const [view, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
-  const narration = createCaption({
-    onSelect: (index) => { stop(); drawFrame(index, measureStart(), index === data.frames.length - 1); },
+  const [viewport, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
+  const caption = createCaption({
+    onSelect: (index) => { stop(); drawFrame(index, measureResources(), index === data.frames.length - 1); },
     onReplay: () => play(),
   });
   announcement.setAttribute("role", "status");
-  root.append(narration.element, view, announcement);
+  root.append(caption.element, viewport, announcement);
   el.append(root);
-  const spoilerStyle = document.head.appendChild(document.createElement("style"));
+  const hiddenResultStyle = document.head.appendChild(document.createElement("style"));
   let data = model.get("view_data"), current = -1, timer = 0, isSkipped = false;
   let lastPlayed = 0; // the captions of later frames are hidden in the frame list
   let isResultShown = false;
   const isPlaying = () => root.dataset.hasimPlaying === "true";
   const isLarge = () => root.closest(".hasim-large") !== null;
-  const diagram = connectDiagram(view);
+  const renderer = createRenderer(viewport);
 
   function hideScores() {
     model.set("scores", {});
@@ -29,51 +34,51 @@ function render({ model, el }) {
     root.focus({ preventScroll: true });
   }
 
-  /** Collect what diagram.js draws for a frame. The scores only describe the last frame of a finished step. */
-  function createScene(index, isResult) {
+  /** Return the RenderContext of a frame. The scores apply only to the last frame of a completed step. */
+  function createContext(index, isResult) {
     const frame = data.frames[index], scores = model.get("scores");
     const isIncomplete = data.incomplete, hasScores = !isIncomplete && index === data.frames.length - 1;
     return { frame, labels: data.labels, moved: isResult ? data.moved : {}, scores, hasScores, hideScores, isResult, isIncomplete };
   }
 
-  // Replacing an element while the pointer is down on it would lose the click, so a still frame waits for the release.
+  // Replacing an element while the pointer is down on it would lose the click, so defer static frames until the release.
   let isPressed = false, isDrawDeferred = false;
-  const pointerListeners = new AbortController();
-  view.addEventListener("pointerdown", ({ button }) => { isPressed = button === 0; });
+  const listeners = new AbortController();
+  viewport.addEventListener("pointerdown", ({ button }) => { isPressed = button === 0; });
   for (const type of ["pointerup", "pointercancel"])
     window.addEventListener(type, () => {
       isPressed = false;
       if (isDrawDeferred) setTimeout(drawDiagram); // after the click event
-    }, { capture: true, signal: pointerListeners.signal });
+    }, { capture: true, signal: listeners.signal });
 
   function drawDiagram(previousBoxes) {
     isDrawDeferred = isPressed && data.skip_animation;
     if (isDrawDeferred) return;
-    if (data.placeholder) view.replaceChildren(createElement("div", "hasim-diagram-placeholder", data.placeholder));
-    else diagram.show(createScene(current, isResultShown), previousBoxes);
+    if (data.placeholder) viewport.replaceChildren(createElement("div", "hasim-diagram-placeholder", data.placeholder));
+    else renderer.show(createContext(current, isResultShown), previousBoxes);
   }
 
-  /** Choose one scale for all frames. The first frame of a running step does not wait for that. */
+  /** Choose one scale for all frames. This is skipped while the step is still being computed. */
   function rescale() {
     const frames = data.placeholder || data.incomplete || data.frames.length < 2 ? [] : data.frames;
-    diagram.rescale(frames.map((_, index) => createScene(index, index === frames.length - 1)));
+    renderer.rescale(frames.map((_, index) => createContext(index, index === frames.length - 1)));
   }
 
   function redraw() {
-    if (data !== model.get("view_data")) return; // `update` follows
+    if (data !== model.get("view_data")) return; // `update` is about to run
     rescale();
     drawDiagram();
   }
 
-  /** Return the boxes from which the resources move in the next frame. It costs no layout before the page is changed. */
-  const measureStart = () => (prefersReducedMotion() ? null : diagram.measureResources());
+  /** Return the start positions for the next frame's movement. Call this before changing the DOM, to avoid a forced layout. */
+  const measureResources = () => (prefersReducedMotion() ? null : renderer.measureResources());
 
-  /** Draw a frame. `previousBoxes` is the result of `measureStart`, or null for no movement. */
+  /** Draw a frame. `previousBoxes` is the result of `measureResources`, or null for no movement. */
   function drawFrame(index, previousBoxes, isResult = false) {
     const frame = data.frames[index];
     current = index;
     root.dataset.hasimTime = frame.time;
-    narration.show(data, index, { isResult, lastPlayed, hint: data.placeholder || isLarge() ? "" : data.labels.hint });
+    caption.show(data, index, { isResult, lastPlayed, hint: data.placeholder || isLarge() ? "" : data.labels.hint });
     isResultShown = isResult;
     drawDiagram(previousBoxes);
   }
@@ -83,12 +88,12 @@ function render({ model, el }) {
     timer = 0;
     lastPlayed = data.frames.length - 1;
     root.dataset.hasimPlaying = String(data.incomplete);
-    spoilerStyle.textContent = "";
+    hiddenResultStyle.textContent = "";
   }
 
   function advance() {
     lastPlayed = Math.max(lastPlayed, current + 1);
-    if (current < data.frames.length - 1) drawFrame(current + 1, measureStart());
+    if (current < data.frames.length - 1) drawFrame(current + 1, measureResources());
     scheduleNextFrame();
   }
 
@@ -96,7 +101,7 @@ function render({ model, el }) {
     clearTimeout(timer);
     if (current < data.frames.length - 1) timer = setTimeout(advance, data.frames[current].duration);
     else if (data.incomplete) timer = setTimeout(scheduleNextFrame, 200);
-    else if (diagram.getMoveTimeLeft() > 0) timer = setTimeout(showResult, diagram.getMoveTimeLeft());
+    else if (renderer.getMoveTimeLeft() > 0) timer = setTimeout(showResult, renderer.getMoveTimeLeft());
     else showResult();
   }
 
@@ -104,7 +109,7 @@ function render({ model, el }) {
     root.dataset.hasimPlaying = "true";
     if (data.from_cell) { // hide the cell's result and the text that explains it until the animation has ended
       const result = `.hasim-result[data-hasim-animation="${data.animation_id}"]`;
-      spoilerStyle.textContent = `${result},.jp-Cell:has(${result})+.jp-MarkdownCell .jp-MarkdownOutput{visibility:hidden}`;
+      hiddenResultStyle.textContent = `${result},.jp-Cell:has(${result})+.jp-MarkdownCell .jp-MarkdownOutput{visibility:hidden}`;
     }
   }
 
@@ -121,7 +126,7 @@ function render({ model, el }) {
     drawFrame(data.frames.length - 1, null, true);
   }
 
-  /** Update the last frame to the time of the running clock, without touching the caption's list or the announcement. */
+  /** Update the last frame to the time of the running clock, without changing the event list or the live region. */
   function showPresent() {
     const { number, frame } = model.get("present") ?? {}, last = data.frames.length - 1;
     if (number !== data.number || frame.time < data.frames[last].time) return;
@@ -132,13 +137,13 @@ function render({ model, el }) {
   function update(isFirst) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
-    const previousBoxes = isContinuation || data.skip_animation ? null : measureStart();
+    const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
     if (!isContinuation) lastPlayed = 0;
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;
     root.lang = data.lang;
     root.setAttribute("aria-label", data.labels.region);
-    narration.update(data);
+    caption.update(data);
     rescale();
     if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
     isSkipped = isSkipped && isContinuation;
@@ -150,13 +155,13 @@ function render({ model, el }) {
   function skip(event) {
     if (!isPlaying() || (event.type === "keydown" && event.key !== "Escape")) return;
     if (event.type === "keydown") event.stopImmediatePropagation(); // this Escape must not close anything else
-    if (event.type === "click" && !view.contains(event.target)) return;
+    if (event.type === "click" && !viewport.contains(event.target)) return;
     if (event.type === "click") event.stopPropagation();
     isSkipped = true;
     showResult();
   }
   const resizeObserver = new ResizeObserver(redraw);
-  resizeObserver.observe(view);
+  resizeObserver.observe(viewport);
   window.addEventListener("keydown", skip, { capture: true });
   root.addEventListener("click", skip, { capture: true });
 
@@ -169,7 +174,7 @@ function render({ model, el }) {
     const resume = () => {
       clearTimeout(paintTimer);
       paintTimer = null;
-      if (!pointerListeners.signal.aborted && data !== model.get("view_data")) onChange();
+      if (!listeners.signal.aborted && data !== model.get("view_data")) onChange();
     };
     paintTimer = setTimeout(resume, 200); // the page may be hidden before its next frame
     requestAnimationFrame(() => setTimeout(resume));
@@ -181,10 +186,10 @@ function render({ model, el }) {
   showPresent();
   return () => {
     stop();
-    spoilerStyle.remove();
-    narration.dispose();
+    hiddenResultStyle.remove();
+    caption.dispose();
     resizeObserver.disconnect();
-    pointerListeners.abort();
+    listeners.abort();
     window.removeEventListener("keydown", skip, { capture: true });
     model.off("change:view_data", onChange);
     model.off("change:present", showPresent);

@@ -25,7 +25,7 @@ export default {
   activate(app) {
     if (!isEnabled()) return;
     app.docRegistry?.addWidgetExtension("Notebook", {
-      createNew: (panel, context) => void runFirstCell(app, panel, context).catch(() => {}), // closed, or without a kernel
+      createNew: (panel, context) => void runFirstCell(app, panel, context).catch(() => {}), // the notebook was closed or has no kernel
     });
   },
 };

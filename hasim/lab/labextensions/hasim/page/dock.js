@@ -5,9 +5,9 @@ const COMM_TARGET = "hasim.dock";
 const PLACEHOLDER_MIME = "application/vnd.hasim.placeholder+json";
 const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
-const MIN_SIDE_BY_SIDE_WIDTH = 900; // px; in a narrower notebook, the dock is above the text
-const MIN_FILE_BROWSER_WIDTH = 1200; // px; in a narrower notebook, the file browser is collapsed
-const RETRY_DELAY = 500; // ms
+const MIN_SIDE_BY_SIDE_WIDTH_PX = 900; // in a narrower notebook, the dock is above the text
+const MIN_FILE_BROWSER_WIDTH_PX = 1200; // in a narrower notebook, the file browser is collapsed
+const RETRY_DELAY_MS = 500;
 
 const getStatus = (renderer) => (renderer.widgets.length ? "" : renderer.node.textContent); // ipywidgets reports it only as text
 const isLoading = (renderer) => getStatus(renderer).startsWith("Loading widget");
@@ -19,7 +19,7 @@ const MESSAGES = {
   en: { notice: "The simulation ended because the kernel stopped.", restore: "Restore the session" },
   ja: { notice: "カーネルが停止したため、シミュレーションが終了しました。", restore: "セッションを復元" },
 };
-// Run when a kernel starts: `%%on` works before the first cell, and modules load while the learner reads.
+// Runs when a kernel starts, so that `%%on` works before the first cell and modules load while the learner reads.
 const PRELOAD_CODE = `
 try:
     from hasim.lab.magics.shell import register_magics as _hasim_register
@@ -28,8 +28,15 @@ try:
 except ImportError:
     pass`;
 
+/** Return the orientation of the split panel, the dock's index in it, and the default sizes of its children in percent. */
+export function computeDockLayout(notebookWidth) {
+  return notebookWidth < MIN_SIDE_BY_SIDE_WIDTH_PX
+    ? { orientation: "vertical", dockIndex: 0, sizes: [45, 55] }
+    : { orientation: "horizontal", dockIndex: 1, sizes: [50, 50] };
+}
+
 export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
-  /** The note that replaces a docked Board in the output of its cell. */
+  /** The text that replaces a docked Board in the output of its cell. */
   class Placeholder extends Widget {
     constructor() { super(); this.addClass("hasim-dock-placeholder"); }
     renderModel(model) {
@@ -50,19 +57,20 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.lastRun = []; // ids of the cells that were last run together, followed by null after a key or a click
       for (const type of ["keydown", "pointerdown"]) panel.node.addEventListener(type, () => this.lastRun.push(null), { capture: true });
       this.lang = document.documentElement.lang.startsWith("ja") ? "ja" : "en";
+      this.layout = computeDockLayout(Infinity); // the panel has no width yet
       this.split = new SplitPanel({ spacing: 5 });
-      this.side = new Panel();
-      this.side.addClass("hasim-dock");
-      this.side.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
+      this.sidebar = new Panel();
+      this.sidebar.addClass("hasim-dock");
+      this.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
       this.bar = new Widget({ node: createElement("div", "hasim-dock-bar") });
-      this.side.addWidget(this.bar);
-      this.side.hide();
+      this.sidebar.addWidget(this.bar);
+      this.sidebar.hide();
       panel.layout.insertWidget(panel.layout.widgets.indexOf(panel.content), this.split);
       BoxLayout.setStretch(this.split, 1);
       this.hasUserSize = false; // whether the user has dragged the splitter
       this.split.handleMoved.connect(() => { this.hasUserSize = true; });
       this.split.addWidget(panel.content);
-      this.split.addWidget(this.side);
+      this.split.addWidget(this.sidebar);
       this.resizeObserver = new ResizeObserver(() => this.updateOrientation());
       this.resizeObserver.observe(panel.node);
       panel.disposed.connect(() => { this.resizeObserver.disconnect(); this.setFullscreen(false); });
@@ -72,20 +80,15 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 
     /** Place the Boards beside the text, or above it if the notebook is narrow. */
     updateOrientation() {
-      const narrow = this.panel.node.clientWidth < MIN_SIDE_BY_SIDE_WIDTH;
-      this.side.toggleClass("hasim-dock-top", narrow);
-      const orientation = narrow ? "vertical" : "horizontal";
+      this.layout = computeDockLayout(this.panel.node.clientWidth);
+      const { orientation, dockIndex, sizes } = this.layout;
+      this.sidebar.toggleClass("hasim-dock-top", orientation === "vertical");
       if (this.split.orientation !== orientation) {
         this.split.orientation = orientation;
-        this.split.insertWidget(narrow ? 0 : 1, this.side);
+        this.split.insertWidget(dockIndex, this.sidebar);
         this.hasUserSize = false;
       }
-      if (!this.hasUserSize) this.resetSizes();
-    }
-
-    resetSizes() {
-      const narrow = this.split.orientation === "vertical";
-      this.split.setRelativeSizes(narrow ? [45, 55] : [50, 50]);
+      if (!this.hasUserSize) this.split.setRelativeSizes(sizes);
     }
 
     /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
@@ -94,16 +97,16 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (enabled === this.isFullscreen || (enabled && !this.panel.isVisible)) return;
       this.isFullscreen = enabled;
       notebook.inert = enabled;
-      this.side.toggleClass("hasim-fullscreen", enabled);
-      this.side.parent = null;
-      if (enabled) return void Widget.attach(this.side, document.body);
-      if (this.split.isDisposed) return this.side.dispose();
-      this.split.insertWidget(this.split.orientation === "vertical" ? 0 : 1, this.side);
-      this.resetSizes();
+      this.sidebar.toggleClass("hasim-fullscreen", enabled);
+      this.sidebar.parent = null;
+      if (enabled) return void Widget.attach(this.sidebar, document.body);
+      if (this.split.isDisposed) return this.sidebar.dispose();
+      this.split.insertWidget(this.layout.dockIndex, this.sidebar);
+      this.split.setRelativeSizes(this.layout.sizes);
     }
 
     update({ boards, front, large, focus }) {
-      this.side.removeClass("hasim-disconnected");
+      this.sidebar.removeClass("hasim-disconnected");
       const keys = new Set(boards.map((board) => board.key));
       for (const [key, board] of this.boards) if (!keys.has(key)) { board.view?.dispose(); this.boards.delete(key); }
       for (const board of boards) this.boards.set(board.key, { ...this.boards.get(board.key), ...board });
@@ -112,7 +115,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (focus) this.focusTerminal(this.boards.get(focus), this.lastRun);
     }
 
-    /** Shift+Enter returns the focus from a terminal to the notebook, so that the learner can go on running cells. */
+    /** Shift+Enter returns the focus from a terminal to the notebook, so that the learner can continue running cells. */
     leaveTerminal(event) {
       if (event.key !== "Enter" || !event.shiftKey || this.isFullscreen || !event.target.matches(".hasim-terminal-input")) return;
       event.preventDefault();
@@ -144,7 +147,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.lang = board.lang;
       if (!board.view) {
         board.view = this.panel.content.rendermime.createRenderer(WIDGET_MIME);
-        this.side.addWidget(board.view);
+        this.sidebar.addWidget(board.view);
         void this.renderBoard(board);
       }
       for (const [other, { view }] of this.boards) view?.setHidden(other !== key);
@@ -158,7 +161,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       const render = () => view.renderModel({ data, metadata: {}, trusted: true, setData() {} });
       await render();
       do {
-        await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY));
+        await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
         if (view.isDisposed || this.isDisconnected) return;
         if (isModelMissing(view)) await render();
       } while (!view.widgets.length || this.listWidgetOutputs().some(({ renderer }) => isLoading(renderer)));
@@ -174,10 +177,10 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
     }
 
     reveal() {
-      if (!this.side.isHidden) return;
+      if (!this.sidebar.isHidden) return;
       this.panel.addClass("hasim-docked");
-      if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH) this.app.shell.collapseLeft?.();
-      this.side.show();
+      if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH_PX) this.app.shell.collapseLeft?.();
+      this.sidebar.show();
       this.updateOrientation();
     }
 
@@ -208,7 +211,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       notice.setAttribute("role", "status");
       notice.append(button);
       this.bar.node.replaceChildren(notice);
-      this.side.addClass("hasim-disconnected");
+      this.sidebar.addClass("hasim-disconnected");
       this.reveal();
     }
 

@@ -1,7 +1,7 @@
-// Keeps a notebook that uses hasim across a page reload: saves it after each change and returns to the same place.
+// Preserves a hasim notebook across page reloads by saving it after each change and restoring the scroll position.
 // Also wraps its long lines. JupyterLab's settings for autosave and wrapping would affect the user's other notebooks.
 
-const SAVE_DELAY = 500; // ms after the last change to a cell
+const SAVE_DELAY_MS = 500; // after the last change to a cell
 const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 
 const usesHasim = (model) => [...model.cells].some((cell) => /hasim|^%%(on|write) /.test(cell.sharedModel.getSource()));
@@ -20,7 +20,7 @@ function saveOnChange(app, panel, context) {
     if (context.isDisposed || !context.contentsModel?.writable || !usesHasim(context.model)) return;
     if (!app.commands.hasCommand(toggle) || app.commands.isToggled(toggle)) context.save().catch(() => {}); // Jupyter reports it
   };
-  const schedule = () => { clearTimeout(timer); timer = setTimeout(saveIfEnabled, SAVE_DELAY); };
+  const schedule = () => { clearTimeout(timer); timer = setTimeout(saveIfEnabled, SAVE_DELAY_MS); };
   const watchCells = () => { for (const cell of context.model.cells) cell.contentChanged.connect(schedule); };
   watchCells();
   context.model.cells.changed.connect(() => { watchCells(); schedule(); });
@@ -28,14 +28,14 @@ function saveOnChange(app, panel, context) {
 }
 
 /** Return the active cell, and the first visible cell with its distance from the top of the viewport. */
-function getPlace(notebook) {
+function getPosition(notebook) {
   const first = notebook.widgets.find((cell) => cell.node.offsetHeight && getOffset(notebook, cell) + cell.node.offsetHeight > 0);
   const active = notebook.activeCell?.model.id;
   return { active, first: first?.model.id ?? active, offset: first ? getOffset(notebook, first) : 0 };
 }
 
-/** Go to a place, and stay there while outputs and the dock change the layout, until the user or a command takes over. */
-function restorePlace(panel, { active, first, offset }) {
+/** Scroll to a position and hold it while outputs and the dock change the layout, until the user acts or the active cell changes. */
+function restorePosition(panel, { active, first, offset }) {
   const notebook = panel.content, findIndex = (id) => notebook.widgets.findIndex((cell) => cell.model.id === id);
   const anchor = notebook.widgets[findIndex(first)];
   if (!anchor) return;
@@ -62,20 +62,20 @@ function restorePlace(panel, { active, first, offset }) {
 
 async function connectNotebook(app, panel, context) {
   await context.ready;
-  const getKey = () => `hasim:place:${context.path}`;
+  const getKey = () => `hasim:position:${context.path}`;
   const mark = () => panel.toggleClass("hasim-notebook", usesHasim(context.model));
   mark();
   context.model.contentChanged.connect(() => panel.hasClass("hasim-notebook") || mark());
   saveOnChange(app, panel, context);
   await panel.revealed;
-  const remember = () => {
-    if (panel.hasClass("hasim-notebook")) sessionStorage.setItem(getKey(), JSON.stringify(getPlace(panel.content)));
+  const storePosition = () => {
+    if (panel.hasClass("hasim-notebook")) sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
   };
-  window.addEventListener("pagehide", remember);
-  panel.disposed.connect(() => window.removeEventListener("pagehide", remember));
-  const place = sessionStorage.getItem(getKey());
+  window.addEventListener("pagehide", storePosition);
+  panel.disposed.connect(() => window.removeEventListener("pagehide", storePosition));
+  const position = sessionStorage.getItem(getKey());
   sessionStorage.removeItem(getKey());
-  if (place) restorePlace(panel, JSON.parse(place));
+  if (position) restorePosition(panel, JSON.parse(position));
 }
 
 export default {
@@ -89,7 +89,7 @@ export default {
   },
 };
 
-// CodeMirror detects wrapping from the computed style. The record of a prediction stands in for a widget without a kernel.
+// CodeMirror detects wrapping from the computed style. Without a kernel, the saved record of a prediction replaces its widget.
 const STYLE = `
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {

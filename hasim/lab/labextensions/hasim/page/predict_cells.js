@@ -7,7 +7,7 @@ const UNANSWERED = ".hasim-unanswered:not(.jupyter-widgets-disconnected)"; // wi
 const CHOICE = ".hasim-predict-choice";
 const TEXT_INPUT = "textarea, select, input, [contenteditable=true], .cm-editor";
 const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
-const RENDER_TIMEOUT = 10_000; // ms; a question that fails to render must not block the notebook
+const RENDER_TIMEOUT_MS = 10_000; // a question that fails to render must not block the notebook
 const MESSAGES = {
   en: {
     run: "Run the cell above and answer its question to continue.",
@@ -43,7 +43,7 @@ function connectNotebook(app, panel, context) {
   };
 
   /** Whether a cell has just run and its question, a widget, is still being rendered. */
-  const isRendering = (cell) => performance.now() - executedAt.get(cell.model) < RENDER_TIMEOUT
+  const isRendering = (cell) => performance.now() - executedAt.get(cell.model) < RENDER_TIMEOUT_MS
     && cell.model.outputs.get(0)?.data[WIDGET_MIME] !== undefined && cell.node.querySelector(QUESTION) === null;
 
   /** Whether a cell is waiting for an answer or is about to ask its question. */
@@ -72,7 +72,7 @@ function connectNotebook(app, panel, context) {
     const question = target.closest?.(QUESTION);
     if (!question) return;
     const isOpen = question.matches(UNANSWERED);
-    if (isOpen ? !target.closest(CHOICE) : !clickCount || target.closest(TEXT_INPUT)) return; // the count is 0 for a key
+    if (isOpen ? !target.closest(CHOICE) : !clickCount || target.closest(TEXT_INPUT)) return; // the count is 0 for keyboard activation
     // Not deferred: on a busy page, the next key press would arrive before a timer fires.
     selectCell(Math.min(notebook.widgets.findIndex((cell) => cell.node.contains(question)) + 1, notebook.widgets.length - 1));
     notebook.activeCell.node.focus({ preventScroll: true });

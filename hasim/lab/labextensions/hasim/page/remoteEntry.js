@@ -1,5 +1,5 @@
-// A module-federation container written by hand, so that hasim needs no JavaScript build: JupyterLab's loader only uses
-// its `init` and `get`. `init` is given the scope with the modules that JupyterLab shares.
+// A minimal Module Federation container, so that the extension needs no webpack build. JupyterLab's loader calls only
+// `init` and `get`. `init` receives the scope with the modules that JupyterLab shares.
 (() => {
   const scriptUrl = document.currentScript.src;
   let sharedScope;

@@ -1,0 +1,129 @@
+// Shows diagrams in a viewport: measures the DOM, and applies the results of layout.js and wires.js to it.
+
+import { createDiagram } from "./diagram.js";
+import { createSvgElement } from "./dom.js";
+import { canEnlarge, countColumns, DENSITIES, findScale, getMaxFontSize } from "./layout.js";
+import { formatPath, routeWires } from "./wires.js";
+
+const MOVE_DURATION_MS = 600;
+
+/** Connect the client, the nodes and the devices. The diagram must already be laid out. */
+function drawWires(diagram, frame) {
+  for (const layer of diagram.querySelectorAll(".hasim-wires")) layer.remove();
+  const bounds = diagram.getBoundingClientRect();
+  if (!bounds.width) return;
+  const measure = (selector) => {
+    const box = diagram.querySelector(selector)?.getBoundingClientRect();
+    return box && { left: box.left - bounds.left, top: box.top - bounds.top, width: box.width, height: box.height };
+  };
+  const measureAll = (items, attribute) => new Map(items.map(({ name }) => [name, measure(`[${attribute}="${CSS.escape(name)}"]`)]));
+  const wires = routeWires(frame, {
+    cards: measureAll(frame.nodes, "data-node"),
+    devices: measureAll(frame.devices, "data-device"),
+    client: measure(".hasim-client"),
+    grid: measure(".hasim-nodes"),
+    columnGap: parseFloat(getComputedStyle(diagram.querySelector(".hasim-nodes")).columnGap) || 0,
+    em: parseFloat(getComputedStyle(diagram).fontSize),
+  });
+  const layer = createSvgElement("svg", { class: "hasim-wires", "aria-hidden": "true" });
+  for (const wire of wires) createSvgElement("path", { d: formatPath(wire), class: `hasim-wire ${wire.className}` }, layer);
+  diagram.append(layer); // prepending would restyle all siblings
+}
+
+/** Apply a scale, and return whether the diagram then fits in the viewport. */
+function applyScale(viewport, diagram, { density, size }) {
+  const { clientWidth: width, clientHeight: height } = viewport;
+  const columns = countColumns(diagram.querySelectorAll(".grid > .hasim-node").length, width, height);
+  const style = { "font-size": `${size}px`, "--hasim-columns": `${columns}`, "--hasim-viewport-height": `${height}px`, transform: "" };
+  // Setting a value restyles the whole diagram, even if the value is unchanged.
+  if (diagram.dataset.density !== DENSITIES[density].name) diagram.dataset.density = DENSITIES[density].name;
+  for (const [name, value] of Object.entries(style)) if (diagram.style.getPropertyValue(name) !== value) diagram.style.setProperty(name, value);
+  return diagram.offsetHeight <= viewport.clientHeight && diagram.scrollWidth <= width;
+}
+
+/** Return the functions that draw frames in the `viewport` element. During an animation, the scale only decreases. */
+export function createRenderer(viewport) {
+  let scale = null, contentKey = "", viewportKey = "", layoutKey = "", moveEndTime = 0;
+  const getMaxSize = () => getMaxFontSize(viewport.closest(".hasim-large") !== null, innerHeight);
+  const measureResources = () => new Map([...viewport.querySelectorAll("[data-key]")].map((element) => {
+    const { x, y } = element.getBoundingClientRect();
+    return [element.dataset.key, { element, x, y, node: element.closest("[data-node]").dataset.node }];
+  }));
+
+  function fit(diagram) {
+    scale ??= { density: 0, size: getMaxSize() };
+    if (viewport.clientHeight) scale = findScale((candidate) => applyScale(viewport, diagram, candidate), scale, getMaxSize());
+  }
+
+  /** Reset the scale if the viewport's width or mode has changed. Otherwise keep it, because each search step forces a layout. */
+  function resetIfResized() {
+    const current = [viewport.clientWidth, getMaxSize(), viewport.clientHeight > 0].join();
+    if (current !== viewportKey) [scale, viewportKey] = [null, current];
+  }
+
+  /** Reduce the scale until all `contexts` fit. The caller must call `show` afterward. */
+  function rescale(contexts) {
+    if (contexts.length) resetIfResized();
+    for (const context of contexts) {
+      const diagram = viewport.appendChild(createDiagram(context));
+      diagram.classList.add("measuring");
+      fit(diagram);
+      diagram.remove();
+    }
+  }
+
+  /** Reset the scale if earlier frames have made the diagram much smaller than the final frame requires. */
+  function resetIfTooSmall(diagram) {
+    if (scale && canEnlarge((candidate) => applyScale(viewport, diagram, candidate), scale, getMaxSize())) scale = null;
+  }
+
+  /** Draw a frame, and animate the resources from `previousBoxes`. The elements are reused if the content is unchanged. */
+  function show(context, previousBoxes) {
+    const { time, clock, text, duration, events, ...content } = context.frame;
+    const key = JSON.stringify([content, context.moved, context.scores, context.hasScores]);
+    const previous = viewport.querySelector(".hasim-diagram");
+    if (key !== contentKey || !previous) {
+      const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => viewport.querySelector(selector)?.dataset.hasimSelection);
+      const find = (selection) => selection && viewport.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
+      const created = createDiagram(context);
+      if (previous) { // the previous scale usually still fits, which saves a layout
+        created.style.cssText = previous.style.cssText;
+        created.dataset.density = previous.dataset.density;
+      }
+      created.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
+      viewport.replaceChildren(created);
+      find(focused)?.focus({ preventScroll: true });
+      find(expanded)?.setAttribute("aria-expanded", "true");
+      [contentKey, layoutKey] = [key, ""];
+    }
+    resetIfResized();
+    const getLayoutKey = () => JSON.stringify([scale, viewport.clientHeight, context.isResult]);
+    if (layoutKey === getLayoutKey()) return; // most clock ticks do not change the layout
+    const diagram = viewport.firstChild, isPreview = context.isIncomplete && scale && viewport.clientHeight;
+    if (isPreview) applyScale(viewport, diagram, scale);
+    else {
+      if (context.isResult) resetIfTooSmall(diagram);
+      fit(diagram);
+    }
+    layoutKey = isPreview ? "" : getLayoutKey();
+    const zoom = isPreview ? Math.min(viewport.clientHeight / diagram.offsetHeight, viewport.clientWidth / diagram.scrollWidth) : 1;
+    const moves = previousBoxes && zoom >= 1 ? findMoves(previousBoxes) : [];
+    drawWires(diagram, context.frame);
+    // Shrink the first frame of a step with a transform, which is faster than searching for a scale.
+    if (zoom < 1) diagram.style.transform = `scale(${zoom})`;
+    for (const [element, transform] of moves)
+      element.animate([{ transform, zIndex: 5 }, { transform: "none", zIndex: 5 }], { duration: MOVE_DURATION_MS, easing: "ease-in-out" });
+    if (moves.length) moveEndTime = performance.now() + MOVE_DURATION_MS;
+  }
+
+  /** Return each resource that has moved to another node, with the transform to its previous position. */
+  function findMoves(previousBoxes) {
+    return [...measureResources()].flatMap(([key, to]) => {
+      const from = previousBoxes.get(key);
+      return from && from.node !== to.node ? [[to.element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
+    });
+  }
+
+  return { measureResources, rescale, show, getMoveTimeLeft: () => moveEndTime - performance.now() };
+}
+
