@@ -12,15 +12,15 @@ from typing import Any
 
 import pytest
 
-from hasim import session
 from hasim.cluster import World
+from hasim.replay import replay
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import Step
 
 _world_cache: dict[str, World] = {}
 _setup_cache: dict[str, tuple[Step, ...]] = {}
 _step_cache: dict[tuple[int, str], tuple[World, Step]] = {}
-_play, _start_world, _prepare = session.run_step, session.build_initial_world, session.run_setup_steps
+_play, _start_world, _prepare = replay.run_step, replay.build_initial_world, replay.run_setup_steps
 
 
 def run_step_cached(world: World, entry: SessionInput) -> Step:
@@ -49,6 +49,6 @@ def run_setup_cached(world: World, header: Mapping[str, Any]) -> tuple[Step, ...
 
 @pytest.fixture(autouse=True)
 def _memoize(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(session, "run_step", run_step_cached)
-    monkeypatch.setattr(session, "build_initial_world", build_world_cached)
-    monkeypatch.setattr(session, "run_setup_steps", run_setup_cached)
+    monkeypatch.setattr(replay, "run_step", run_step_cached)
+    monkeypatch.setattr(replay, "build_initial_world", build_world_cached)
+    monkeypatch.setattr(replay, "run_setup_steps", run_setup_cached)

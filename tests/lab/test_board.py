@@ -114,11 +114,11 @@ def test_error_is_shown_and_traceback_is_logged(
     board: Board, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     def broken(node: str, **options: object) -> None:
-        raise RuntimeError("the model stumbled")
+        raise RuntimeError("injected error")
 
     monkeypatch.setattr(board.session, "standby", broken)
     board.standby("node1")
-    assert "RuntimeError: the model stumbled" in board.view._log.value
+    assert "RuntimeError: injected error" in board.view._log.value
     assert 'role="alert"' in board.view._log.value
     assert "in broken" in caplog.text
 

@@ -24,9 +24,9 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     return a.top >= b.top - 1 && a.left >= b.left - 1 && a.bottom <= b.bottom + 1 && a.right <= b.right + 1;
   };
   const look = () => {
-    const picture = all(".hasim-node, .hasim-resource, .hasim-client, .hasim-device, .hasim-restriction, "
+    const elements = all(".hasim-node, .hasim-resource, .hasim-client, .hasim-device, .hasim-restriction, "
       + ".hasim-inactive-resource, .hasim-node-state, .hasim-resource-note");
-    cut.push(...picture.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
+    cut.push(...elements.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
     cut.push(...all(".hasim-resource").filter(

@@ -245,12 +245,12 @@ def load(panel: Any, text: str) -> None:
 
 def test_failing_scene_shows_error(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(data: object) -> None:
-        raise RuntimeError("the model stumbled")
+        raise RuntimeError("injected error")
 
     board.controller.lecture.next_scene()
     monkeypatch.setattr(board.session, "apply", broken)
     board.controller.lecture.next_scene()
-    assert "the model stumbled" in board.view._log.value
+    assert "injected error" in board.view._log.value
 
 
 def test_invalid_script_error_includes_line_number() -> None:

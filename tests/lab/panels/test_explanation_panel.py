@@ -68,11 +68,11 @@ def test_refresh_error_is_shown_until_next_success(start: Session) -> None:
     board.why("httpd")
 
     def broken() -> None:
-        raise RuntimeError("the bill is torn")
+        raise RuntimeError("injected error")
 
     board.view.panels.open("why").refresh = broken
     board.controller.refresh()
-    assert "RuntimeError: the bill is torn" in board.view.panels._pages["why"].children[0].value
+    assert "RuntimeError: injected error" in board.view.panels._pages["why"].children[0].value
     del board.view.panels.open("why").refresh
     board.controller.refresh()
     assert board.view.panels.open("why").widget in board.view.panels._pages["why"].children

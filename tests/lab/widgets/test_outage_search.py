@@ -120,7 +120,7 @@ def test_search_is_unavailable_while_result_is_hidden(board: Board) -> None:
 
 def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(_: Session) -> None:
-        raise RuntimeError("the search stumbled")
+        raise RuntimeError("injected error")
 
     monkeypatch.setattr("hasim.lab.model.background_search.OutageSearch", broken)
 
@@ -132,7 +132,7 @@ def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.Monke
         await asyncio.sleep(0)
 
     asyncio.run(search())
-    assert "RuntimeError: the search stumbled" in get_status_text(board)
+    assert "RuntimeError: injected error" in get_status_text(board)
 
 
 def test_search_without_services_is_inconclusive() -> None:
