@@ -58,7 +58,9 @@ def _rewrite_links(page: Path, pages: dict[Path, Path]) -> str:
         target = pages.get((page.parent / link[1]).resolve())
         return f"]({Path(os.path.relpath(target, pages[page].parent)).as_posix()}" if target else link[0]
 
-    return re.sub(r"\]\(([^)#\s]+\.md)", rewrite, page.read_text(encoding="utf-8"))
+    # The site has no source files, but its API reference shows the same docstring.
+    text = page.read_text(encoding="utf-8").replace("../../hasim/core/__init__.py", "../reference/api.md#the-core")
+    return re.sub(r"\]\(([^)#\s]+\.md)", rewrite, text)
 
 
 def _add_figures(text: str, page: Path) -> str:

@@ -223,4 +223,4 @@ def test_scheduler_page_lists_every_module() -> None:
     )
     scheduler = ROOT / "hasim" / "core" / "scheduler"
     modules = [path.relative_to(scheduler).as_posix() for path in scheduler.rglob("*.py") if path.name != "__init__.py"]
-    assert sorted(name for name, _ in rows if not name.startswith("../")) == sorted(modules)
+    assert sorted(name for name, _ in rows if not name.startswith("core/")) == sorted(modules)

@@ -202,9 +202,9 @@ _recent_runs: deque[tuple[ScriptCommand, Machine, ScriptRun]] = deque(maxlen=64)
 
 def _run_on_copy(machine: Machine, command: ScriptCommand) -> ScriptRun:
     """Run an action on a copy of a machine. Results are cached because views query the status after every event."""
-    for cached_command, cached_machine, run in tuple(_recent_runs):
+    for cached_command, cached_machine, cached_run in tuple(_recent_runs):
         if cached_command == command and _is_equivalent(machine, cached_machine):
-            return run
+            return cached_run
     run: ScriptRun = ScratchCluster(machine).request(ScriptRequest(command), machine.name)
     _recent_runs.appendleft((command, machine, run))
     return run

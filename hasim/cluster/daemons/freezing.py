@@ -1,6 +1,6 @@
 """Handling of SIGSTOP and SIGCONT for cluster processes.
 
-Events for a frozen daemon are queued by :mod:`hasim.pacemaker.backlog`.
+Events for a frozen daemon are queued by :mod:`hasim.cluster.daemons.backlog`.
 """
 
 from __future__ import annotations

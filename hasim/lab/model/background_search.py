@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import Final
+from typing import Final, cast
 
 from hasim.analysis import OutageSearch
 from hasim.analysis.diagnosis import TraceDiagnoser
@@ -88,7 +88,7 @@ class BackgroundSearch:
 
     def _iter_steps(self) -> Iterator[None]:
         analysis = self.analysis = OutageSearch(self.session)
-        self.session = analysis.session
+        self.session = cast(Session, analysis.session)  # A fork has the type of its original.
         yield
         if not analysis.services:
             return

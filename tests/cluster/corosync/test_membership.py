@@ -127,8 +127,6 @@ def test_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
     world = after(tutorial(dialect), commit("property no-quorum-policy=stop"))
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
     world = after(world, lambda sim: [intervention(sim) for intervention in off], wait(60))
-    if not read_statuses(world):
-        return  # The cluster did not start at boot (possible with 1.1).
     view = read_statuses(world)["node1"]
     assert (view.dc, view.quorate) == ("node1", False)
     assert find_running(world)["vip"] == []
