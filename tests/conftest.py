@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+import sys
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -55,6 +56,13 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
     failed = call.excinfo is not None and not call.excinfo.errisinstance(pytest.skip.Exception)
     if oracle_cache.memory is not None and failed:
         oracle_cache.memory.forget()
+
+
+@pytest.fixture(autouse=True)
+def reset_notebook_record() -> None:
+    """Start each test without the attempts and answers of earlier tests."""
+    if module := sys.modules.get("hasim.lab.record"):
+        module.RECORD.reset()
 
 
 @pytest.fixture

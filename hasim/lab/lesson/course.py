@@ -7,8 +7,8 @@ from hasim.course.navigation import format_progress
 from hasim.course.notebooks import detect_command_language, language
 from hasim.course.spaced_repetition import read_attempts
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
-from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.notebook import display_output
 from hasim.session import Session
 from hasim.tools.equivalents.verbs import PCS

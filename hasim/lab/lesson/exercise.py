@@ -20,9 +20,9 @@ from hasim.course.notebooks import language
 from hasim.course.registry import add_exercises
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
-from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session

@@ -12,8 +12,8 @@ from hasim.course.generated import TASK_GENERATORS
 from hasim.course.notebooks import language
 from hasim.course.spaced_repetition import read_attempts, schedule_reviews
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, create_panel
-from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.notebook import display_output
 
 FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE)

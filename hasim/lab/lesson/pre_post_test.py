@@ -16,8 +16,9 @@ from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_tes
 from hasim.course.quiz import QuizExercise
 from hasim.host_files import read_text
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.exercise import DONE, OPEN, render_line
-from hasim.lab.model.autosave import AUTOSAVE_SUFFIX, get_autosave_folder
+from hasim.lab.model.autosave import AUTOSAVE_SUFFIX
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
 

@@ -2,8 +2,6 @@
 
 import json
 import os
-import re
-import zlib
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -11,14 +9,21 @@ from pathlib import Path
 from typing import Any, Protocol
 from weakref import WeakValueDictionary
 
-from IPython.core.getipython import get_ipython
-
-from hasim.host_files import HostStorage
+from hasim.host_files import HostStorage, read_text, write_text
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import (
+    HIDDEN_FOLDER,
+    get_autosave_folder,
+    get_notebook_folder,
+    get_notebook_name,
+    hash_text,
+    sanitize_name,
+)
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
+from hasim.lab.record import RECORD
 from hasim.replay import autosave_journal
 from hasim.replay.inputs import CHECKSUM_KEY
 from hasim.session import ReplayError, Session, SessionError
@@ -78,11 +83,17 @@ class Autosave:
         """The name of the file, without its folder."""
         return Path(self.journal.path).name
 
+    @property
+    def record_key(self) -> str:
+        """The key of the session in the notebook's record. It stays the same if the notebook is renamed."""
+        return self.file_name.partition(".")[2].removesuffix(AUTOSAVE_SUFFIX)
+
     # -- reading an existing file -----------------------------------------------------------------------------------
 
     def _read_existing(self) -> None:
         """Offer the session in an existing file for resuming, or archive the file if it is corrupt."""
         try:
+            self._restore_from_notebook()
             contents = self.journal.read()
         except OSError as error:
             self._record_error(error)
@@ -93,6 +104,12 @@ class Autosave:
         if contents is None or not (contents.input_count or contents.learner_metadata):
             return
         self.resumable = contents
+
+    def _restore_from_notebook(self) -> None:
+        """Create or extend the file if the notebook has been worked on elsewhere, such as on another computer."""
+        text, path = RECORD.pop_saved_session(self.record_key), self.journal.path
+        if text and (not os.path.exists(path) or text.startswith(read_text(path, cut=True))):
+            write_text(path, text)
 
     def _set_aside(self, key: str, **fields: object) -> None:
         try:
@@ -155,6 +172,7 @@ class Autosave:
             self._record_error(error)
         else:
             self.error, self._written = "", True
+        RECORD.update_session(self.record_key, saved.dumps())
 
     def _write_journal(self, saved: autosave_journal.SavedState) -> None:
         """Write the file, or switch to another name if another kernel is using it."""
@@ -292,12 +310,7 @@ def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: t
     return session
 
 
-ENV_VARIABLE = "HASIM_AUTOSAVE"
-"""The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
-OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"", "on", "1", "yes", "true"})
 AUTOSAVE_SUFFIX = ".hasim.jsonl"
-HIDDEN_FOLDER = ".hasim"
-"""The hidden folder beside the notebook in which sessions are saved."""
 
 _boards_per_cell: dict[str, tuple[str, int]] = {}
 """The last run in which each cell created a Board, and the number of Boards created in that run."""
@@ -305,7 +318,7 @@ _boards_per_cell: dict[str, tuple[str, int]] = {}
 
 def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) -> str | None:
     """Return the autosave file for a new Board, or None. `setting` is the Board's `autosave` argument."""
-    folder = _resolve_folder(setting)
+    folder = get_autosave_folder(setting)
     if folder is None:
         return None
     cell, run = _identify_cell(header)
@@ -314,7 +327,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     _boards_per_cell[cell] = (run, number)
     counter = "" if number == 1 else f"-{number}"
     suffix = f".{cell}{counter}{AUTOSAVE_SUFFIX}"
-    path = folder / f"{_get_notebook_name(elsewhere=folder != _get_notebook_folder() / HIDDEN_FOLDER)}{suffix}"
+    path = folder / f"{get_notebook_name(folder)}{suffix}"
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             folder.mkdir(exist_ok=True)
@@ -323,66 +336,18 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     return str(path)
 
 
-def get_autosave_folder() -> Path | None:
-    """Return the default autosave folder, or None if autosave is off."""
-    return _resolve_folder(None)
-
-
 def _adopt_orphaned_file(folder: Path, suffix: str, path: Path) -> None:
     """Take over the file of the same cell in a notebook that no longer exists, as after a rename."""
-    notebooks = {_sanitize(notebook.stem) for notebook in _get_notebook_folder().glob("*.ipynb")}
+    notebooks = {sanitize_name(notebook.stem) for notebook in get_notebook_folder().glob("*.ipynb")}
     for other in sorted(folder.glob(f"*{suffix}")):
         if other.name.removesuffix(suffix) not in notebooks:
             other.rename(path)
             return
 
 
-def _resolve_folder(argument: bool | str | None) -> Path | None:
-    setting = os.environ.get(ENV_VARIABLE, "")
-    if argument is None:
-        lowered = setting.lower()
-        if lowered in OFF or (not setting and (is_voila() or not _is_notebook())):
-            return None
-        return _get_notebook_folder() / HIDDEN_FOLDER if lowered in ON else Path(setting).expanduser()
-    if argument is False:
-        return None
-    return _get_notebook_folder() / HIDDEN_FOLDER if argument is True else Path(argument).expanduser()
-
-
-def is_voila(environment: Mapping[str, str] = os.environ) -> bool:
-    """Return whether the kernel serves a Voila dashboard, whose users share one folder."""
-    return environment.get("SERVER_SOFTWARE", "").startswith("voila")
-
-
-def _is_notebook() -> bool:
-    return hasattr(get_ipython(), "kernel")
-
-
-def _get_notebook_folder() -> Path:
-    """Return the folder in which the kernel started."""
-    shell: Any = get_ipython()
-    return Path(getattr(shell, "starting_dir", None) or os.getcwd())
-
-
-def _get_notebook_name(*, elsewhere: bool) -> str:
-    """Return the notebook's name. With `elsewhere`, append a hash of its path for use in a shared folder."""
-    shell: Any = get_ipython()
-    path = os.environ.get("JPY_SESSION_NAME") or getattr(shell, "user_ns", {}).get("__vsc_ipynb_file__") or ""
-    stem = _sanitize(Path(str(path)).stem) or "session"
-    return f"{stem}-{_hash(f'{_get_notebook_folder()}/{path}')}" if elsewhere else stem
-
-
-def _sanitize(name: str) -> str:
-    return re.sub(r"[^\w-]", "_", name)
-
-
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
     """Return ids of the running cell and of this execution. Without a cell id, the session header is hashed."""
     if cell := get_cell_id():
-        return _hash(cell), str((get_parent_message().get("header") or {}).get("msg_id", ""))
+        return hash_text(cell), str((get_parent_message().get("header") or {}).get("msg_id", ""))
     start = {name: value for name, value in header.items() if name != "lang"}
-    return _hash(json.dumps(start, sort_keys=True)), "one"
-
-
-def _hash(text: str) -> str:
-    return f"{zlib.crc32(text.encode()):08x}"
+    return hash_text(json.dumps(start, sort_keys=True)), "one"

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.course import ClusterQuestion, ExerciseError, QuizExercise, TaskExercise, TaskGoal, grade_session
 from hasim.lab import demo, exercise
-from hasim.lab.model.autosave import ENV_VARIABLE
+from hasim.lab.autosave_folder import ENV_VARIABLE
 from hasim.session import Session, SessionError
 
 

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from hasim.course.predictions import Prediction, PredictionLog
 from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
-from hasim.lab import Board
+from hasim.lab import Board, autosave_folder
 from hasim.lab import notebook as output
 from hasim.lab.model import autosave as autosave_module
 from hasim.lab.model.autosave import Autosave, _autosaves_by_path, build_saved_state, choose_autosave_path
@@ -364,7 +364,7 @@ HEAD = {"hasim": 1, "scenario": "bare"}
 def get_autosave_path(
     monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str | None, run: str
 ) -> str | None:
-    for module in (autosave_module, output):
+    for module in (autosave_folder, output):
         monkeypatch.setattr(module, "get_ipython", lambda: Shell(cell, run, folder))
     monkeypatch.setenv("JPY_SESSION_NAME", notebook)
     return choose_autosave_path(None, HEAD)

@@ -1,0 +1,86 @@
+"""The record of a learner's work, which is saved inside the notebook and graded when the notebook is submitted."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+METADATA_KEY: Final = "hasim_record"
+"""The key of the record in the notebook's metadata."""
+MIME_TYPE: Final = "application/vnd.hasim.record+json"
+"""The type of the invisible outputs that hold the record in front ends without hasim's extension."""
+RECORD_SUFFIX: Final = ".record.json"
+"""The suffix of the copy of a record in the autosave folder."""
+RECORD_VERSION: Final = 1
+
+
+@dataclass(slots=True)
+class NotebookRecord:
+    """The sessions, frozen attempts and first answers of one notebook. Its contents are untrusted.
+
+    Attributes
+    ----------
+    sessions : dict of str to str
+        The latest session file of each Board.
+    attempts : dict of str to str
+        For each exercise, the session file that first passed Check or that holds the first answer to a quiz.
+    answers : dict of str to object
+        The first answer to each question that is not graded, such as a prediction, as JSON data.
+    """
+
+    sessions: dict[str, str] = field(default_factory=dict)
+    attempts: dict[str, str] = field(default_factory=dict)
+    answers: dict[str, Any] = field(default_factory=dict)
+
+    @classmethod
+    def from_json(cls, data: Any) -> NotebookRecord:
+        """Parse the output of `to_json`. Raise ValueError if it is invalid or has another version."""
+        if not isinstance(data, dict) or data.get("version") != RECORD_VERSION:
+            raise ValueError("the record is damaged or was written by a newer version of hasim")
+        sessions, attempts, answers = sections = [data.get(name, {}) for name in ("sessions", "attempts", "answers")]
+        if not all(isinstance(section, dict) for section in sections) or not all(
+            isinstance(text, str) for text in (*sessions.values(), *attempts.values())
+        ):
+            raise ValueError("the record is damaged")
+        return cls(dict(sessions), dict(attempts), dict(answers))
+
+    @classmethod
+    def from_notebook(cls, notebook: Any) -> NotebookRecord:
+        """Extract the record from the JSON data of a notebook, without executing anything.
+
+        The metadata takes precedence over outputs. Raises ValueError if the notebook or its record is invalid.
+        """
+        try:
+            metadata = notebook.get("metadata", {})
+            parts = [metadata[METADATA_KEY]] if METADATA_KEY in metadata else []
+            bundles = [output.get("data", {}) for cell in notebook["cells"] for output in cell.get("outputs", ())]
+            parts += [bundle[MIME_TYPE] for bundle in bundles if MIME_TYPE in bundle]
+        except (AttributeError, KeyError, TypeError):
+            raise ValueError("not a Jupyter notebook") from None
+        record = cls()
+        for part in parts:
+            record.add_missing(cls.from_json(part))
+        return record
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the record as JSON data."""
+        return {
+            "version": RECORD_VERSION,
+            "sessions": dict(self.sessions),
+            "attempts": dict(self.attempts),
+            "answers": dict(self.answers),
+        }
+
+    def add_missing(self, other: NotebookRecord) -> None:
+        """Add the entries of `other` whose keys this record lacks."""
+        for own, added in (
+            (self.sessions, other.sessions),
+            (self.attempts, other.attempts),
+            (self.answers, other.answers),
+        ):
+            own.update({key: value for key, value in added.items() if key not in own})
+
+    def select(self, *prefixes: str) -> NotebookRecord:
+        """Return a record of the entries whose keys start with one of the prefixes."""
+        sections = (self.sessions, self.attempts, self.answers)
+        return NotebookRecord(*({key: part[key] for key in part if key.startswith(prefixes)} for part in sections))

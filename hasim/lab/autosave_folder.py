@@ -1,0 +1,63 @@
+"""The folder in which a notebook's work is saved, and the name under which it is saved."""
+
+import os
+import re
+import zlib
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from IPython.core.getipython import get_ipython
+
+ENV_VARIABLE = "HASIM_AUTOSAVE"
+"""The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
+OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"", "on", "1", "yes", "true"})
+HIDDEN_FOLDER = ".hasim"
+"""The hidden folder beside the notebook in which sessions are saved."""
+
+
+def get_autosave_folder(argument: bool | str | None = None) -> Path | None:
+    """Return the folder for a Board's `autosave` argument, or None if autosave is off."""
+    setting = os.environ.get(ENV_VARIABLE, "")
+    if argument is None:
+        lowered = setting.lower()
+        if lowered in OFF or (not setting and (is_voila() or not _is_notebook())):
+            return None
+        return get_notebook_folder() / HIDDEN_FOLDER if lowered in ON else Path(setting).expanduser()
+    if argument is False:
+        return None
+    return get_notebook_folder() / HIDDEN_FOLDER if argument is True else Path(argument).expanduser()
+
+
+def is_voila(environment: Mapping[str, str] = os.environ) -> bool:
+    """Return whether the kernel serves a Voila dashboard, whose users share one folder."""
+    return environment.get("SERVER_SOFTWARE", "").startswith("voila")
+
+
+def _is_notebook() -> bool:
+    return hasattr(get_ipython(), "kernel")
+
+
+def get_notebook_folder() -> Path:
+    """Return the folder in which the kernel started."""
+    shell: Any = get_ipython()
+    return Path(getattr(shell, "starting_dir", None) or os.getcwd())
+
+
+def get_notebook_name(folder: Path) -> str:
+    """Return the notebook's name in an autosave folder. In a shared folder, it ends with a hash of the path."""
+    elsewhere = folder != get_notebook_folder() / HIDDEN_FOLDER
+    shell: Any = get_ipython()
+    path = os.environ.get("JPY_SESSION_NAME") or getattr(shell, "user_ns", {}).get("__vsc_ipynb_file__") or ""
+    stem = sanitize_name(Path(str(path)).stem) or "session"
+    return f"{stem}-{hash_text(f'{get_notebook_folder()}/{path}')}" if elsewhere else stem
+
+
+def sanitize_name(name: str) -> str:
+    """Replace dots and other characters that cannot be part of an autosave file's name."""
+    return re.sub(r"[^\w-]", "_", name)
+
+
+def hash_text(text: str) -> str:
+    """Return a short hash that is the same in every kernel."""
+    return f"{zlib.crc32(text.encode()):08x}"

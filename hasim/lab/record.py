@@ -1,0 +1,132 @@
+"""Keep the learner's work in the notebook that the browser saves.
+
+``labextensions/hasim/page/record.js`` stores each change in the notebook's metadata, and passes the stored record to
+every new kernel. Front ends without the extension save it in invisible outputs instead.
+"""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final
+from uuid import uuid4
+
+from comm import create_comm
+from IPython.core.getipython import get_ipython
+
+from hasim.course.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
+from hasim.host_files import read_text, write_text
+from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name
+from hasim.lab.notebook import display_output
+
+COMM_TARGET: Final = "hasim.record"
+MAX_SESSION_CHARACTERS: Final = 2_000_000
+"""Larger sessions are kept only in their autosave files, because the notebook is saved after every input."""
+
+
+class RecordKeeper:
+    """The record of this kernel's notebook. The first attempt or answer stored under a key is never replaced."""
+
+    def __init__(self) -> None:
+        self.reset()
+
+    def reset(self) -> None:
+        """Forget everything, as a new kernel would."""
+        self._record = NotebookRecord()
+        self._saved_sessions: dict[str, str] = {}
+        self._display_ids: dict[tuple[str, ...], str] = {}
+        self._is_connected = False
+
+    def connect(self, saved_json: str) -> None:
+        """Adopt the record in the notebook's metadata and send changes to the page. The extension calls this."""
+        try:
+            saved = NotebookRecord.from_json(json.loads(saved_json))
+        except ValueError:
+            saved = NotebookRecord()
+        self._saved_sessions = {key: text for key, text in saved.sessions.items() if key not in self._record.sessions}
+        saved.sessions = {}
+        saved.add_missing(self._record)
+        self._record, self._is_connected = saved, True
+        self._send(saved)
+
+    def attach(self, *prefixes: str) -> None:
+        """Without the extension, save the entries whose keys have these prefixes in an output of the running cell."""
+        if not self._is_connected and hasattr(get_ipython(), "kernel"):
+            self._display_ids[prefixes] = uuid4().hex
+            self._display(prefixes, update=False)
+
+    def get_answer(self, key: str) -> Any:
+        """Return the first answer to a question, or None."""
+        self._load(key)
+        return self._record.answers.get(key)
+
+    def keep_answer(self, key: str, answer: Any) -> Any:
+        """Store an answer (JSON data) unless the question already has one, and return the first answer."""
+        self._keep(key, NotebookRecord(answers={key: answer}))
+        return self._record.answers[key]
+
+    def get_attempt(self, key: str) -> str:
+        """Return the session file of an exercise's frozen attempt, or ""."""
+        self._load(key)
+        return self._record.attempts.get(key, "")
+
+    def keep_attempt(self, key: str, text: str) -> None:
+        """Freeze a session file as the attempt that counts, unless the exercise already has one."""
+        self._keep(key, NotebookRecord(attempts={key: text}))
+
+    def update_session(self, key: str, text: str) -> None:
+        """Store the current session file of a Board."""
+        if len(text) <= MAX_SESSION_CHARACTERS and self._record.sessions.get(key) != text:
+            self._record.sessions[key] = text
+            self._publish(key)
+
+    def pop_saved_session(self, key: str) -> str:
+        """Return the session file that a Board had when the notebook was saved, or "" after the first call."""
+        return self._saved_sessions.pop(key, "")
+
+    def _keep(self, key: str, entry: NotebookRecord) -> None:
+        stored = self._load(key)
+        self._record.add_missing(entry)
+        self._publish(key)
+        if path := _get_record_path():
+            stored.add_missing(self._record.select(key))
+            with suppress(OSError):  # The notebook has the entry, and the Board reports an unwritable folder.
+                path.parent.mkdir(exist_ok=True)
+                write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False))
+
+    def _load(self, key: str) -> NotebookRecord:
+        """Read what earlier or concurrent kernels have stored, and adopt the entries for a key."""
+        stored, known = NotebookRecord(), self._record.select(key)
+        if path := _get_record_path():
+            with suppress(OSError, ValueError):
+                stored = NotebookRecord.from_json(json.loads(read_text(str(path))))
+        self._record.add_missing(stored.select(key))
+        if self._record.select(key) != known:
+            self._publish(key)
+        return stored
+
+    def _publish(self, key: str) -> None:
+        if self._is_connected:
+            self._send(self._record.select(key))
+        for prefixes in self._display_ids:
+            if key.startswith(prefixes):
+                self._display(prefixes, update=True)
+
+    def _send(self, change: NotebookRecord) -> None:
+        # A new comm for each change also reaches a page that has been reloaded.
+        create_comm(target_name=COMM_TARGET, data=change.to_json()).close()
+
+    def _display(self, prefixes: tuple[str, ...], *, update: bool) -> None:
+        bundle = {MIME_TYPE: self._record.select(*prefixes).to_json(), "text/plain": ""}
+        display_output(bundle, display_id=self._display_ids[prefixes], update=update)
+
+
+def _get_record_path() -> Path | None:
+    """Return the file through which a notebook's kernels share attempts and answers, or None if autosave is off."""
+    folder = get_autosave_folder()
+    return folder / f"{get_notebook_name(folder)}{RECORD_SUFFIX}" if folder else None
+
+
+RECORD = RecordKeeper()
+"""The record of this kernel's notebook."""
