@@ -47,7 +47,7 @@ def display_results() -> None:
 
 @contextmanager
 def mirror_results(display_id: str) -> Iterator[None]:
-    """Also write results to an existing output, because the content of an Output widget is not saved."""
+    """Copy results to an existing output, because the content of an Output widget is not saved."""
     _mirror_ids.append(display_id)
     try:
         yield

@@ -28,7 +28,7 @@ from hasim.util.execution_budget import measure_format, spend
 
 @command("echo")
 def echo(context: MachineContext, arguments: list[str]) -> int:
-    """echo [-neE] [TEXT...]"""
+    """Print the arguments (``echo [-neE] [TEXT...]``)."""
     words, newline, escapes = list(arguments), True, False
     while words and re.fullmatch(r"-[neE]+", words[0]):
         letters = words.pop(0)
@@ -45,33 +45,33 @@ def echo(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pwd")
 def pwd(context: MachineContext, arguments: list[str]) -> int:
-    """pwd [-P]"""
+    """Print the working directory (``pwd [-P]``)."""
     context.out((context.tree.resolve(context.cwd) if "-P" in arguments else context.cwd) + "\n")
     return 0
 
 
 @command("true")
 def true(context: MachineContext, arguments: list[str]) -> int:
-    """true: exit with status 0."""
+    """Exit with status 0."""
     return 0
 
 
 @command("false")
 def false(context: MachineContext, arguments: list[str]) -> int:
-    """false: exit with status 1."""
+    """Exit with status 1."""
     return 1
 
 
 @command("yes")
 def yes(context: MachineContext, arguments: list[str]) -> int:
-    """yes [TEXT...]: print 24 lines, then stop."""
+    """Print 24 lines, then stop (``yes [TEXT...]``)."""
     context.out(f"{' '.join(arguments) or 'y'}\n" * 24)
     return 0
 
 
 @command("sleep")
 def sleep(context: MachineContext, arguments: list[str]) -> int:
-    """sleep NUMBER[smhd]...: advance simulated time."""
+    """Advance simulated time (``sleep NUMBER[smhd]...``)."""
     context.wait(parse_sleep_arguments(arguments))
     return 0
 
@@ -93,7 +93,7 @@ def parse_sleep_arguments(arguments: list[str]) -> float:
 
 @command("nohup")
 def nohup(context: MachineContext, arguments: list[str]) -> int:
-    """nohup COMMAND...: run the command. Terminal hangups are not simulated."""
+    """Run the command (``nohup COMMAND...``). Terminal hangups are not simulated."""
     if not arguments:
         raise CommandUsageError("nohup: missing operand\nTry 'nohup --help' for more information.", 125)
     return context.execute(arguments, context.stdin)
@@ -101,7 +101,7 @@ def nohup(context: MachineContext, arguments: list[str]) -> int:
 
 @command("printenv")
 def printenv(context: MachineContext, arguments: list[str]) -> int:
-    """printenv [NAME...]"""
+    """Print environment variables (``printenv [NAME...]``)."""
     names = getopt("printenv", arguments, "", refused="0 null", status=2).operands
     found = [context.environment[name] for name in names if name in context.environment]
     lines = found if names else [f"{name}={value}" for name, value in context.environment.items()]
@@ -111,7 +111,7 @@ def printenv(context: MachineContext, arguments: list[str]) -> int:
 
 @command("env")
 def env(context: MachineContext, arguments: list[str]) -> int:
-    """env [NAME=VALUE...] [COMMAND...]"""
+    """Print the environment or run a command in a modified one (``env [NAME=VALUE...] [COMMAND...]``)."""
     words = getopt("env", arguments, "", status=125, permute=False).operands
     while words and "=" in words[0]:
         name, _, value = words.pop(0).partition("=")
@@ -137,9 +137,9 @@ def _parse_seconds(text: str) -> float | None:
 
 @command("timeout")
 def timeout(context: MachineContext, arguments: list[str]) -> int:
-    """timeout SECONDS COMMAND...: run the command to completion.
+    """Run a command to completion (``timeout SECONDS COMMAND...``).
 
-    Raises Unsupported if the command took longer than that, since it cannot be stopped.
+    Raises Unsupported if the command exceeded the limit, because it cannot be interrupted.
     """
     parsed = getopt("timeout", arguments, "", ignored="s= signal= k= kill-after=", permute=False)
     if len(parsed.operands) < 2:
@@ -157,7 +157,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 
 @command("watch")
 def watch(context: MachineContext, arguments: list[str]) -> int:
-    """watch [-n SECONDS] [-t] COMMAND...: run the command once. A terminal repeats it on copies of the world."""
+    """Run a command once (``watch [-n SECONDS] [-t] COMMAND...``). A terminal repeats it on copies of the world."""
     parsed = getopt(
         "watch", arguments, "n:t", ("interval=", "no-title"), ignored="c color d differences?", permute=False
     )
@@ -192,7 +192,7 @@ def _split_items(text: str) -> tuple[list[str], str]:
 
 @command("xargs")
 def xargs(context: MachineContext, arguments: list[str]) -> int:
-    """xargs [-n NUMBER] [-L LINES] [-r] [-0] [-d SEPARATOR] [-I NAME] COMMAND..."""
+    """Run a command with arguments from standard input."""
     if arguments[:1] == ["-i"]:
         arguments = ["-I{}", *arguments[1:]]
     parsed = getopt("xargs", arguments, "n:rI:0td:L:", permute=False)
@@ -221,13 +221,13 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
 
 @command("bash")
 def bash(context: MachineContext, arguments: list[str]) -> int:
-    """bash [-enux] -c TEXT [NAME [ARGUMENT...]] | FILE [ARGUMENT...] | -s"""
+    """Run a shell script (``bash [-enux] -c TEXT [NAME [ARGUMENT...]] | FILE [ARGUMENT...] | -s``)."""
     return _run_shell(context, arguments, is_posix=False)
 
 
 @command("sh")
 def sh(context: MachineContext, arguments: list[str]) -> int:
-    """sh ARGUMENT...: bash in POSIX mode."""
+    """Run bash in POSIX mode (``sh ARGUMENT...``)."""
     return _run_shell(context, arguments, is_posix=True)
 
 
@@ -263,7 +263,7 @@ def _run_shell(context: MachineContext, arguments: list[str], *, is_posix: bool)
 
 @command("clear", "reset")
 def clear(context: MachineContext, arguments: list[str]) -> int:
-    """clear or reset: clear the terminal, if there is one."""
+    """Clear the terminal, if there is one (``clear``, ``reset``)."""
     if context.terminal:
         context.terminal.clear()
     return 0
@@ -271,7 +271,7 @@ def clear(context: MachineContext, arguments: list[str]) -> int:
 
 @command("vi", "view", "vim", "nano", "sudoedit")
 def editor(context: MachineContext, arguments: list[str]) -> int:
-    """vi, vim or nano [FILE...]: open each file in the terminal's editor."""
+    """Open each file in the terminal's editor (``vi``, ``vim``, ``nano``)."""
     paths = [context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))]
     if context.terminal is None:
         path = paths[0] if paths else "/FILE"
@@ -291,7 +291,7 @@ def editor(context: MachineContext, arguments: list[str]) -> int:
 
 @command("man")
 def man(context: MachineContext, arguments: list[str]) -> int:
-    """man PAGE: show the help of a cluster tool. There are no other manual pages."""
+    """Show the help of a cluster tool (``man PAGE``). There are no other manual pages."""
     if not arguments:
         return context.fail("What manual page do you want?")
     page = arguments[-1]
@@ -306,7 +306,7 @@ _TRY = "\nTry 'seq --help' for more information."
 
 @command("seq")
 def seq(context: MachineContext, arguments: list[str]) -> int:
-    """seq [-w] [-s SEPARATOR] [-f FORMAT] [FIRST [STEP]] LAST"""
+    """Print a sequence of numbers (``seq [-w] [-s SEPARATOR] [-f FORMAT] [FIRST [STEP]] LAST``)."""
     begin = next((n for n, word in enumerate(arguments) if re.match(r"-[.\d]", word)), len(arguments))
     parsed = getopt("seq", arguments[:begin], "ws:f:", ("equal-width", "separator=", "format="), permute=False)
     words = parsed.operands + arguments[begin:]

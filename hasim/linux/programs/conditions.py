@@ -11,13 +11,13 @@ from hasim.linux.shell.conditions import BINARY, UNARY, NotAnIntegerError, evalu
 
 @command("test")
 def test(context: MachineContext, arguments: list[str]) -> int:
-    """test EXPRESSION; the status is 0 for true, 1 for false, 2 for an error."""
+    """Evaluate a test expression. The exit status is 0 for true, 1 for false, and 2 for an error."""
     return _test(context, "test", list(arguments))
 
 
 @command("[")
 def bracket(context: MachineContext, arguments: list[str]) -> int:
-    """[ EXPRESSION ]"""
+    """Evaluate a test expression in brackets (``[ EXPRESSION ]``)."""
     if not arguments or arguments[-1] != "]":
         raise CommandUsageError(f"{context.shell.name}: [: missing `]'", 2)
     return _test(context, "[", list(arguments[:-1]))

@@ -21,7 +21,7 @@ _MAX_LENGTH = 200
 
 @command("expr")
 def expr(context: MachineContext, arguments: list[str]) -> int:
-    """expr OPERAND [OPERATOR OPERAND...]: arithmetic, comparisons, ``|`` and ``&``."""
+    """Evaluate an expression with arithmetic, comparisons, ``|`` and ``&``."""
     if not arguments:
         raise CommandUsageError("expr: missing operand\nTry 'expr --help' for more information.", 2)
     if word := next((word for word in arguments if word in _UNSUPPORTED), None):

@@ -44,7 +44,7 @@ def _format_mtime(context: MachineContext, mtime: float) -> str:
 
 @command("ls")
 def ls(context: MachineContext, arguments: list[str]) -> int:
-    """ls [-laAdRtrhFpS] [FILE...]: print one name per line, as the real ls does when writing to a pipe."""
+    """List files, one per line, as the real ls does when writing to a pipe (``ls [-laAdRtrhFpS] [FILE...]``)."""
     parsed = getopt(
         "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), ignored="1 color?", refused="i Z n o full-time", status=2
     )
@@ -155,7 +155,7 @@ class _Listing:
 
 @command("stat")
 def stat(context: MachineContext, arguments: list[str]) -> int:
-    """stat [-c FORMAT] FILE...: supports the formats %n %s %a %A %U %G %F %Y."""
+    """Print file metadata (``stat [-c FORMAT] FILE...``). The supported formats are %n %s %a %A %U %G %F %Y."""
     parsed = getopt("stat", arguments, "Lc:", ("format=",))
     status = 0
     for operand in parsed.operands:
@@ -184,7 +184,7 @@ def _expand_format(form: str, values: dict[str, str]) -> str:
 
 @command("readlink")
 def readlink(context: MachineContext, arguments: list[str]) -> int:
-    """readlink [-f] FILE..."""
+    """Print the targets of symbolic links (``readlink [-f] FILE...``)."""
     parsed = getopt("readlink", arguments, "fe", ("canonicalize",))
     status = 0
     for operand in parsed.operands:
@@ -201,7 +201,7 @@ def readlink(context: MachineContext, arguments: list[str]) -> int:
 
 @command("realpath")
 def realpath(context: MachineContext, arguments: list[str]) -> int:
-    """realpath FILE..."""
+    """Print resolved absolute paths (``realpath FILE...``)."""
     for operand in getopt("realpath", arguments, "").operands:
         context.out(context.tree.resolve(normalize_path(operand, context.cwd)) + "\n")
     return 0
@@ -209,7 +209,7 @@ def realpath(context: MachineContext, arguments: list[str]) -> int:
 
 @command("basename")
 def basename(context: MachineContext, arguments: list[str]) -> int:
-    """basename NAME [SUFFIX]"""
+    """Print the last component of a path (``basename NAME [SUFFIX]``)."""
     arguments = getopt("basename", arguments, "", permute=False).operands
     if not arguments:
         raise CommandUsageError("basename: missing operand\nTry 'basename --help' for more information.")
@@ -221,7 +221,7 @@ def basename(context: MachineContext, arguments: list[str]) -> int:
 
 @command("dirname")
 def dirname(context: MachineContext, arguments: list[str]) -> int:
-    """dirname NAME..."""
+    """Print the directory part of each path (``dirname NAME...``)."""
     for name in getopt("dirname", arguments, "").operands:
         head, slash, _ = name.rstrip("/").rpartition("/")
         context.out((head or slash or ("/" if name.startswith("/") else ".")) + "\n")
@@ -233,9 +233,9 @@ _Test = Callable[[str, FileEntry], bool]
 
 @command("find")
 def find(context: MachineContext, arguments: list[str]) -> int:
-    """find [PATH...] [-mindepth N] [-maxdepth N] [-name|-iname|-path PATTERN] [-type f|d|l] [!] [-o] [ACTION]
+    """Search directory trees for files.
 
-    The actions are -print, -print0, -delete and -exec COMMAND ;.
+    Supports -mindepth, -maxdepth, -name, -iname, -path, -type f|d|l, !, -o, -print, -print0, -delete and -exec.
     """
     words = list(arguments)
     start_paths = []

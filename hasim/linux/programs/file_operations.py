@@ -72,7 +72,7 @@ def _may_overwrite(context: MachineContext, program: str, parsed: ParsedOptions,
 
 @command("cp")
 def cp(context: MachineContext, arguments: list[str]) -> int:
-    """cp [-aiprRfvn] SOURCE... DESTINATION"""
+    """Copy files and directories (``cp [-aiprRfvn] SOURCE... DESTINATION``)."""
     parsed = getopt(
         "cp",
         arguments,
@@ -95,7 +95,7 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("install")
 def install(context: MachineContext, arguments: list[str]) -> int:
-    """install [-m MODE] [-o OWNER] [-g GROUP] SOURCE... DESTINATION | -d DIRECTORY...: copy files as executables."""
+    """Copy files as executables or, with ``-d``, create directories. Supports ``-m``, ``-o`` and ``-g``."""
     parsed = getopt("install", arguments, "dDm:o:g:", ("directory", "mode=", "owner=", "group="), ignored="v p c")
     mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
     owner, group = parsed.get("o") or parsed.get("owner", "root"), parsed.get("g") or parsed.get("group", "root")
@@ -159,7 +159,7 @@ def _copy_entry(tree: FileSystem, source: str, goal: str, keep: bool, now: float
 
 @command("mv")
 def mv(context: MachineContext, arguments: list[str]) -> int:
-    """mv [-fivn] SOURCE... DESTINATION"""
+    """Move or rename files (``mv [-fivn] SOURCE... DESTINATION``)."""
     parsed = getopt("mv", arguments, "ivnt:", ("verbose", "no-clobber"), ignored="f force", refused="interactive u b")
     sources, target, into = _resolve_targets(context, "mv", parsed)
     status = 0
@@ -190,7 +190,7 @@ def mv(context: MachineContext, arguments: list[str]) -> int:
 
 @command("rm")
 def rm(context: MachineContext, arguments: list[str]) -> int:
-    """rm [-rfvi] FILE..."""
+    """Remove files and directories (``rm [-rfvi] FILE...``)."""
     parsed = getopt(
         "rm", arguments, "rRfivd", ("recursive", "force", "verbose", "dir"), ignored="no-preserve-root", refused="I"
     )
@@ -248,7 +248,7 @@ def _apply_to_paths(
 
 @command("mkdir")
 def mkdir(context: MachineContext, arguments: list[str]) -> int:
-    """mkdir [-p] [-m MODE] DIRECTORY..."""
+    """Create directories (``mkdir [-p] [-m MODE] DIRECTORY...``)."""
     parsed = getopt("mkdir", arguments, "pvm:", ("parents", "verbose", "mode="))
     if not parsed.operands:
         raise CommandUsageError("mkdir: missing operand\nTry 'mkdir --help' for more information.")
@@ -266,7 +266,7 @@ def mkdir(context: MachineContext, arguments: list[str]) -> int:
 
 @command("rmdir")
 def rmdir(context: MachineContext, arguments: list[str]) -> int:
-    """rmdir DIRECTORY..."""
+    """Remove empty directories (``rmdir DIRECTORY...``)."""
     parsed = getopt("rmdir", arguments, "", refused="p v")
 
     def change(path: str) -> FileSystem:
@@ -279,7 +279,7 @@ def rmdir(context: MachineContext, arguments: list[str]) -> int:
 
 @command("touch")
 def touch(context: MachineContext, arguments: list[str]) -> int:
-    """touch [-c] FILE..."""
+    """Create files or update their modification times (``touch [-c] FILE...``)."""
     parsed = getopt("touch", arguments, "ca", ignored="m", refused="t= d= r=")
     if not parsed.operands:
         raise CommandUsageError("touch: missing file operand\nTry 'touch --help' for more information.")
@@ -297,7 +297,7 @@ def touch(context: MachineContext, arguments: list[str]) -> int:
 
 @command("ln")
 def ln(context: MachineContext, arguments: list[str]) -> int:
-    """ln [-sfn] TARGET [LINK]; a hard link is simulated as a copy."""
+    """Create a link (``ln [-sfn] TARGET [LINK]``). A hard link is simulated as a copy."""
     parsed = getopt("ln", arguments, "sfnTv", ("symbolic", "force", "no-dereference"))
     if not parsed.operands:
         raise CommandUsageError("ln: missing file operand\nTry 'ln --help' for more information.")
@@ -352,7 +352,7 @@ def _apply_mode(text: str, old: FileEntry) -> int:
 
 @command("chmod")
 def chmod(context: MachineContext, arguments: list[str]) -> int:
-    """chmod [-R] MODE FILE..."""
+    """Change file permissions (``chmod [-R] MODE FILE...``)."""
     minus = [item for item in arguments if re.fullmatch(r"-[rwx]+", item)]
     parsed = getopt("chmod", [item for item in arguments if item not in minus], "R", ("recursive",), refused="v f")
     operands = [*minus, *parsed.operands]
@@ -374,7 +374,7 @@ def chmod(context: MachineContext, arguments: list[str]) -> int:
 
 @command("chown")
 def chown(context: MachineContext, arguments: list[str]) -> int:
-    """chown [-R] OWNER[:GROUP] FILE..."""
+    """Change the owner of files (``chown [-R] OWNER[:GROUP] FILE...``)."""
     parsed = getopt("chown", arguments, "R", ("recursive",), refused="v f h")
     if len(parsed.operands) < 2:
         raise CommandUsageError("chown: missing operand\nTry 'chown --help' for more information.")
@@ -386,7 +386,7 @@ def chown(context: MachineContext, arguments: list[str]) -> int:
 
 @command("chgrp")
 def chgrp(context: MachineContext, arguments: list[str]) -> int:
-    """chgrp [-R] GROUP FILE..."""
+    """Change the group of files (``chgrp [-R] GROUP FILE...``)."""
     parsed = getopt("chgrp", arguments, "R", ("recursive",))
     if len(parsed.operands) < 2:
         raise CommandUsageError("chgrp: missing operand\nTry 'chgrp --help' for more information.")

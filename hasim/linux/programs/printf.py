@@ -35,7 +35,7 @@ def unescape(text: str) -> str:
 
 @command("printf")
 def printf(context: MachineContext, arguments: list[str]) -> int:
-    """printf [-v NAME] FORMAT [ARGUMENT...]; the format is repeated until all arguments are used."""
+    """Print formatted text (``printf [-v NAME] FORMAT [ARGUMENT...]``), repeating the format for extra arguments."""
     words, name = list(arguments), ""
     if words[:1] == ["-v"] and len(words) > 1:
         name, words = words[1], words[2:]

@@ -60,7 +60,7 @@ def _parse_size(program: str, text: str) -> int:
 
 @command("dd")
 def dd(context: MachineContext, arguments: list[str]) -> int:
-    """dd [if=FILE] [of=FILE] [bs=SIZE] [count=BLOCKS]: copy or generate a file, or erase a block device."""
+    """Copy or generate a file, or erase a block device (``dd [if=FILE] [of=FILE] [bs=SIZE] [count=BLOCKS]``)."""
     given = {}
     for argument in arguments:
         name, equals, value = argument.partition("=")
@@ -128,7 +128,7 @@ def _erase_device(context: MachineContext, path: str) -> int:
 
 @command("truncate")
 def truncate(context: MachineContext, arguments: list[str]) -> int:
-    """truncate -s SIZE FILE..."""
+    """Set the size of files (``truncate -s SIZE FILE...``)."""
     parsed = getopt("truncate", arguments, "s:", ("size=",))
     if not parsed.options:
         raise CommandUsageError("truncate: you must specify either '--size' or '--reference'")
@@ -142,7 +142,7 @@ def truncate(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mktemp")
 def mktemp(context: MachineContext, arguments: list[str]) -> int:
-    """mktemp [-dtu] [-p DIRECTORY] [TEMPLATE]"""
+    """Create a temporary file or directory (``mktemp [-dtu] [-p DIRECTORY] [TEMPLATE]``)."""
     parsed = getopt("mktemp", arguments, "dtup:", ("directory",))
     template = parsed.operands[0] if parsed.operands else "tmp.XXXXXXXXXX"
     match = re.fullmatch(r"(.*?)(X{3,})([^X/]*)", template)
@@ -163,13 +163,13 @@ def mktemp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("sync")
 def sync(context: MachineContext, arguments: list[str]) -> int:
-    """sync: succeed immediately, because simulated writes are not cached."""
+    """Succeed immediately, because simulated writes are not cached."""
     return 0
 
 
 @command("base64")
 def convert_base64(context: MachineContext, arguments: list[str]) -> int:
-    """base64 [-d] [-w COLUMNS] [FILE]"""
+    """Encode or decode Base64 (``base64 [-d] [-w COLUMNS] [FILE]``)."""
     parsed = getopt("base64", arguments, "dw:", ("decode",))
     texts, status = read_inputs(context, "base64", parsed.operands[:1])
     width = _parse_size("base64", parsed.get("w", "76"))

@@ -20,7 +20,7 @@ _Members = dict[str, FileEntry]
 
 @command("tar")
 def tar(context: MachineContext, arguments: list[str]) -> int:
-    """tar -c|-t|-x [-v] [-f ARCHIVE] [-C DIRECTORY] [MEMBER...]; archives are not compressed."""
+    """Create, list or extract an archive (``tar -c|-t|-x [-v] [-f ARCHIVE] [-C DIRECTORY]``) without compression."""
     parsed = getopt("tar", _expand_old_options(arguments), "ctxvf:C:", ignored="z j J p", status=2)
     if sum(mode in parsed for mode in "ctx") != 1:
         raise CommandUsageError("tar: You must specify one of the '-Acdtrux', '--delete' or '--test-label' options", 2)

@@ -73,10 +73,11 @@ class CommandLevel:
         help: str = "",
         simulated: bool = True,
     ) -> Callable[[Function], Function]:
-        """Return a decorator that registers a command at this level. `help` defaults to the function's docstring."""
+        """Return a decorator that registers a command. `help` defaults to the docstring as a lowercase phrase."""
 
         def register(function: Function) -> Function:
-            text = help or (function.__doc__ or "").strip()
+            summary = (function.__doc__ or "").replace("``", "").removesuffix(".")
+            text = help or summary[:1].lower() + summary[1:]
             self.commands[name] = CrmCommand(name, usage, function, aliases, waits, text, newer, simulated)
             return function
 

@@ -31,7 +31,7 @@ _RESTART_SECONDS = 10
 
 
 def run_crash_test(shell: CrmShell, arguments: list[str]) -> None:
-    """test the cluster by killing a daemon, fencing a node, or partitioning the network"""
+    """Test the cluster by killing a daemon, fencing a node, or partitioning the network."""
     options = parse_options(shell, "Inject a fault and report the reaction.", _OPTIONS, arguments or ["--help"])
     if options is None:
         return

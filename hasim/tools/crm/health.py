@@ -16,7 +16,7 @@ _FILES = (PATH, "/etc/csync2/csync2.cfg", "/etc/sysconfig/sbd")
 
 
 def check_health(shell: CrmShell, arguments: list[str]) -> bool:
-    """compare the nodes' packages, cluster files, and services"""
+    """Compare the nodes' packages, cluster files, and services."""
     if arguments:
         raise Unsupported(f"crm cluster health {' '.join(arguments)}")
     get_local_host(shell)

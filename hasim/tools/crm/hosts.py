@@ -137,7 +137,7 @@ def _read_file(host: Host, path: str) -> str:
 
 
 def copy_file(shell: CrmShell, arguments: list[str]) -> None:
-    """copy a file or directory to the given nodes, or to all other nodes"""
+    """Copy a file or directory to the given nodes, or to all other nodes."""
     local, path = get_local_host(shell), shell.context.resolve_path(arguments[0])
     if not local.files.exists(path):
         raise CommandError(f"{path}: No such file or directory")
@@ -147,7 +147,7 @@ def copy_file(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def compare_file(shell: CrmShell, arguments: list[str]) -> None:
-    """compare a file with its copies on the given nodes, or on all other nodes"""
+    """Compare a file with its copies on the given nodes, or on all other nodes."""
     if "--checksum" in arguments:
         raise Unsupported("crm cluster diff --checksum")
     local, path = get_local_host(shell), shell.context.resolve_path(arguments[0])

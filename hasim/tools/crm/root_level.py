@@ -47,7 +47,7 @@ STATUS_OPTIONS = {
 
 @ROOT.command("status", "[args ...]")
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the cluster status: status [CRM_MON_OPTION|bynode|inactive|ops|timing|failcounts]..."""
+    """Show the cluster status: ``status [CRM_MON_OPTION|bynode|inactive|ops|timing|failcounts]...``."""
     shows_more = not shell.context.dialect.has_crmsh_2
     chosen = [STATUS_OPTIONS.get(argument, argument) for argument in arguments] or ["-r"] * shows_more
     pending = ["-j"] * shows_more
@@ -61,7 +61,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
 
 @ROOT.command("verify", "[args ...]")
 def verify(shell: CrmShell, arguments: list[str]) -> bool:
-    """check the configuration and the state of the cluster: verify [scores]"""
+    """Check the configuration and the state of the cluster: ``verify [scores]``."""
     code, text, error = shell.capture("crm_verify", "-LVVV")
     _, simulated, _ = shell.capture("crm_simulate", "-L", *(["-s"] if "scores" in arguments else []))
     shell.console.out("\n".join(output for output in (text + simulated.strip(), error.strip()) if output))

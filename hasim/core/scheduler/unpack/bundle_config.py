@@ -70,7 +70,7 @@ class BundleConfig:
         return addresses
 
     def host_options(self) -> str:
-        """Options that add the names and addresses of all replicas to the hosts file of a container."""
+        """Return options that add the names and addresses of all replicas to the hosts file of a container."""
         if not (self.first_address and self.add_hosts):
             return ""
         pairs = enumerate(self.addresses)

@@ -25,7 +25,7 @@ _UNSIMULATED_VERBS = """
 
 @command("apt", "apt-get", "apt-cache")
 def apt(context: MachineContext, arguments: list[str]) -> int:
-    """apt [-y] install|remove|purge|update|upgrade|search|list|show|policy ..."""
+    """Manage Debian packages (``apt [-y] install|remove|purge|update|upgrade|search|list|show|policy ...``)."""
     parsed = getopt(
         "apt", arguments, "y", _LONG, ignored=_IGNORED_OPTIONS, refused="s simulate dry-run d", status=_FAILURE
     )
@@ -145,7 +145,7 @@ _VERBS: dict[str, Callable[[MachineContext, ParsedOptions, list[str]], int]] = {
 
 @command("dpkg", "dpkg-query")
 def dpkg(context: MachineContext, arguments: list[str]) -> int:
-    """dpkg -l [PATTERN...] | -L NAME... | -s NAME... | -S PATH... | -i FILE... | --print-architecture"""
+    """Query or install Debian packages (``dpkg -l|-L|-s|-S|-i|--print-architecture``)."""
     long = ("list", "listfiles", "status", "search", "install", "get-selections", "print-architecture")
     parsed = getopt("dpkg", arguments, "lLsSi", long, refused="r P W remove purge configure", status=2)
     names = parsed.operands
@@ -178,7 +178,7 @@ def dpkg(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lsb_release")
 def lsb_release(context: MachineContext, arguments: list[str]) -> int:
-    """lsb_release [-aidrcs]"""
+    """Print information about the distribution (``lsb_release [-aidrcs]``)."""
     parsed = getopt("lsb_release", arguments, "aidrcs")
     name, _, version, codename = context.machine.os.release.split()
     fields = {

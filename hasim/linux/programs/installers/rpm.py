@@ -31,7 +31,7 @@ _LONG = (
 
 @command("rpm")
 def rpm(context: MachineContext, arguments: list[str]) -> int:
-    """rpm -q|-qa|-ql|-qi|-qc|-qf NAME..., -i|-U|-F [-vh] FILE..., -e NAME..."""
+    """Query, install or remove RPM packages."""
     parsed = getopt(
         "rpm",
         arguments,

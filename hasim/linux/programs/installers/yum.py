@@ -61,7 +61,7 @@ class _YumCall:
 
 @command("yum", "dnf")
 def yum(context: MachineContext, arguments: list[str]) -> int:
-    """yum [-y] install|remove|update|group|search|list|info|provides|repolist|clean|makecache ..."""
+    """Manage RPM packages."""
     verb = next((word for word in arguments if word in (*_VERBS, *_REPOSITORY_VERBS, "repoquery")), "")
     if verb in _REPOSITORY_VERBS and not (verb == "module" and "install" in arguments):
         return context.report_no_effect(f"dnf {verb}")
@@ -91,7 +91,7 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
 
 @command("repoquery")
 def run_repoquery(context: MachineContext, arguments: list[str]) -> int:
-    """repoquery [--installed] [--requires|--list|--whatrequires|--whatprovides] [NAME...]"""
+    """Query the repositories."""
     long = ("requires", "list", "whatrequires", "whatprovides", "installed")
     parsed = getopt("repoquery", arguments, "Rl", long, ignored="a all q quiet resolve")
     known = transaction.list_installed(context) if "installed" in parsed else transaction.list_offered(context)

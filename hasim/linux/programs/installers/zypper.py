@@ -31,7 +31,7 @@ _UNSIMULATED_VERBS = """
 
 @command("zypper")
 def zypper(context: MachineContext, arguments: list[str]) -> int:
-    """zypper [-n] install|remove|update|search|info|patterns [-y] [-t pattern] ..."""
+    """Manage SUSE packages (``zypper [-n] install|remove|update|search|info|patterns [-y] [-t pattern] ...``)."""
     verb = next((word for word in arguments if not word.startswith("-")), "")
     if verb in _REPOSITORY_VERBS.split():
         return context.report_no_effect(f"zypper {verb}")

@@ -16,7 +16,7 @@ _NO_OBJECTS = 21
 
 @command("lvmconfig")
 def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
-    """lvmconfig SECTION/NAME...: print settings of lvm.conf."""
+    """Print settings of lvm.conf (``lvmconfig SECTION/NAME...``)."""
     for path in getopt("lvmconfig", arguments, "", ignored="type= typeconfig=", status=3).operands:
         name = path.rpartition("/")[2]
         value = read_setting(context.machine, name)
@@ -29,7 +29,7 @@ def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lvmconf")
 def lvmconf(context: MachineContext, arguments: list[str]) -> int:
-    """lvmconf --enable-halvm|--enable-cluster|--disable-halvm|--disable-cluster: set the locking type in lvm.conf."""
+    """Set the locking type in lvm.conf (``lvmconf --enable-halvm|--enable-cluster|--disable-...``)."""
     modes = ("enable-halvm", "enable-cluster", "disable-halvm", "disable-cluster")
     parsed = getopt("lvmconf", arguments, "", modes, ignored="services startstopservices mirrorservice")
     if not parsed.has(*modes):
@@ -45,7 +45,7 @@ def lvmconf(context: MachineContext, arguments: list[str]) -> int:
 
 @command("iscsiadm")
 def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
-    """iscsiadm -m discovery|node|session: accept any portal and target; the shared disks are attached anyway."""
+    """Accept any portal and target (``iscsiadm -m discovery|node|session``). Shared disks are always attached."""
     long = ("mode=", "portal=", "targetname=", "login")
     idle = "t= type= o= op= n= name= v= value= P= print= I= interface= D discover R rescan"
     parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, ignored=idle, refused="u U= logout")
@@ -75,7 +75,7 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
 
 @command("dlm_tool")
 def dlm_tool(context: MachineContext, arguments: list[str]) -> int:
-    """dlm_tool ls: list the names of the lockspaces."""
+    """List the names of the lockspaces (``dlm_tool ls``)."""
     if arguments != ["ls"]:
         raise Unsupported(f"dlm_tool {' '.join(arguments)}")
     if not context.machine.processes.find_by_name("dlm_controld"):

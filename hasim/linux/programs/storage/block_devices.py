@@ -78,7 +78,7 @@ def _read_signature(context: MachineContext, path: str) -> Volume:
 
 @command("lsblk")
 def lsblk(context: MachineContext, arguments: list[str]) -> int:
-    """lsblk [-f] [-d] [-n] [-p] [-o COLUMNS] [DEVICE...]: list the disks and the devices on them."""
+    """List the disks and the devices on them (``lsblk [-f] [-d] [-n] [-p] [-o COLUMNS] [DEVICE...]``)."""
     parsed = getopt("lsblk", arguments, "fdnpo:", ("fs",), ignored="a all", refused="J json l list S scsi b")
     usual = "NAME,FSTYPE,UUID,MOUNTPOINTS" if parsed.has("f", "fs") else "NAME,SIZE,TYPE,MOUNTPOINTS"
     chosen = parsed.get("o", usual).upper()
@@ -116,7 +116,7 @@ def lsblk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("blkid")
 def blkid(context: MachineContext, arguments: list[str]) -> int:
-    """blkid [-s TAG] [-o value] [DEVICE...]: print device types and UUIDs, or exit with status 2 if none is found."""
+    """Print device types and UUIDs, or exit with status 2 if none is found."""
     parsed = getopt("blkid", arguments, "s:o:", refused="t= L= U= p", ignored="c=")
     if parsed.get("o", "full") not in ("full", "value"):
         raise Unsupported(f"blkid -o {parsed.get('o')}")
@@ -161,7 +161,7 @@ def format_proc_file(context: MachineContext, path: str) -> str | None:
 
 @command("df")
 def df(context: MachineContext, arguments: list[str]) -> int:
-    """df [-h] [-T] [FILE...]: list the mounted file systems. Disk usage is not simulated or shown."""
+    """List the mounted file systems (``df [-h] [-T] [FILE...]``). Disk usage is not simulated or shown."""
     parsed = getopt("df", arguments, "T", ignored="h H P k m l a x= t= human-readable")
     mounts = _list_all_mounts(context)
     mounts = [_find_containing_mount(context, mounts, operand) for operand in parsed.operands] or mounts
@@ -185,7 +185,7 @@ def _find_containing_mount(context: MachineContext, mounts: list[MountEntry], op
 
 @command("findmnt")
 def findmnt(context: MachineContext, arguments: list[str]) -> int:
-    """findmnt [-t TYPE] [DEVICE|DIRECTORY]: list the mounts, or exit with status 1 if none matches."""
+    """List the mounts, or exit with status 1 if none matches (``findmnt [-t TYPE] [DEVICE|DIRECTORY]``)."""
     parsed = getopt("findmnt", arguments, "t:", ignored="l list")
     paths = {resolve_device(context.machine, context.resolve_path(operand)) for operand in parsed.operands}
     rows = [
@@ -201,7 +201,7 @@ def findmnt(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mountpoint")
 def mountpoint(context: MachineContext, arguments: list[str]) -> int:
-    """mountpoint [-q] DIRECTORY: test whether something is mounted on a directory."""
+    """Test whether something is mounted on a directory (``mountpoint [-q] DIRECTORY``)."""
     parsed = getopt("mountpoint", arguments, "q")
     if len(parsed.operands) != 1:
         raise CommandUsageError("mountpoint: bad usage")

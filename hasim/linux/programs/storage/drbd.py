@@ -31,7 +31,7 @@ Verb = Callable[[MachineContext, str, frozenset[str]], int]
 
 @command("drbdadm")
 def drbdadm(context: MachineContext, arguments: list[str]) -> int:
-    """drbdadm create-md|up|adjust|down|primary|secondary|connect|disconnect|status|role|dump|... RESOURCE|all"""
+    """Manage DRBD resources."""
     long = ("force", "overwrite-data-of-peer", "discard-my-data", "clear-bitmap", "allow-two-primaries?", "version")
     words = [word for word in arguments if word != "--"]  # DRBD 8.3 puts the options of the backend after "--"
     parsed = getopt(
@@ -323,7 +323,7 @@ _VERBS: dict[str, Verb] = {
 
 @command("drbdsetup")
 def drbdsetup(context: MachineContext, arguments: list[str]) -> int:
-    """drbdsetup status [RESOURCE], or drbdsetup DEVICE primary|secondary as in DRBD 8."""
+    """Show the DRBD status or, as in DRBD 8, set a device's role (``drbdsetup DEVICE primary|secondary``)."""
     words = ["-v" if word in ("-vs", "-sv") else word for word in arguments if word not in ("--statistics", "-s")]
     found = next(filter(None, (drbd.find_volume(context.machine, word) for word in words)), None)
     if found and {"primary", "secondary"} & set(words):
@@ -339,7 +339,7 @@ def _is_path(word: str) -> bool:
 
 @command("drbd-overview")
 def drbd_overview(context: MachineContext, arguments: list[str]) -> int:
-    """drbd-overview: print one line for each volume."""
+    """Print one line for each DRBD volume."""
     mounts = {resolve_device(context.machine, mount.device): mount for mount in list_mounts(context.machine)}
     for name, config in drbd.list_resources(context.machine).items():
         states = (DOWN, ".", ".") if _get_replica(context, name).role == DOWN else _query_states(context, name)
@@ -354,7 +354,7 @@ def drbd_overview(context: MachineContext, arguments: list[str]) -> int:
 
 @command("drbdmon")
 def drbdmon(context: MachineContext, arguments: list[str]) -> int:
-    """drbdmon: not simulated."""
+    """Report that drbdmon is not simulated."""
     raise Unsupported("drbdmon (use drbdadm status)")
 
 

@@ -43,7 +43,7 @@ _FAILED = 32
 
 @command("mount")
 def mount(context: MachineContext, arguments: list[str]) -> int:
-    """mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY; without arguments, lists the mounts made since the boot."""
+    """Mount a file system or list the mounts made since boot (``mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY``)."""
     parsed = getopt(
         "mount", arguments, "at:o:r", ("all", "types=", "options=", "bind", "read-only"), ignored="v verbose n l"
     )
@@ -98,7 +98,7 @@ def _mount(context: MachineContext, operands: list[str], kind: str, options: str
 
 @command("umount")
 def umount(context: MachineContext, arguments: list[str]) -> int:
-    """umount [-f] [-l] DIRECTORY|DEVICE..."""
+    """Unmount file systems (``umount [-f] [-l] DIRECTORY|DEVICE...``)."""
     parsed = getopt("umount", arguments, "l", ("lazy",), ignored="f force")
     if not parsed.operands:
         raise CommandUsageError("umount: bad usage\nTry 'umount --help' for more information.")
@@ -177,7 +177,7 @@ def _validate_device(context: MachineContext, name: str, device: str, force: boo
 
 @command("mkfs.xfs")
 def mkfs_xfs(context: MachineContext, arguments: list[str]) -> int:
-    """mkfs.xfs [-f] [-L LABEL] DEVICE"""
+    """Create an XFS file system (``mkfs.xfs [-f] [-L LABEL] DEVICE``)."""
     parsed = getopt("mkfs.xfs", arguments, "fL:", ignored="q K N b= d= i= l= m= n= r= s=")
     if not parsed.operands:
         raise CommandUsageError("no device name given in argument list")
@@ -192,13 +192,13 @@ def mkfs_xfs(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mkfs.ext3")
 def mkfs_ext3(context: MachineContext, arguments: list[str]) -> int:
-    """mkfs.ext3 [-F] [-L LABEL] DEVICE"""
+    """Create an ext3 file system (``mkfs.ext3 [-F] [-L LABEL] DEVICE``)."""
     return mkfs_ext4(context, ["-t", "ext3", *arguments])
 
 
 @command("mkfs.ext4", "mke2fs")
 def mkfs_ext4(context: MachineContext, arguments: list[str]) -> int:
-    """mkfs.ext4 [-F] [-L LABEL] DEVICE"""
+    """Create an ext4 file system (``mkfs.ext4 [-F] [-L LABEL] DEVICE``)."""
     parsed = getopt("mkfs.ext4", arguments, "FL:jt:", ignored="q v b= c D E= g= G= i= I= J= m= M= N= O= U=")
     if not parsed.operands:
         raise CommandUsageError("Usage: mkfs.ext4 [-L volume-label] [-F] device")
@@ -213,7 +213,7 @@ def mkfs_ext4(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mkfs.gfs2")
 def mkfs_gfs2(context: MachineContext, arguments: list[str]) -> int:
-    """mkfs.gfs2 -j JOURNALS -p lock_dlm -t CLUSTER:NAME DEVICE"""
+    """Create a GFS2 file system (``mkfs.gfs2 -j JOURNALS -p lock_dlm -t CLUSTER:NAME DEVICE``)."""
     parsed = getopt("mkfs.gfs2", arguments, "j:p:t:O", ignored="q K D J= b= r= c= o=")
     protocol, table = parsed.get("p", "lock_dlm"), parsed.get("t")
     if not parsed.operands:
@@ -242,7 +242,7 @@ def mkfs_gfs2(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mkfs")
 def mkfs(context: MachineContext, arguments: list[str]) -> int:
-    """mkfs [-t TYPE] [OPTIONS] DEVICE"""
+    """Create a file system (``mkfs [-t TYPE] [OPTIONS] DEVICE``)."""
     kind = "ext4"
     rest = list(arguments)
     if rest[:1] in (["-t"], ["--type"]) and len(rest) > 1:
@@ -257,7 +257,7 @@ def mkfs(context: MachineContext, arguments: list[str]) -> int:
 
 @command("wipefs")
 def wipefs(context: MachineContext, arguments: list[str]) -> int:
-    """wipefs [-a] [-f] DEVICE...: show or remove the signatures of file systems and physical volumes."""
+    """Show or remove the signatures of file systems and physical volumes (``wipefs [-a] [-f] DEVICE...``)."""
     parsed = getopt("wipefs", arguments, "af", ("all", "force"), ignored="q quiet n no-act")
     for device in parsed.operands:
         path = resolve_device(context.machine, device)

@@ -74,7 +74,7 @@ def _run(context: MachineContext, name: str, arguments: list[str]) -> int:
 
 @command("lvm")
 def lvm(context: MachineContext, arguments: list[str]) -> int:
-    """lvm COMMAND [ARGUMENTS]: run any LVM command, including `systemid` and `version`."""
+    """Run any LVM command, including `systemid` and `version` (``lvm COMMAND [ARGUMENTS]``)."""
     name = arguments[0] if arguments else ""
     if name == "systemid":
         context.out(f"  system ID: {get_system_id(context.machine)}\n")
@@ -138,7 +138,7 @@ def _find_owning_group(context: MachineContext, place: str) -> VolumeGroup | Non
 
 @_register_command("pvcreate")
 def pvcreate(context: MachineContext, arguments: list[str]) -> None:
-    """pvcreate [-y] DEVICE...: initialize devices as physical volumes."""
+    """Initialize devices as physical volumes (``pvcreate [-y] DEVICE...``)."""
     parsed = _parse_options("pvcreate", arguments, "M:Z:u:", ["norestorefile", "metadatasize=", "dataalignment="])
     if not parsed.operands:
         raise LvmError("Please enter a physical volume path.", 3)
@@ -166,7 +166,7 @@ def _initialize(context: MachineContext, device: str) -> str:
 
 @_register_command("pvremove")
 def pvremove(context: MachineContext, arguments: list[str]) -> None:
-    """pvremove DEVICE...: remove the labels of physical volumes that no volume group uses."""
+    """Remove the labels of physical volumes that no volume group uses (``pvremove DEVICE...``)."""
     for device in _parse_options("pvremove", arguments, "").operands:
         volume_key = _get_device_key(context, device)
         owner = _find_owning_group(context, volume_key)
@@ -180,7 +180,7 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvmdevices")
 def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
-    """lvmdevices [--adddev DEVICE]: list the devices that LVM uses, which are all reachable devices."""
+    """List the devices that LVM uses, which are all reachable devices (``lvmdevices [--adddev DEVICE]``)."""
     parsed = _parse_options(
         "lvmdevices", arguments, "", ["adddev=", "deldev="], ignored="addpvid= delpvid= check update"
     )
@@ -194,7 +194,7 @@ def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("vgcreate")
 def vgcreate(context: MachineContext, arguments: list[str]) -> None:
-    """vgcreate [--setautoactivation y|n] [--shared] [--systemid ID] NAME DEVICE..."""
+    """Create a volume group (``vgcreate [--setautoactivation y|n] [--shared] [--systemid ID] NAME DEVICE...``)."""
     long = ["setautoactivation=", "shared", "systemid=", "addtag=", "locktype=", "clustered="]
     ignored = "physicalextentsize= lock-opt= lockopt= A= autobackup="
     parsed = _parse_options("vgcreate", arguments, "s:c:p:l:", long, ignored=ignored)
@@ -260,7 +260,7 @@ def _require_lockd(context: MachineContext) -> None:
 
 @_register_command("vgchange")
 def vgchange(context: MachineContext, arguments: list[str]) -> None:
-    """vgchange -ay|-an|--systemid ID|--setautoactivation y|n|--addtag T|--deltag T|--lockstart|--lockstop [NAME...]"""
+    """Change the activation, system ID, autoactivation, tags or lockspace of volume groups."""
     long = ["activate=", "systemid=", "setautoactivation=", "addtag=", "deltag=", "lockstart", "lockstop", "locktype="]
     arguments = [re.sub("^--lock-(start|stop)$", r"--lock\1", word) for word in arguments]
     parsed = _parse_options(
@@ -344,7 +344,7 @@ def _switch(context: MachineContext, group: VolumeGroup, volume: str, mode: str)
 
 @_register_command("vgextend")
 def vgextend(context: MachineContext, arguments: list[str]) -> None:
-    """vgextend NAME DEVICE...: add physical volumes to a group."""
+    """Add physical volumes to a group (``vgextend NAME DEVICE...``)."""
     parsed = _parse_options("vgextend", arguments, "")
     if len(parsed.operands) < 2:
         raise _make_syntax_error("vgextend")
@@ -365,7 +365,7 @@ def _confirm(context: MachineContext, question: str) -> bool:
 
 @_register_command("vgremove")
 def vgremove(context: MachineContext, arguments: list[str]) -> None:
-    """vgremove [-f] NAME...: remove volume groups. A group that contains volumes requires -f or -y."""
+    """Remove volume groups (``vgremove [-f] NAME...``). A group that contains volumes requires -f or -y."""
     parsed = _parse_options("vgremove", arguments, "")
     for name in parsed.operands:
         group = get_group(context.sim, context.node, name)
@@ -386,7 +386,7 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvcreate")
 def lvcreate(context: MachineContext, arguments: list[str]) -> None:
-    """lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP: create a logical volume. Only linear volumes are simulated."""
+    """Create a logical volume (``lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP``). Only linear volumes are simulated."""
     long = ["size=", "extents=", "name=", "activate=", "setautoactivation="]
     ignored = "zero= Z= wipesignatures= W= addtag= contiguous= type= stripes= i= stripesize= I="
     parsed = _parse_options("lvcreate", arguments, "L:l:n:a:", long, ignored=ignored)
@@ -447,7 +447,7 @@ def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup,
 
 @_register_command("lvchange")
 def lvchange(context: MachineContext, arguments: list[str]) -> None:
-    """lvchange -ay|-an GROUP[/NAME]...: activate or deactivate logical volumes."""
+    """Activate or deactivate logical volumes (``lvchange -ay|-an GROUP[/NAME]...``)."""
     parsed = _parse_options("lvchange", arguments, "a:", ["activate="], ignored="partial P K ignoreactivationskip")
     mode = parsed.get("a") or parsed.get("activate")
     if not mode or not parsed.operands:
@@ -470,7 +470,7 @@ def _remove_volume(context: MachineContext, group: VolumeGroup, name: str) -> No
 
 @_register_command("lvremove")
 def lvremove(context: MachineContext, arguments: list[str]) -> None:
-    """lvremove [-y] GROUP[/NAME]...: remove logical volumes. An active volume requires -f or -y."""
+    """Remove logical volumes (``lvremove [-y] GROUP[/NAME]...``). An active volume requires -f or -y."""
     parsed = _parse_options("lvremove", arguments, "")
     for operand in parsed.operands:
         group, volume = _parse_volume_name(context, operand)
@@ -484,7 +484,7 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
 
 @_register_command("lvextend")
 def lvextend(context: MachineContext, arguments: list[str]) -> None:
-    """lvextend -L [+]SIZE|-l [+]EXTENTS GROUP/NAME: extend a logical volume."""
+    """Extend a logical volume (``lvextend -L [+]SIZE|-l [+]EXTENTS GROUP/NAME``)."""
     parsed = _parse_options("lvextend", arguments, "L:l:r", ["size=", "extents=", "resizefs"])
     if not parsed.operands:
         raise _make_syntax_error("lvextend")

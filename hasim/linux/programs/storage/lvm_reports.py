@@ -250,7 +250,7 @@ def _format_mib(mib: int) -> str:
 
 @command("vgdisplay")
 def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """vgdisplay [NAME...]: print the properties of the volume groups that the machine may use."""
+    """Print the properties of the volume groups that the machine may use (``vgdisplay [NAME...]``)."""
     parsed = getopt("vgdisplay", arguments, "", ignored="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "vgs", parsed))
@@ -280,7 +280,7 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lvdisplay")
 def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """lvdisplay [GROUP[/NAME]...]: print the properties of logical volumes."""
+    """Print the properties of logical volumes (``lvdisplay [GROUP[/NAME]...]``)."""
     parsed = getopt("lvdisplay", arguments, "", ignored="foreign v", status=3)
     try:
         rows = list(_list_rows(context, "lvs", parsed))
@@ -304,7 +304,7 @@ def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pvdisplay")
 def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
-    """pvdisplay [DEVICE...]: print the properties of physical volumes."""
+    """Print the properties of physical volumes (``pvdisplay [DEVICE...]``)."""
     for row in _list_rows(context, "pvs", getopt("pvdisplay", arguments, "", ignored="foreign v", status=3)):
         pairs = {
             "PV Name": row.device,
@@ -320,7 +320,7 @@ def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pvscan")
 def pvscan(context: MachineContext, arguments: list[str]) -> int:
-    """pvscan: list the physical volumes. Every machine sees changes at once, so there is nothing to refresh."""
+    """List the physical volumes. Every machine sees changes at once, so there is nothing to refresh."""
     parsed = getopt("pvscan", arguments, "", ignored="cache a= activate= v", status=3)
     for row in () if parsed.has("cache") else _list_rows(context, "pvs", parsed):
         group = f"VG {row.group.name}" if row.group else ""
@@ -330,7 +330,7 @@ def pvscan(context: MachineContext, arguments: list[str]) -> int:
 
 @command("vgscan")
 def vgscan(context: MachineContext, arguments: list[str]) -> int:
-    """vgscan: list the volume groups."""
+    """List the volume groups."""
     getopt("vgscan", arguments, "", ignored="cache mknodes v", status=3)
     for group in list_reachable_groups(context.sim, context.node):
         if not is_foreign(context.machine, group):
@@ -340,7 +340,7 @@ def vgscan(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lvscan")
 def lvscan(context: MachineContext, arguments: list[str]) -> int:
-    """lvscan: list the logical volumes and whether they are active."""
+    """List the logical volumes and whether they are active."""
     getopt("lvscan", arguments, "", ignored="cache a all v", status=3)
     for row in _list_rows(context, "lvs", ParsedOptions()):
         size = _format_mib(row.volume_group.volumes[row.volume] * EXTENT_MIB)

@@ -27,7 +27,7 @@ def _format_export(directory: str, rest: str) -> str:
 
 @command("exportfs")
 def exportfs(context: MachineContext, arguments: list[str]) -> int:
-    """exportfs [-v]; exportfs -o OPTIONS CLIENT:DIRECTORY...; exportfs -u CLIENT:DIRECTORY...; exportfs -ua|-r|-a"""
+    """List, add, remove or reload NFS exports."""
     parsed = getopt("exportfs", arguments, "vo:uari", ignored="f s")
     if parsed.operands:
         return max(
@@ -73,7 +73,7 @@ def _change(context: MachineContext, operand: str, options: str, away: bool, cha
 
 @command("showmount")
 def showmount(context: MachineContext, arguments: list[str]) -> int:
-    """showmount -e [HOST]: list a server's exports."""
+    """List a server's exports (``showmount -e [HOST]``)."""
     parsed = getopt("showmount", arguments, "e", ("exports",), ignored="no-headers", refused="a d all directories")
     host = parsed.operands[0] if parsed.operands else "localhost"
     address = resolve(context.sim, context.node, host)

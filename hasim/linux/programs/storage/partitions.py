@@ -181,7 +181,7 @@ def _run_parted_commands(editor: TableEditor, words: list[str]) -> None:
 
 @command("parted")
 def parted(context: MachineContext, arguments: list[str]) -> int:
-    """parted [-s] DISK [mklabel TYPE | mkpart NAME START END | set N lvm on | rm N | print]..., or parted -l"""
+    """List or edit partition tables with the commands mklabel, mkpart, set, rm and print."""
     parsed = getopt("parted", arguments, "l", ("list",), ignored="s script a= align=")
     if parsed.has("l", "list"):
         context.out("".join(_format_parted_table(TableEditor(context, "parted", disk)) for disk in DISKS))
@@ -337,7 +337,7 @@ def _run_dialog(editor: TableEditor, label: str) -> int:
 
 @command("fdisk")
 def fdisk(context: MachineContext, arguments: list[str]) -> int:
-    """fdisk DISK, with the commands d, g, n, o, p, q, t and w; or fdisk -l [DISK...]"""
+    """Edit a partition table with the commands d, g, n, o, p, q, t and w, or list tables with ``-l``."""
     parsed = getopt("fdisk", arguments, "l", ("list",), ignored="c u")
     if parsed.has("l", "list"):
         return _list_tables(context, "fdisk", parsed.operands)
@@ -346,7 +346,7 @@ def fdisk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("gdisk")
 def run_gdisk(context: MachineContext, arguments: list[str]) -> int:
-    """gdisk DISK, with the commands d, n, o, p, q, t and w; or gdisk -l DISK"""
+    """Edit a partition table with the commands d, n, o, p, q, t and w, or list it with ``-l``."""
     parsed = getopt("gdisk", arguments, "l")
     if "l" in parsed:
         return _list_tables(context, "gdisk", parsed.operands)
@@ -355,13 +355,13 @@ def run_gdisk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("cfdisk")
 def run_cfdisk(context: MachineContext, arguments: list[str]) -> int:
-    """cfdisk DISK: create one partition on a blank disk, without the full-screen dialog."""
+    """Create one partition on a blank disk, without the full-screen dialog (``cfdisk DISK``)."""
     return _partition_whole_disk(_open_disk(context, "cfdisk", getopt("cfdisk", arguments, "").operands))
 
 
 @command("sgdisk")
 def run_sgdisk(context: MachineContext, arguments: list[str]) -> int:
-    """sgdisk [-Z] [-o] [-n NUMBER:START:END] [-t NUMBER:CODE] [-d NUMBER] [-p] DISK"""
+    """Edit a GPT (``sgdisk [-Z] [-o] [-n NUMBER:START:END] [-t NUMBER:CODE] [-d NUMBER] [-p] DISK``)."""
     long = ("zap-all", "clear", "new=", "typecode=", "delete=", "print")
     parsed = getopt("sgdisk", arguments, "Zon:t:d:p", long, ignored="g mbrtogpt c= change-name=")
     editor, latest = _open_disk(context, "sgdisk", parsed.operands), 0
@@ -388,7 +388,7 @@ def run_sgdisk(context: MachineContext, arguments: list[str]) -> int:
 
 @command("sfdisk")
 def run_sfdisk(context: MachineContext, arguments: list[str]) -> int:
-    """sfdisk DISK, with lines of START,SIZE,TYPE or start=,size=,type= on standard input; or sfdisk -l [DISK...]"""
+    """Partition a disk from START,SIZE,TYPE or start=,size=,type= lines on standard input, or list with ``-l``."""
     parsed = getopt("sfdisk", arguments, "l", ("list",), ignored="f force q quiet", refused="d dump J json a append")
     if parsed.has("l", "list"):
         return _list_tables(context, "sfdisk", parsed.operands)

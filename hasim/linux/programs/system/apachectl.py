@@ -15,7 +15,7 @@ _SIGNALS = {"stop": TERM, "graceful-stop": WINCH, "restart": HUP, "graceful": SI
 
 @command("httpd", "apache2")
 def run_httpd(context: MachineContext, arguments: list[str]) -> int:
-    """httpd [-t] [-v] [-M] [-f FILE] [-c DIRECTIVE] [-D NAME] [-k start|stop|restart|graceful|graceful-stop]"""
+    """Start, signal or query Apache, or check its configuration."""
     if "-v" in arguments or "-V" in arguments:
         version = context.machine.packages.get(get_package_name(context.machine.os, "httpd"), "2.4").partition("-")[0]
         system = "CentOS" if context.dialect.has_centos_7_programs else "Unix"
@@ -73,7 +73,7 @@ def _signal(context: MachineContext, verb: str, arguments: list[str]) -> int:
 
 @command("apachectl", "apache2ctl")
 def apachectl(context: MachineContext, arguments: list[str]) -> int:
-    """apachectl start|stop|restart|graceful|configtest|status"""
+    """Control Apache (``apachectl start|stop|restart|graceful|configtest|status``)."""
     verb = arguments[0] if arguments else "start"
     if verb == "configtest":
         return run_httpd(context, ["-t"])

@@ -34,7 +34,7 @@ def _parse_options(arguments: list[str]) -> list[tuple[str, str]]:
 
 @command("firewall-cmd")
 def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
-    """firewall-cmd [--permanent] [--zone=ZONE] ACTION..."""
+    """Query or change the firewalld settings (``firewall-cmd [--permanent] [--zone=ZONE] ACTION...``)."""
     options = _parse_options(arguments)
     given = dict(options)
     actions = [option for option in options if option[0] not in ("permanent", "zone", "direct", "q", "quiet")]

@@ -49,7 +49,7 @@ _CURL_REFUSED = "H= header= X= request= d= data= u="
 
 @command("curl")
 def curl(context: MachineContext, arguments: list[str]) -> int:
-    """curl [-sSfIikLv] [-o FILE] [-w FORMAT] [-m SECONDS] URL..."""
+    """Fetch URLs (``curl [-sSfIikLv] [-o FILE] [-w FORMAT] [-m SECONDS] URL...``)."""
     long = (
         "silent",
         "remote-name",
@@ -135,7 +135,7 @@ def _describe_curl_error(
 
 @command("wget")
 def wget(context: MachineContext, arguments: list[str]) -> int:
-    """wget [-q] [-O FILE|-] URL"""
+    """Download a URL (``wget [-q] [-O FILE|-] URL``)."""
     long = ("quiet", "output-document=", "spider", "timeout=")
     parsed = getopt(
         "wget",

@@ -21,7 +21,7 @@ _COMMANDS = {
 
 @command("iptables")
 def iptables(context: MachineContext, arguments: list[str]) -> int:
-    """iptables -A|-I|-D|-C CHAIN [NUMBER] RULE | -P CHAIN TARGET | -F|-L|-S [CHAIN], for the filter table."""
+    """List or edit the rules of the filter table (``iptables -A|-I|-D|-C|-P|-F|-L|-S ...``)."""
     words = ["-L" if re.fullmatch("-[nv]*L[nv]*", word) else _COMMANDS.get(word, word) for word in arguments]
     words = [word for word in words if not re.fullmatch("-[nvw]+|--line(-numbers?)?|--wait", word)]
     if words[:2] == ["-t", "filter"]:
@@ -95,7 +95,7 @@ def _format_chain(context: MachineContext, chain: str, is_numbered: bool) -> str
 
 @command("iptables-save")
 def iptables_save(context: MachineContext, arguments: list[str]) -> int:
-    """iptables-save"""
+    """Print all firewall rules (``iptables-save``)."""
     if arguments:
         raise Unsupported(f"iptables-save {arguments[0]}")
     policies = "".join(f":{name} {_get_policy(context, name)} [0:0]\n" for name in _CHAINS)
@@ -105,7 +105,7 @@ def iptables_save(context: MachineContext, arguments: list[str]) -> int:
 
 @command("iptables-restore")
 def iptables_restore(context: MachineContext, arguments: list[str]) -> int:
-    """iptables-restore [FILE]: replace all rules, or none if one is invalid."""
+    """Replace all rules, or none if one is invalid (``iptables-restore [FILE]``)."""
     if arguments[:1] and arguments[0].startswith("-"):
         raise Unsupported(f"iptables-restore {arguments[0]}")
     text = read(context, arguments[0]) if arguments else context.read_stdin()
@@ -127,7 +127,7 @@ def iptables_restore(context: MachineContext, arguments: list[str]) -> int:
 
 @command("netfilter-persistent")
 def netfilter_persistent(context: MachineContext, arguments: list[str]) -> int:
-    """netfilter-persistent save|reload"""
+    """Save or reload the firewall rules (``netfilter-persistent save|reload``)."""
     scripts = {"save": "iptables-save > /etc/iptables/rules.v4", "reload": "iptables-restore /etc/iptables/rules.v4"}
     if " ".join(arguments) not in scripts:
         raise Unsupported(f"netfilter-persistent {' '.join(arguments)}")
@@ -136,7 +136,7 @@ def netfilter_persistent(context: MachineContext, arguments: list[str]) -> int:
 
 @command("nft")
 def nft(context: MachineContext, arguments: list[str]) -> int:
-    """nft flush ruleset | list ruleset, the latter only while there are no rules."""
+    """Flush or list the ruleset. Listing is supported only while there are no rules."""
     if arguments == ["flush", "ruleset"]:
         firewall.set_chains(context.sim, context.node, dict.fromkeys(context.machine.chains, ()))
     elif arguments != ["list", "ruleset"] or context.machine.chains:
@@ -157,7 +157,7 @@ _UFW_RULE = re.compile(
 
 @command("ufw")
 def ufw(context: MachineContext, arguments: list[str]) -> int:
-    """ufw enable|disable|reload|reset|status | default POLICY | [delete|insert NUMBER] allow|deny|reject RULE"""
+    """Enable, disable, reload, reset or show the ufw firewall, or change its default policy and rules."""
     verb, *words = [word for word in arguments if word not in ("--force", "-f")] or ["help"]
     files = context.tree
     enabled = firewall.read_option(files, firewall.UFW_CONF, "ENABLED", "no")

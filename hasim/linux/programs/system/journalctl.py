@@ -32,7 +32,7 @@ _PRIORITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "de
 
 @command("journalctl")
 def journalctl(context: MachineContext, arguments: list[str]) -> int:
-    """journalctl [-u UNIT] [-n LINES] [-r] [-f] [-b] [-S TIME] [-U TIME] [-g PATTERN] [-p PRIORITY] [-t TAG]"""
+    """Print the journal."""
     parsed = getopt("journalctl", arguments, "u:n:frbqS:U:g:p:t:", _LONG, ignored=_IGNORED_OPTIONS, refused=_REFUSED)
     journal = split_lines(str(context.machine.journal))
     lines = _filter_by_unit(context, parsed, _filter_by_time(context, parsed, journal))
@@ -129,5 +129,5 @@ def _is_about_unit(line: str, unit: UnitFile, programs: set[str]) -> bool:
 
 @command("tailf")
 def tailf(context: MachineContext, arguments: list[str]) -> int:
-    """tailf FILE: the same as tail -f."""
+    """Run ``tail -f`` (``tailf FILE``)."""
     return context.execute(["tail", "-f", *arguments], "")

@@ -12,7 +12,7 @@ SPOOL = "/var/spool/mail"
 
 @command("mail", "mailx")
 def mail(context: MachineContext, arguments: list[str]) -> int:
-    """mail -s SUBJECT ADDRESS...: send standard input. Read mail with `cat /var/spool/mail/ADDRESS`."""
+    """Send standard input (``mail -s SUBJECT ADDRESS...``). Read mail with `cat /var/spool/mail/ADDRESS`."""
     parsed = getopt("mail", arguments, "s:", (), ignored="r= S= E n v")
     if not parsed.operands:
         raise Unsupported("reading messages with mail (see /var/spool/mail)")

@@ -12,7 +12,7 @@ _UNRELATED = ("br_netfilter", "dm_", "ip_", "ipmi_", "iscsi_", "nf_", "overlay",
 
 @command("modprobe")
 def modprobe(context: MachineContext, arguments: list[str]) -> int:
-    """modprobe [-r] MODULE [PARAMETER=VALUE...]"""
+    """Load or unload a kernel module (``modprobe [-r] MODULE [PARAMETER=VALUE...]``)."""
     parsed = getopt("modprobe", arguments, "rv", ("remove",), ignored="q quiet f", refused="a n")
     if not parsed.operands:
         raise CommandUsageError("modprobe: ERROR: missing parameters. See -h.")
@@ -31,7 +31,7 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
 
 @command("systemd-modules-load")
 def load_configured(context: MachineContext, arguments: list[str]) -> int:
-    """systemd-modules-load"""
+    """Load the configured kernel modules (``systemd-modules-load``)."""
     modules = context.machine.modules | list_boot_modules(context.tree)
     context.sim.machines[context.node] = with_modules(context.machine, modules, context.now)
     return 0
@@ -39,7 +39,7 @@ def load_configured(context: MachineContext, arguments: list[str]) -> int:
 
 @command("rmmod")
 def rmmod(context: MachineContext, arguments: list[str]) -> int:
-    """rmmod MODULE"""
+    """Unload a kernel module (``rmmod MODULE``)."""
     if arguments and arguments[0] not in context.machine.modules:
         raise CommandUsageError(f"rmmod: ERROR: Module {arguments[0]} is not currently loaded")
     return modprobe(context, ["-r", *arguments])
@@ -47,7 +47,7 @@ def rmmod(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lsmod")
 def lsmod(context: MachineContext, arguments: list[str]) -> int:
-    """lsmod"""
+    """List the loaded kernel modules."""
     context.out("Module                  Size  Used by\n")
     for name in sorted(context.machine.modules):
         context.out(f"{name:<20} {16384:8d}  0 \n")
@@ -56,7 +56,7 @@ def lsmod(context: MachineContext, arguments: list[str]) -> int:
 
 @command("wdctl")
 def wdctl(context: MachineContext, arguments: list[str]) -> int:
-    """wdctl [DEVICE]"""
+    """Print the status of a watchdog device (``wdctl [DEVICE]``)."""
     device = next(iter(getopt("wdctl", arguments, "").operands), WATCHDOG)
     if not has_watchdog(context.machine, device):
         return context.fail(f"wdctl: cannot read information about {device}: No such file or directory")

@@ -67,7 +67,7 @@ def _is_database(process: Process) -> bool:
 
 @command("mysql", "mariadb")
 def run_mysql(context: MachineContext, arguments: list[str]) -> int:
-    """mysql [-h HOST] [-P PORT] [-S SOCKET] [-u USER] [-p] [-BNst] [-e STATEMENTS] [DATABASE]"""
+    """Run SQL statements."""
     long = ("execute=", "database=", "batch", "silent", "table", "skip-column-names")
     parsed = _parse_client_options("mysql", arguments, "e:D:BNst", long)
     if parsed.has("V", "version"):
@@ -169,7 +169,7 @@ def _print_table(context: MachineContext, parsed: ParsedOptions, rows: list[list
 
 @command("mysqladmin", "mariadb-admin")
 def run_mysqladmin(context: MachineContext, arguments: list[str]) -> int:
-    """mysqladmin [-h HOST] [-P PORT] [-S SOCKET] [-u USER] [-p] ping|status|shutdown|password|create NAME"""
+    """Administer a MySQL server with the commands ping, status, shutdown, password and create."""
     parsed = _parse_client_options("mysqladmin", arguments, "s", ("silent",))
     connection = _connect(context, parsed)
     match parsed.operands:
@@ -190,7 +190,7 @@ def run_mysqladmin(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mysql_install_db", "mariadb-install-db")
 def run_install_db(context: MachineContext, arguments: list[str]) -> int:
-    """mysql_install_db [--datadir=DIRECTORY] [--defaults-file=FILE] [--user=USER]"""
+    """Initialize a data directory (``mysql_install_db [--datadir=DIRECTORY] [--defaults-file=FILE] [--user=USER]``)."""
     options = mysql.read_options(context.machine, arguments)
     datadir = resolve_operand(context, options.get("ldata") or options["datadir"]).rstrip("/")
     if mysql.is_initialized(context.tree, datadir):
@@ -203,14 +203,14 @@ def run_install_db(context: MachineContext, arguments: list[str]) -> int:
 
 @command("mysql_secure_installation", "mariadb-secure-installation")
 def run_secure_installation(context: MachineContext, arguments: list[str]) -> int:
-    """mysql_secure_installation [-S SOCKET]"""
+    """Simulate securing a new MySQL installation (``mysql_secure_installation [-S SOCKET]``)."""
     _connect(context, _parse_client_options("mysql_secure_installation", arguments, "", ("use-default",)))
     return context.report_no_effect("mysql_secure_installation")
 
 
 @command("mysqld", "mariadbd", "mysqld_safe", "mariadbd-safe")
 def run_mysqld(context: MachineContext, arguments: list[str]) -> int:
-    """mysqld [--version] [--initialize] [--OPTION=VALUE...]: start the server in the background."""
+    """Start the server in the background (``mysqld [--version] [--initialize] [--OPTION=VALUE...]``)."""
     if {"-V", "--version"} & set(arguments):
         context.out(f"mysqld  Ver {_get_version(context, context.node)} for Linux on x86_64\n")
         return 0
@@ -225,7 +225,7 @@ def run_mysqld(context: MachineContext, arguments: list[str]) -> int:
 
 @command("galera_new_cluster")
 def run_galera_new_cluster(context: MachineContext, arguments: list[str]) -> int:
-    """galera_new_cluster: start MariaDB as a single server."""
+    """Start MariaDB as a single server (``galera_new_cluster``)."""
     if arguments:
         raise Unsupported(f"galera_new_cluster {arguments[0]}")
     return context.execute(["systemctl", "start", "mariadb"], "")

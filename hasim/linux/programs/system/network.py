@@ -36,7 +36,7 @@ _UNSUPPORTED_WORDS = {"address": "change help replace restore save", "link": "ad
 
 @command("ip")
 def ip(context: MachineContext, arguments: list[str]) -> int:
-    """ip [-4] [-o] [-br] addr|link|route|neigh [show|add|del|set] ..."""
+    """Show or change network settings (``ip [-4] [-o] [-br] addr|link|route|neigh [show|add|del|set] ...``)."""
     words = list(arguments)
     parsed: set[str] = set()
     while words and words[0].startswith("-"):
@@ -253,7 +253,7 @@ def _ip_neigh(context: MachineContext, words: list[str], parsed: set[str]) -> in
 
 @command("ifconfig")
 def ifconfig(context: MachineContext, arguments: list[str]) -> int:
-    """ifconfig [-a] [INTERFACE [up|down]]. As in net-tools, a secondary address is shown only if it has a label."""
+    """Show interfaces or set one up or down. As in net-tools, a secondary address is shown only if it has a label."""
     name, *rest = [word for word in arguments if word != "-a"] or [""]
     if rest in (["up"], ["down"]):
         return _ip_link(context, ["set", name, *rest], set())
@@ -273,7 +273,7 @@ def ifconfig(context: MachineContext, arguments: list[str]) -> int:
 
 @command("netplan")
 def run_netplan(context: MachineContext, arguments: list[str]) -> int:
-    """netplan apply|generate|try, for settings that keep the interfaces and addresses."""
+    """Accept settings that keep the interfaces and addresses (``netplan apply|generate|try``)."""
     if not {"apply", "generate", "try"}.intersection(arguments):
         raise Unsupported(" ".join(["netplan", *arguments]))
     reject_changed_settings(context.machine)
@@ -290,7 +290,7 @@ _DEFAULT_PING_COUNT = 4
 
 @command("ping")
 def ping(context: MachineContext, arguments: list[str]) -> int:
-    """ping [-c COUNT] [-i INTERVAL] [-W TIMEOUT] [-w DEADLINE] [-q] [-n] [-s SIZE] HOST"""
+    """Ping a host (``ping [-c COUNT] [-i INTERVAL] [-W TIMEOUT] [-w DEADLINE] [-q] [-n] [-s SIZE] HOST``)."""
     parsed = getopt("ping", arguments, "c:i:W:w:qs:n", ignored="4 t= v", refused="I= b f 6", status=2)
     if not parsed.operands:
         raise CommandUsageError("Usage: ping [-c count] [-i interval] [-W timeout] [-w deadline] [-q] destination", 2)

@@ -24,7 +24,7 @@ _OBJECTS = ("connection", "device")
 
 @command("nmcli")
 def nmcli(context: MachineContext, arguments: list[str]) -> int:
-    """nmcli connection [show|up|down NAME] | device [status|connect|disconnect INTERFACE]"""
+    """Show, activate or deactivate NetworkManager connections and devices."""
     words = list(arguments) or ["device"]
     if words[1:2] == ["hostname"] and "general".startswith(words[0]):
         return context.execute(["hostnamectl", *words[1:]], "")
@@ -184,7 +184,7 @@ def _list_devices(context: MachineContext) -> int:
 
 @command("ifdown")
 def ifdown(context: MachineContext, arguments: list[str]) -> int:
-    """ifdown INTERFACE"""
+    """Deactivate an interface (``ifdown INTERFACE``)."""
     interface = _find(context, arguments[0]) if len(arguments) == 1 else None
     if interface is None:
         raise CommandUsageError("usage: ifdown <configuration>")
@@ -196,7 +196,7 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
 
 @command("ifup")
 def ifup(context: MachineContext, arguments: list[str]) -> int:
-    """ifup INTERFACE"""
+    """Activate an interface (``ifup INTERFACE``)."""
     if len(arguments) != 1:
         raise CommandUsageError("Usage: ifup <configuration>")
     interface = _find(context, arguments[0])

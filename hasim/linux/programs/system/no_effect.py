@@ -23,13 +23,13 @@ for _paths in NO_EFFECT_PROGRAMS.values():
 
 @program("targetcli")
 def targetcli(context: ProgramContext, arguments: list[str]) -> int:
-    """targetcli [COMMAND...]: the nodes already share their data disks, so no target has to export them."""
+    """Accept any targetcli command without effect, because the nodes already share their data disks."""
     return context.report_no_effect("targetcli (every node already sees the shared disks /dev/sdb and /dev/sdc)")
 
 
 @program("openssl")
 def openssl(context: ProgramContext, arguments: list[str]) -> int:
-    """openssl req|x509|genrsa|dhparam ...: write placeholders for the output files, as TLS is not simulated."""
+    """Write placeholders for the output files, as TLS is not simulated (``openssl req|x509|genrsa|dhparam ...``)."""
     paths = [path for option, path in pairwise(arguments) if option in ("-out", "-keyout")]
     if not paths or arguments[0] not in ("req", "x509", "genrsa", "genpkey", "dhparam"):
         raise Unsupported(" ".join(["openssl", *arguments[:1]]))

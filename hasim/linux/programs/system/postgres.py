@@ -47,7 +47,7 @@ def _create(context: MachineContext, data: str) -> bool:
 
 @command("postgresql-setup", *POSTGRES_SETUP_PROGRAMS.values())
 def setup(context: MachineContext, arguments: list[str]) -> int:
-    """postgresql-setup --initdb: initialize the service's data directory."""
+    """Initialize the service's data directory (``postgresql-setup --initdb``)."""
     if not {"initdb", "--initdb"} & set(arguments):
         raise Unsupported(f"postgresql-setup {' '.join(arguments)}".strip())
     data = _find_data_directory(context, "")
@@ -59,7 +59,7 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
 
 @command("initdb")
 def initdb(context: MachineContext, arguments: list[str]) -> int:
-    """initdb [-D DIRECTORY]: initialize a data directory."""
+    """Initialize a data directory (``initdb [-D DIRECTORY]``)."""
     parsed = getopt(
         "initdb", arguments, "D:", ("pgdata=",), ignored="E= k data-checksums encoding= locale= U= A= X= no-locale"
     )
@@ -72,7 +72,7 @@ def initdb(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pg_basebackup")
 def basebackup(context: MachineContext, arguments: list[str]) -> int:
-    """pg_basebackup -h HOST -D DIRECTORY [-R]: copy a running primary's database, for a standby."""
+    """Copy a running primary's database, for a standby (``pg_basebackup -h HOST -D DIRECTORY [-R]``)."""
     parsed = getopt(
         "pg_basebackup",
         arguments,
@@ -108,7 +108,7 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pg_ctl")
 def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
-    """pg_ctl start|stop|restart|reload|status|promote [-D DIRECTORY]"""
+    """Control a PostgreSQL server (``pg_ctl start|stop|restart|reload|status|promote [-D DIRECTORY]``)."""
     parsed = getopt("pg_ctl", arguments, "D:", ("pgdata=",), ignored="w W l= m= t= o= s mode= timeout=")
     data, verb = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")), (parsed.operands or [""])[0]
     running = postgres.find_server(context.machine, data)
@@ -138,7 +138,7 @@ def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
 
 @command("pg_controldata")
 def controldata(context: MachineContext, arguments: list[str]) -> int:
-    """pg_controldata [-D] DIRECTORY: print the state of a data directory."""
+    """Print the state of a data directory (``pg_controldata [-D] DIRECTORY``)."""
     parsed = getopt("pg_controldata", arguments, "D:", ("pgdata=",))
     state, history = postgres.read_control(
         context.machine, _find_data_directory(context, parsed.get("D") or "".join(parsed.operands[:1]))
@@ -168,7 +168,7 @@ _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
 
 @command("psql")
 def psql(context: MachineContext, arguments: list[str]) -> int:
-    """psql -c QUERY: answer pg_is_in_recovery() and list the standbys. CREATE and the like have no effect."""
+    """Answer pg_is_in_recovery() and list the standbys (``psql -c QUERY``). CREATE and the like have no effect."""
     parsed = getopt("psql", arguments, "c:At", ("command=",), ignored="U= d= h= p= X q w")
     text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
     handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
@@ -192,11 +192,11 @@ def psql(context: MachineContext, arguments: list[str]) -> int:
 
 @command("createdb")
 def createdb(context: MachineContext, arguments: list[str]) -> int:
-    """createdb NAME: run CREATE DATABASE."""
+    """Run CREATE DATABASE (``createdb NAME``)."""
     return psql(context, ["-c", "CREATE DATABASE name"])
 
 
 @command("createuser")
 def createuser(context: MachineContext, arguments: list[str]) -> int:
-    """createuser NAME: run CREATE ROLE."""
+    """Run CREATE ROLE (``createuser NAME``)."""
     return psql(context, ["-c", "CREATE ROLE name"])

@@ -34,9 +34,9 @@ _COMM_LENGTH = 15
 
 @command("ps")
 def ps(context: MachineContext, arguments: list[str]) -> int:
-    """ps [aux | axf | -ef | -eo LIST | -C NAME | -p LIST]
+    """List processes (``ps [aux | axf | -ef | -eo LIST | -C NAME | -p LIST]``).
 
-    Without options it lists nothing, since the processes of the shell itself are not simulated.
+    Without options, nothing is listed, because the shell's processes are not simulated.
     """
     is_bsd = bool(arguments) and bool(re.fullmatch(r"[a-zA-Z]+|-\w*x\w*", arguments[0]))
     letters, columns, names, pids = _parse_ps_options(["-H" if word == "--forest" else word for word in arguments])
@@ -162,7 +162,7 @@ def _format_cell(context: MachineContext, process: Process, name: str) -> str:
 
 @command("pidof")
 def pidof(context: MachineContext, arguments: list[str]) -> int:
-    """pidof [-s] NAME...: list process IDs, newest first."""
+    """List process IDs, newest first (``pidof [-s] NAME...``)."""
     parsed = getopt("pidof", arguments, "so:", ignored="x c")
     names = {operand.rpartition("/")[2] for operand in parsed.operands}
     pids = [str(process.pid) for process in reversed(_list_processes(context)) if process.name in names]
@@ -214,7 +214,7 @@ def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) ->
 
 @command("pgrep")
 def pgrep(context: MachineContext, arguments: list[str]) -> int:
-    """pgrep [-flaxcvno] [-u USER] [-P PID] [-F PIDFILE] PATTERN"""
+    """List matching processes (``pgrep [-flaxcvno] [-u USER] [-P PID] [-F PIDFILE] PATTERN``)."""
     parsed = getopt("pgrep", arguments, "flaxcvnou:P:d:F:", ("full", "exact", "pidfile="), status=2)
     matches = _find_matching(context, "pgrep", parsed)
     if "c" in parsed:
@@ -261,7 +261,7 @@ def parse_signal(text: str) -> int | None:
 
 @command("pkill")
 def pkill(context: MachineContext, arguments: list[str]) -> int:
-    """pkill [-SIGNAL] [-fxno] [-u USER] [-F PIDFILE] PATTERN"""
+    """Signal matching processes (``pkill [-SIGNAL] [-fxno] [-u USER] [-F PIDFILE] PATTERN``)."""
     rest, signal = _extract_signal(arguments)
     parsed = getopt("pkill", rest, "fxvnou:P:eF:", ("full", "exact", "pidfile="), status=2)
     if signal is None:
@@ -277,7 +277,7 @@ def pkill(context: MachineContext, arguments: list[str]) -> int:
 
 @command("killall")
 def killall(context: MachineContext, arguments: list[str]) -> int:
-    """killall [-SIGNAL] [-q] NAME..."""
+    """Signal processes by name (``killall [-SIGNAL] [-q] NAME...``)."""
     rest, signal = _extract_signal(arguments)
     parsed = getopt("killall", rest, "qvw", ignored="e")
     if signal is None:
@@ -325,7 +325,7 @@ _KILL_USAGE = "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobsp
 
 @command("kill")
 def kill(context: MachineContext, arguments: list[str]) -> int:
-    """kill [-SIGNAL] PID...; ``-l`` lists the signals."""
+    """Signal processes by ID (``kill [-SIGNAL] PID...``), or list the signals with ``-l``."""
     if arguments[:1] == ["-l"]:
         return _list_signals(context, arguments[1:])
     rest, signal = _extract_signal(arguments)

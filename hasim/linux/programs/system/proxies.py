@@ -19,7 +19,7 @@ def _get_version(context: MachineContext, package: str) -> str:
 
 @command("nginx")
 def run_nginx(context: MachineContext, arguments: list[str]) -> int:
-    """nginx [-tqvV] [-c FILE] [-g DIRECTIVES] [-s stop|quit|reload|reopen]"""
+    """Start, signal or check nginx (``nginx [-tqvV] [-c FILE] [-g DIRECTIVES] [-s stop|quit|reload|reopen]``)."""
     parsed = getopt("nginx", arguments, "tqvVc:s:", ignored="g=", refused="T h p= e=")
     if parsed.has("v", "V"):
         return context.fail(f"nginx version: nginx/{_get_version(context, 'nginx')}", 0)
@@ -48,7 +48,7 @@ def run_nginx(context: MachineContext, arguments: list[str]) -> int:
 
 @command("haproxy")
 def run_haproxy(context: MachineContext, arguments: list[str]) -> int:
-    """haproxy [-cqvVD] -f FILE [-p PIDFILE]"""
+    """Start HAProxy or check its configuration (``haproxy [-cqvVD] -f FILE [-p PIDFILE]``)."""
     parsed = getopt("haproxy", arguments, "cqvf:p:", ignored="V D W", refused="d s=")
     if "v" in parsed:
         context.out(f"HAProxy version {_get_version(context, 'haproxy')}\n")

@@ -10,14 +10,14 @@ from hasim.util.fast_replace import replace
 
 @command("getenforce")
 def getenforce(context: MachineContext, arguments: list[str]) -> int:
-    """getenforce"""
+    """Print the SELinux mode."""
     context.out(f"{context.machine.selinux}\n")
     return 0
 
 
 @command("setenforce")
 def setenforce(context: MachineContext, arguments: list[str]) -> int:
-    """setenforce [ Enforcing | Permissive | 1 | 0 ]"""
+    """Set the SELinux mode (``setenforce [ Enforcing | Permissive | 1 | 0 ]``)."""
     modes = {
         "1": SELinuxMode.ENFORCING,
         "enforcing": SELinuxMode.ENFORCING,
@@ -34,7 +34,7 @@ def setenforce(context: MachineContext, arguments: list[str]) -> int:
 
 @command("sestatus")
 def sestatus(context: MachineContext, arguments: list[str]) -> int:
-    """sestatus"""
+    """Print the SELinux status."""
     mode = context.machine.selinux
     if mode is SELinuxMode.DISABLED:
         context.out("SELinux status:                 disabled\n")

@@ -11,7 +11,7 @@ _VERBS = {"on": "enable", "off": "disable", "defaults": "enable", "remove": "dis
 
 @command("service")
 def service(context: MachineContext, arguments: list[str]) -> int:
-    """service NAME VERB: the same as systemctl VERB NAME."""
+    """Run ``systemctl VERB NAME`` (``service NAME VERB``)."""
     if arguments == ["--status-all"]:
         raise Unsupported("service --status-all")
     if len(arguments) != 2:
@@ -28,7 +28,7 @@ def service(context: MachineContext, arguments: list[str]) -> int:
 
 @command("chkconfig", "update-rc.d")
 def set_boot_start(context: MachineContext, arguments: list[str]) -> int:
-    """chkconfig NAME on|off, or update-rc.d NAME defaults|enable|disable|remove. Run levels are ignored."""
+    """Enable or disable a service at boot (``chkconfig``, ``update-rc.d``). Run levels are ignored."""
     words = [word for word in arguments if word not in ("-f", "--level") and not word.isdecimal()]
     verb = _VERBS.get(words[1], words[1]) if len(words) > 1 else ""
     if verb not in ("enable", "disable"):

@@ -50,7 +50,7 @@ def _select_sockets(context: MachineContext, parsed: ParsedOptions) -> list[_Soc
 
 @command("ss")
 def ss(context: MachineContext, arguments: list[str]) -> int:
-    """ss [-tulap]"""
+    """List sockets (``ss [-tulap]``)."""
     parsed = getopt("ss", arguments, "tulap", ("tcp", "udp", "listening", "all"), ignored="n numeric 4 w")
     if parsed.operands:
         raise Unsupported("ss filters")
@@ -65,7 +65,7 @@ def ss(context: MachineContext, arguments: list[str]) -> int:
 
 @command("netstat")
 def netstat(context: MachineContext, arguments: list[str]) -> int:
-    """netstat [-tulap]"""
+    """List sockets (``netstat [-tulap]``)."""
     parsed = getopt("netstat", arguments, "tulap", ("tcp", "udp", "listening", "all"), ignored="n numeric 4 inet")
     form = "{0:<5} {1:>6} {1:>6} {2:<23} {3:<23} {4:<11} " + "{5}" * ("p" in parsed) + "\n"
     header = form.format("Proto", "Recv-Q", "Local Address", "Foreign Address", "State", "PID/Program name")
@@ -78,7 +78,7 @@ def netstat(context: MachineContext, arguments: list[str]) -> int:
 
 @command("lsof")
 def lsof(context: MachineContext, arguments: list[str]) -> int:
-    """lsof [-nP] -i [PROTOCOL][:PORT]"""
+    """List the processes that have sockets open (``lsof [-nP] -i [PROTOCOL][:PORT]``)."""
     text = "".join(word for word in arguments if not re.fullmatch("-[nP]+|-sTCP:LISTEN", word))
     match = re.fullmatch(r"-[nP]*i4?(tcp|udp|)(:\d+|)", text, re.IGNORECASE)
     if match is None:
@@ -94,7 +94,7 @@ def lsof(context: MachineContext, arguments: list[str]) -> int:
 
 @command("nc", "ncat")
 def nc(context: MachineContext, arguments: list[str]) -> int:
-    """nc -z [-v] HOST PORT: test whether a TCP port is open."""
+    """Test whether a TCP port is open (``nc -z [-v] HOST PORT``)."""
     parsed = getopt("nc", arguments, "zv", ignored="w= n 4")
     if "z" not in parsed or len(parsed.operands) != 2 or not parsed.operands[1].isdecimal():
         raise Unsupported("nc, other than nc -z HOST PORT")

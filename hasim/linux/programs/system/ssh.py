@@ -46,7 +46,7 @@ def connect_to_host(context: MachineContext, host: str) -> LoginRequest:
 
 @command("ssh")
 def ssh(context: MachineContext, arguments: list[str]) -> int:
-    """ssh [OPTION...] [USER@]HOST [COMMAND...]: run a command in a new shell on the host, or log in."""
+    """Run a command in a new shell on the host, or log in (``ssh [OPTION...] [USER@]HOST [COMMAND...]``)."""
     parsed = getopt("ssh", arguments, "", ignored=_SSH_IGNORED_OPTIONS, refused=_SSH_REFUSED, status=255, permute=False)
     if not parsed.operands:
         raise CommandUsageError("usage: ssh [user@]host [command]", 255)
@@ -70,7 +70,7 @@ def ssh(context: MachineContext, arguments: list[str]) -> int:
 
 @command("scp")
 def scp(context: MachineContext, arguments: list[str]) -> int:
-    """scp [-rpq] SOURCE... TARGET, each a path or [USER@]HOST:PATH"""
+    """Copy files between hosts (``scp [-rpq] SOURCE... TARGET``). Each operand is a path or [USER@]HOST:PATH."""
     parsed = getopt("scp", arguments, "rp", ignored="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
     if len(parsed.operands) < 2:
         raise CommandUsageError("usage: scp [-346BCpqrv] [[user@]host1:]file1 ... [[user@]host2:]file2")
@@ -79,7 +79,7 @@ def scp(context: MachineContext, arguments: list[str]) -> int:
 
 @command("rsync")
 def rsync(context: MachineContext, arguments: list[str]) -> int:
-    """rsync [-arp] SOURCE... TARGET. A source that ends with a slash refers to the contents of the directory."""
+    """Copy files (``rsync [-arp] SOURCE... TARGET``). A trailing slash selects a source directory's contents."""
     idle = "v verbose z compress h P progress q A X H l t o g e= rsh="
     parsed = getopt("rsync", arguments, "arp", ("archive",), ignored=idle, refused="delete exclude= n dry-run u")
     if len(parsed.operands) < 2:

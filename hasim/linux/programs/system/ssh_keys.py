@@ -14,7 +14,7 @@ _TYPES = ("rsa", "ed25519", "ecdsa", "dsa")
 
 @command("ssh-keygen")
 def ssh_keygen(context: MachineContext, arguments: list[str]) -> int:
-    """ssh-keygen [-q] [-t TYPE] [-f FILE] [-C COMMENT] [-N PASSPHRASE]"""
+    """Generate a key pair (``ssh-keygen [-q] [-t TYPE] [-f FILE] [-C COMMENT] [-N PASSPHRASE]``)."""
     parsed = getopt("ssh-keygen", arguments, "qt:f:C:", ignored="A R= N= P= a= b= m= o", refused="F= l p y")
     kind = parsed.get("t", "rsa")
     if kind not in _TYPES:
@@ -42,7 +42,7 @@ def ssh_keygen(context: MachineContext, arguments: list[str]) -> int:
 
 @command("ssh-copy-id")
 def ssh_copy_id(context: MachineContext, arguments: list[str]) -> int:
-    """ssh-copy-id [-i FILE] [USER@]HOST"""
+    """Install a public key on a host (``ssh-copy-id [-i FILE] [USER@]HOST``)."""
     parsed = getopt("ssh-copy-id", arguments, "", ("i?",), ignored="f o=", refused="n p=")
     if not 1 <= len(parsed.operands) <= 1 + ("i" in parsed):
         raise CommandUsageError("Usage: ssh-copy-id [-i [identity_file]] [user@]hostname")
@@ -66,7 +66,7 @@ def ssh_copy_id(context: MachineContext, arguments: list[str]) -> int:
 
 @command("sshpass")
 def sshpass(context: MachineContext, arguments: list[str]) -> int:
-    """sshpass -p PASSWORD COMMAND...: run the command, which asks for no password."""
+    """Run a command without a password prompt (``sshpass -p PASSWORD COMMAND...``)."""
     parsed = getopt("sshpass", arguments, "", ignored="p= f= e", permute=False)
     if not parsed.operands:
         raise CommandUsageError("Usage: sshpass [-f|-p|-e] command parameters")

@@ -10,7 +10,7 @@ from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 
 @command("sysctl")
 def sysctl(context: MachineContext, arguments: list[str]) -> int:
-    """sysctl [-nq] [-w] NAME[=VALUE]... | -p [FILE...] | --system | -a"""
+    """Read or set kernel parameters (``sysctl [-nq] [-w] NAME[=VALUE]... | -p [FILE...] | --system | -a``)."""
     parsed = getopt("sysctl", arguments, "anpq", ("system", "load?"), ignored="w write e ignore")
     words = parsed.operands
     if parsed.has("p", "load", "system"):

@@ -15,7 +15,7 @@ from hasim.linux.time_formats import DAYS, MONTHS, format_date, resolve_tz_varia
 
 @command("date")
 def date(context: MachineContext, arguments: list[str]) -> int:
-    """date [-u] [+FORMAT] [-d @SECONDS]"""
+    """Print the date and time (``date [-u] [+FORMAT] [-d @SECONDS]``)."""
     parsed = getopt("date", arguments, "ud:RIs:", ("utc", "date=", "iso-8601", "set="), refused="r=")
     if parsed.has("s", "set"):
         return context.report_no_effect("setting the clock")
@@ -63,7 +63,7 @@ def _set_hostname(context: MachineContext, name: str) -> int:
 
 @command("hostname")
 def hostname(context: MachineContext, arguments: list[str]) -> int:
-    """hostname [-s|-f|-d|-i|-I] | NAME"""
+    """Print or set the host name (``hostname [-s|-f|-d|-i|-I] | NAME``)."""
     parsed = getopt("hostname", arguments, "sfdiI", ("short", "fqdn", "long"))
     if parsed.operands:
         return _set_hostname(context, parsed.operands[0])
@@ -76,7 +76,7 @@ def hostname(context: MachineContext, arguments: list[str]) -> int:
 
 @command("hostnamectl")
 def hostnamectl(context: MachineContext, arguments: list[str]) -> int:
-    """hostnamectl [status | hostname [NAME] | set-hostname NAME]"""
+    """Show or set the host name (``hostnamectl [status | hostname [NAME] | set-hostname NAME]``)."""
     parsed = getopt("hostnamectl", arguments, "", ("static",), ignored="transient")
     verb, *names = parsed.operands or ["status"]
     if verb in ("hostname", "set-hostname") and len(names) == 1:
@@ -90,7 +90,7 @@ def hostnamectl(context: MachineContext, arguments: list[str]) -> int:
 
 @command("timedatectl")
 def timedatectl(context: MachineContext, arguments: list[str]) -> int:
-    """timedatectl [status | set-timezone ZONE | set-ntp BOOL]. All nodes share one clock and one time zone."""
+    """Show the time settings, or set the time zone or NTP. All nodes share one clock and one time zone."""
     if arguments[:1] in (["set-timezone"], ["set-ntp"], ["set-local-rtc"]):
         return context.report_no_effect(f"timedatectl {arguments[0]}")
     if arguments not in ([], ["status"]):
@@ -106,7 +106,7 @@ _KERNELS = {"1.1": "3.10.0-1127.el7.x86_64", "2.1": "5.14.0-162.el9.x86_64", "3.
 
 @command("uname")
 def uname(context: MachineContext, arguments: list[str]) -> int:
-    """uname [-snrma]"""
+    """Print system information (``uname [-snrma]``)."""
     parsed = getopt("uname", arguments, "snrvmpioa", ("all",))
     release = context.machine.os.kernel or _KERNELS[context.dialect]
     values = {
@@ -126,7 +126,7 @@ def uname(context: MachineContext, arguments: list[str]) -> int:
 
 @command("which")
 def which(context: MachineContext, arguments: list[str]) -> int:
-    """which NAME..."""
+    """Print the paths of programs (``which NAME...``)."""
     status = 0
     path = context.environment.get("PATH", "")
     for name in arguments:
@@ -147,7 +147,7 @@ def _is_executable(context: MachineContext, path: str) -> bool:
 
 @command("uptime")
 def uptime(context: MachineContext, arguments: list[str]) -> int:
-    """uptime"""
+    """Print how long the machine has been running."""
     if arguments:
         raise Unsupported(f"uptime {' '.join(arguments)}")
     minutes = (context.sim.time - context.machine.booted) // 60_000
@@ -164,7 +164,7 @@ _UNITS = {"b": 1, "k": 2**10, "m": 2**20, "g": 2**30}
 
 @command("free")
 def free(context: MachineContext, arguments: list[str]) -> int:
-    """free [-b|-k|-m|-g|-h]"""
+    """Print the memory usage (``free [-b|-k|-m|-g|-h]``)."""
     parsed = getopt("free", arguments, "bkmgh", ("bytes", "kibi", "mebi", "gibi", "human"))
     unit = parsed.options[-1][0] if parsed.options else "k"
     heads = ("total", "used", "free", "shared", "buff/cache", "available")
@@ -193,7 +193,7 @@ def _format_bytes(size: int, unit: str, dialect: Dialect) -> str:
 
 @command("logger")
 def logger(context: MachineContext, arguments: list[str]) -> int:
-    """logger [-t TAG] TEXT..."""
+    """Write a message to the system log (``logger [-t TAG] TEXT...``)."""
     parsed = getopt("logger", arguments, "t:", ("tag=",), ignored="p= priority=", refused="i s")
     tag = parsed.get("t") or parsed.get("tag", context.user)
     syslog(context.sim, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())

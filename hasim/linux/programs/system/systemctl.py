@@ -68,7 +68,7 @@ _LONG = (
 
 @command("systemctl")
 def systemctl(context: MachineContext, arguments: list[str]) -> int:
-    """systemctl [VERB [UNIT...]]"""
+    """Query or control systemd units (``systemctl [VERB [UNIT...]]``)."""
     parsed = getopt(
         "systemctl",
         arguments,
@@ -500,21 +500,21 @@ def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:
 
 @command("reboot")
 def reboot(context: MachineContext, arguments: list[str]) -> int:
-    """reboot [-f]"""
+    """Reboot the machine (``reboot [-f]``)."""
     parsed = getopt("reboot", arguments, "f", ("force",), ignored="n", refused="p w")
     return _shut_down(context, True, parsed.has("f", "force"))
 
 
 @command("poweroff", "halt")
 def poweroff(context: MachineContext, arguments: list[str]) -> int:
-    """poweroff [-f]"""
+    """Power off the machine (``poweroff [-f]``)."""
     parsed = getopt("poweroff", arguments, "f", ("force",), ignored="n p", refused="w")
     return _shut_down(context, False, parsed.has("f", "force"))
 
 
 @command("shutdown")
 def shutdown(context: MachineContext, arguments: list[str]) -> int:
-    """shutdown [-h|-r] now"""
+    """Power off or reboot the machine (``shutdown [-h|-r] now``)."""
     parsed = getopt("shutdown", arguments, "r", ("reboot",), ignored="h H P halt poweroff", refused="c k")
     if parsed.operands[:1] not in (["now"], ["+0"], ["0"]):
         raise CommandUsageError("shutdown: not simulated by hasim: any time other than 'now'", 3)
@@ -523,7 +523,7 @@ def shutdown(context: MachineContext, arguments: list[str]) -> int:
 
 @command("init", "telinit")
 def init(context: MachineContext, arguments: list[str]) -> int:
-    """init 0|6"""
+    """Power off or reboot the machine (``init 0|6``)."""
     if arguments not in (["0"], ["6"]):
         raise Unsupported("run levels other than 0 and 6")
     return _shut_down(context, arguments == ["6"], False)

@@ -17,7 +17,7 @@ _FAILED = "passwd: Authentication token manipulation error"
 
 @command("passwd")
 def passwd(context: MachineContext, arguments: list[str]) -> int:
-    """passwd [--stdin] [USER]"""
+    """Set a user's password (``passwd [--stdin] [USER]``)."""
     parsed = getopt("passwd", arguments, "", ("stdin",), refused="l u d S e lock unlock delete status expire")
     user = parsed.operands[0] if parsed.operands else context.user
     if user not in read_table(context.machine, PASSWD):
@@ -50,7 +50,7 @@ def _read_new_password(context: MachineContext, *, once: bool) -> str | None:
 
 @command("chpasswd")
 def chpasswd(context: MachineContext, arguments: list[str]) -> int:
-    """chpasswd: read USER:PASSWORD lines from standard input. Nothing is changed if any line is invalid."""
+    """Read USER:PASSWORD lines from standard input. Nothing is changed if any line is invalid."""
     getopt("chpasswd", arguments, "", ignored="c= crypt-method= m md5", refused="e encrypted")
     machine = context.machine
     for number, line in enumerate(split_lines(context.read_stdin()), 1):
@@ -99,7 +99,7 @@ def _get_name(program: str, parsed: ParsedOptions) -> str:
 
 @command("groupadd")
 def groupadd(context: MachineContext, arguments: list[str]) -> int:
-    """groupadd [-r] [-g GID] GROUP"""
+    """Create a group (``groupadd [-r] [-g GID] GROUP``)."""
     parsed = getopt("groupadd", arguments, "rg:", ("system", "gid="), status=2)
     name = _get_name("groupadd", parsed)
     if name in _read_groups(context):
@@ -111,7 +111,7 @@ def groupadd(context: MachineContext, arguments: list[str]) -> int:
 
 @command("useradd", "adduser")
 def useradd(context: MachineContext, arguments: list[str]) -> int:
-    """useradd [-rM] [-u UID] [-g GROUP] [-G GROUPS] [-c COMMENT] [-d HOME] [-s SHELL] USER"""
+    """Create a user (``useradd [-rM] [-u UID] [-g GROUP] [-G GROUPS] [-c COMMENT] [-d HOME] [-s SHELL] USER``)."""
     parsed = getopt(
         "useradd",
         arguments,
@@ -132,7 +132,7 @@ def useradd(context: MachineContext, arguments: list[str]) -> int:
 
 @command("usermod")
 def usermod(context: MachineContext, arguments: list[str]) -> int:
-    """usermod [-u UID] [-g GROUP] [-a] [-G GROUPS] [-c COMMENT] [-d HOME] [-s SHELL] USER"""
+    """Modify a user (``usermod [-u UID] [-g GROUP] [-a] [-G GROUPS] [-c COMMENT] [-d HOME] [-s SHELL] USER``)."""
     parsed = getopt("usermod", arguments, "au:g:G:c:d:s:", status=2)
     name = _get_name("usermod", parsed)
     _update_user(context, "usermod", parsed, _get_user(context, name, f"usermod: user '{name}' does not exist", 6))
@@ -158,7 +158,7 @@ def _update_user(context: MachineContext, program: str, parsed: ParsedOptions, r
 
 @command("userdel")
 def userdel(context: MachineContext, arguments: list[str]) -> int:
-    """userdel [-r] USER"""
+    """Delete a user (``userdel [-r] USER``)."""
     parsed = getopt("userdel", arguments, "r", status=2)
     name = _get_name("userdel", parsed)
     home = _get_user(context, name, f"userdel: user '{name}' does not exist", 6)[5]
@@ -175,14 +175,14 @@ def _get_current_user(context: MachineContext) -> str:
 
 @command("whoami")
 def whoami(context: MachineContext, arguments: list[str]) -> int:
-    """whoami"""
+    """Print the current user's name."""
     context.out(_get_current_user(context) + "\n")
     return 0
 
 
 @command("id")
 def print_identity(context: MachineContext, arguments: list[str]) -> int:
-    """id [-u|-g|-un|-gn] [USER]"""
+    """Print user and group IDs (``id [-u|-g|-un|-gn] [USER]``)."""
     parsed = getopt("id", arguments, "ugn")
     name = parsed.operands[0] if parsed.operands else _get_current_user(context)
     row, groups = _get_user(context, name, f"id: {name}: no such user"), _read_groups(context).values()
@@ -198,7 +198,7 @@ def print_identity(context: MachineContext, arguments: list[str]) -> int:
 
 @command("getent")
 def getent(context: MachineContext, arguments: list[str]) -> int:
-    """getent hosts|passwd|group|shadow [KEY...]"""
+    """Print entries of a system database (``getent hosts|passwd|group|shadow [KEY...]``)."""
     database, *keys = arguments or [""]
     if database == "hosts" and keys:
         entries = (find_host_entry(context.machine, key) for key in keys)
@@ -232,7 +232,7 @@ def _run_as(context: MachineContext, row: list[str], words: list[str], *, is_log
 
 @command("sudo")
 def sudo(context: MachineContext, arguments: list[str]) -> int:
-    """sudo [-u USER] [-i|-s] [NAME=VALUE...] [COMMAND...]"""
+    """Run a command as another user (``sudo [-u USER] [-i|-s] [NAME=VALUE...] [COMMAND...]``)."""
     parsed = getopt("sudo", arguments, "u:is", ("user=", "login"), ignored="E H n S preserve-env?", permute=False)
     if not parsed.operands and not parsed.has("i", "s", "login"):
         raise CommandUsageError("usage: sudo [-EHn] [-u user] [-i | -s] [command]")
@@ -245,7 +245,7 @@ def sudo(context: MachineContext, arguments: list[str]) -> int:
 
 @command("su", "runuser")
 def su(context: MachineContext, arguments: list[str]) -> int:
-    """su [-] [USER] [-c COMMAND], or runuser -u USER COMMAND..."""
+    """Switch to another user (``su [-] [USER] [-c COMMAND]`` or ``runuser -u USER COMMAND...``)."""
     if arguments[:1] == ["-u"]:
         return sudo(context, arguments)
     parsed = getopt("su", [word for word in arguments if word != "-"], "c:l", ("command=", "login"), ignored="s= m p")

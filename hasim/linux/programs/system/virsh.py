@@ -18,7 +18,7 @@ _URI = "qemu:///system"
 
 @command("virsh")
 def virsh(context: MachineContext, arguments: list[str]) -> int:
-    """virsh list|start|shutdown|destroy|define|undefine|create|domstate|dumpxml|migrate|suspend|resume|uri [DOMAIN]"""
+    """List, define, control or migrate libvirt domains."""
     long = ("all", "live", "name", "inactive", "persistent", "undefinesource", "quiet", "unsafe")
     parsed = getopt(
         "virsh", arguments, "q", long, ignored="connect= c= verbose p2p tunnelled security-info domain= mode="

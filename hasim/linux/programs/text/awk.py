@@ -13,7 +13,7 @@ from hasim.linux.programs.text.awk_values import AwkError, InputText, is_true
 
 @command("awk", "gawk")
 def awk(context: MachineContext, arguments: list[str]) -> int:
-    """awk [-F SEPARATOR] [-v NAME=VALUE]... [-f FILE | PROGRAM] [FILE...]"""
+    """Run an awk program (``awk [-F SEPARATOR] [-v NAME=VALUE]... [-f FILE | PROGRAM] [FILE...]``)."""
     parsed = getopt("awk", arguments, "F:v:f:", status=2, permute=False)
     operands = list(parsed.operands)
     if not parsed.get("f") and not operands:

@@ -20,7 +20,7 @@ _CONTEXT_LINES = 3
 
 @command("diff")
 def diff(context: MachineContext, arguments: list[str]) -> int:
-    """diff [-u] [-q] [-b] [-w] [-i] FILE FILE; the status is 0 for equal, 1 for different files, 2 for an error."""
+    """Compare two files (``diff [-uqbwi] FILE FILE``). Exit with 0 if equal, 1 if different, and 2 on error."""
     parsed = getopt(
         "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), ignored="a text", refused="B r N", status=2
     )
@@ -151,7 +151,7 @@ def _format_hunk_range(first: int, last: int) -> str:
 
 @command("cmp")
 def cmp(context: MachineContext, arguments: list[str]) -> int:
-    """cmp [-s] FILE FILE"""
+    """Compare two files byte by byte (``cmp [-s] FILE FILE``)."""
     parsed = getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
     texts, status = read_inputs(context, "cmp", parsed.operands[:2])
     if status or len(texts) < 2:

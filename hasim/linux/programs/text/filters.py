@@ -26,7 +26,7 @@ from hasim.util.execution_budget import spend
 
 @command("cat")
 def cat(context: MachineContext, arguments: list[str]) -> int:
-    """cat [-nbsETA] [FILE...]"""
+    """Concatenate files (``cat [-nbsETA] [FILE...]``)."""
     parsed = getopt("cat", arguments, "nbsETAet", ("number", "show-all"), refused="v")
     if context.terminal and not arguments:
         while (typed := context.ask("")) is not None:
@@ -54,7 +54,7 @@ def cat(context: MachineContext, arguments: list[str]) -> int:
 
 @command("less", "more")
 def pager(context: MachineContext, arguments: list[str]) -> int:
-    """less or more: print the whole text without paging."""
+    """Print the whole text without paging (``less``, ``more``)."""
     texts, status = read_inputs(
         context, "less", [argument for argument in arguments if not argument.startswith(("-", "+"))]
     )
@@ -94,7 +94,7 @@ def _print_with_headings(
 
 @command("head")
 def head(context: MachineContext, arguments: list[str]) -> int:
-    """head [-n NUMBER | -c NUMBER] [FILE...]"""
+    """Print the beginning of files (``head [-n NUMBER | -c NUMBER] [FILE...]``)."""
     parsed = getopt("head", _expand_count_options(arguments), "n:c:qv", ("lines=", "bytes=", "quiet"))
     size = parsed.get("c") or parsed.get("bytes")
     count, sign = _parse_count("head", size or parsed.get("n") or parsed.get("lines") or "10")
@@ -115,7 +115,7 @@ def head(context: MachineContext, arguments: list[str]) -> int:
 
 @command("tail")
 def tail(context: MachineContext, arguments: list[str]) -> int:
-    """tail [-n NUMBER] [-f] [FILE...]; ``-f`` waits for more text only on a terminal."""
+    """Print the end of files (``tail [-n NUMBER] [-f] [FILE...]``). ``-f`` waits for more text only on a terminal."""
     parsed = getopt(
         "tail", _expand_count_options(arguments), "n:c:qv", ("lines=", "quiet"), ignored="f F follow? retry"
     )
@@ -150,7 +150,7 @@ def tail(context: MachineContext, arguments: list[str]) -> int:
 
 @command("wc")
 def wc(context: MachineContext, arguments: list[str]) -> int:
-    """wc [-lwcm] [FILE...]"""
+    """Count lines, words and characters (``wc [-lwcm] [FILE...]``)."""
     parsed = getopt("wc", arguments, "lwcm", ("lines", "words", "bytes", "chars"))
     texts, status = read_inputs(context, "wc", parsed.operands)
     rows = [(name if parsed.operands else "", _count_text(text)) for name, text in texts]
@@ -181,7 +181,7 @@ _BLANKS = r"[ \t\n]*[^ \t\n]+"
 
 @command("sort")
 def sort(context: MachineContext, arguments: list[str]) -> int:
-    """sort [-nrufVhbs] [-k FIELD[,FIELD][nrfVhb]] [-t SEPARATOR] [-o FILE] [FILE...]; sorts as in the C locale."""
+    """Sort lines as in the C locale (``sort [-nrufVhbs] [-k KEY] [-t SEPARATOR] [-o FILE] [FILE...]``)."""
     parsed = getopt("sort", arguments, "nrufbVhsk:t:o:", ("unique", "reverse", "numeric-sort", "key="), status=2)
     texts, status = read_inputs(context, "sort", parsed.operands)
     lines = [line for _, text in texts for line in split_lines(text)]
@@ -256,7 +256,7 @@ class _Order:
 
 @command("uniq")
 def uniq(context: MachineContext, arguments: list[str]) -> int:
-    """uniq [-cdui] [FILE]"""
+    """Filter adjacent duplicate lines (``uniq [-cdui] [FILE]``)."""
     parsed = getopt("uniq", arguments, "cdui", ("count", "repeated", "unique", "ignore-case"))
     texts, status = read_inputs(context, "uniq", parsed.operands[:1])
     runs: list[tuple[str, int]] = []
@@ -304,7 +304,7 @@ def _expand_tr_set(text: str) -> str:
 
 @command("tr")
 def tr(context: MachineContext, arguments: list[str]) -> int:
-    """tr [-cds] SET1 [SET2]"""
+    """Translate or delete characters (``tr [-cds] SET1 [SET2]``)."""
     parsed = getopt("tr", arguments, "cCds", ("delete", "squeeze-repeats", "complement"), refused="t")
     if not parsed.operands:
         raise CommandUsageError("tr: missing operand\nTry 'tr --help' for more information.")
@@ -350,7 +350,7 @@ def _parse_cut_ranges(text: str) -> Callable[[int], bool]:
 
 @command("cut")
 def cut(context: MachineContext, arguments: list[str]) -> int:
-    """cut -d SEPARATOR -f LIST | -c LIST [FILE...]"""
+    """Print selected fields or characters (``cut -d SEPARATOR -f LIST | -c LIST [FILE...]``)."""
     parsed = getopt("cut", arguments, "d:f:c:b:s", ("delimiter=", "fields=", "characters=", "only-delimited"))
     separator = parsed.get("d") or parsed.get("delimiter", "\t")
     fields = parsed.get("f") or parsed.get("fields")
@@ -374,7 +374,7 @@ def cut(context: MachineContext, arguments: list[str]) -> int:
 
 @command("tee")
 def tee(context: MachineContext, arguments: list[str]) -> int:
-    """tee [-a] [FILE...]"""
+    """Copy standard input to files and standard output (``tee [-a] [FILE...]``)."""
     parsed = getopt("tee", arguments, "a", ("append",), ignored="i")
     text = context.read_stdin()
     context.out(text)
@@ -393,7 +393,7 @@ def tee(context: MachineContext, arguments: list[str]) -> int:
 
 @command("tac")
 def tac(context: MachineContext, arguments: list[str]) -> int:
-    """tac [FILE...]"""
+    """Print lines in reverse order (``tac [FILE...]``)."""
     texts, status = read_inputs(context, "tac", getopt("tac", arguments, "").operands)
     for _, text in texts:
         context.out("".join(line + "\n" for line in reversed(split_lines(text))))
@@ -402,7 +402,7 @@ def tac(context: MachineContext, arguments: list[str]) -> int:
 
 @command("nl")
 def nl(context: MachineContext, arguments: list[str]) -> int:
-    """nl [-b a|t] [FILE...]"""
+    """Number lines (``nl [-b a|t] [FILE...]``)."""
     parsed = getopt("nl", arguments, "b:")
     texts, status = read_inputs(context, "nl", parsed.operands)
     number = 0

@@ -59,9 +59,9 @@ _NAMES = {
 
 @command("grep")
 def grep(context: MachineContext, arguments: list[str]) -> int:
-    """grep [-EFivnclLqshHrowx] [-m N] [-A N] [-B N] [-C N] PATTERN [FILE...]
+    """Print matching lines (``grep [-EFivnclLqshHrowx] [-m N] [-A N] [-B N] [-C N] PATTERN [FILE...]``).
 
-    The status is 0 if a line matches, 1 if none does, 2 for an error.
+    The exit status is 0 if a line matches, 1 if none does, and 2 for an error.
     """
     parsed = getopt(
         "grep",
@@ -76,13 +76,13 @@ def grep(context: MachineContext, arguments: list[str]) -> int:
 
 @command("egrep")
 def egrep(context: MachineContext, arguments: list[str]) -> int:
-    """grep -E"""
+    """Run ``grep -E``."""
     return grep(context, ["-E", *arguments])
 
 
 @command("fgrep")
 def fgrep(context: MachineContext, arguments: list[str]) -> int:
-    """grep -F"""
+    """Run ``grep -F``."""
     return grep(context, ["-F", *arguments])
 
 

@@ -17,7 +17,7 @@ _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file
 
 @command("sed")
 def sed(context: MachineContext, arguments: list[str]) -> int:
-    """sed [-n] [-E|-r] [-i[SUFFIX]] [-e SCRIPT]... [SCRIPT] [FILE...]"""
+    """Edit a text stream (``sed [-n] [-E|-r] [-i[SUFFIX]] [-e SCRIPT]... [SCRIPT] [FILE...]``)."""
     parsed = getopt(
         "sed", _expand_in_place(arguments), "ne:Erf:", _LONG, ignored="follow-symlinks", refused="s separate z u"
     )

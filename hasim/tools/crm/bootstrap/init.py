@@ -112,7 +112,7 @@ _REQUIRED_OPTIONS = {
 
 
 def init_cluster(shell: CrmShell, arguments: list[str]) -> bool:
-    """create a cluster, or run one setup stage: init [OPTION...] [ssh|csync2|corosync|sbd|cluster|admin|qdevice]"""
+    """Create a cluster, or run one setup stage: init [OPTION...] [ssh|csync2|corosync|sbd|cluster|admin|qdevice]."""
     options = parse_options(shell, f"Create a cluster, or run one stage: {', '.join(_STAGES)}.", _OPTIONS, arguments)
     if options is None:
         return True

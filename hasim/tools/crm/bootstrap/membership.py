@@ -40,7 +40,7 @@ _NO_NODE = "No existing IP/hostname specified (use -c option)"
 
 
 def join_cluster(shell: CrmShell, arguments: list[str]) -> None:
-    """add this node to the cluster of another node: join -c NODE"""
+    """Add this node to the cluster of another node: ``join -c NODE``."""
     options = parse_options(
         shell, f"Join a cluster, or run one stage: {', '.join(_JOIN_STAGES)}.", _JOIN_OPTIONS, arguments
     )
@@ -118,7 +118,7 @@ def _add_local_node(dialog: Dialog, hosts: list[Host], cib: Cib) -> None:
 
 
 def remove_nodes(shell: CrmShell, arguments: list[str]) -> None:
-    """remove nodes from the cluster or, with --qdevice, remove the quorum device"""
+    """Remove nodes from the cluster or, with --qdevice, remove the quorum device."""
     options = parse_options(shell, "Remove nodes or the quorum device from the cluster.", _REMOVE_OPTIONS, arguments)
     if options is None:
         return

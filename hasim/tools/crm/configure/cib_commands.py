@@ -13,7 +13,7 @@ from hasim.tools.crm.shell import CrmShell
 
 @LEVEL.command("schema", "[schema_st]")
 def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
-    """show or change the schema"""
+    """Show or change the schema."""
     draft = shell.require_draft()
     name = draft.cib.root.get("validate-with") or ""
     if not arguments:
@@ -39,7 +39,7 @@ def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("upgrade", "[force]")
 def upgrade(shell: CrmShell, arguments: list[str]) -> bool:
-    """upgrade the configuration to the latest schema"""
+    """Upgrade the configuration to the latest schema."""
     if arguments and arguments[0] != "force":
         raise CommandError("Expected 'force' or no argument")
     if not arguments and not shell.preferences.force:
@@ -49,7 +49,7 @@ def upgrade(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("ptest", "[args ...]", aliases=("simulate",))
 def simulate(shell: CrmShell, arguments: list[str]) -> bool:
-    """show what the cluster would do after a commit: simulate [scores] [utilization] [actions] [nograph]"""
+    """Show what the cluster would do after a commit: ``simulate [scores] [utilization] [actions] [nograph]``."""
     draft = shell.require_draft()
     chosen = parse_simulation_options(shell, arguments)
     if chosen is None:
@@ -68,7 +68,7 @@ def simulate(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("validate-all", "rsc", aliases=("validate_all",))
 def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """validate a primitive's parameters with its agent"""
+    """Validate a primitive's parameters with its agent."""
     name = arguments[0]
     draft = shell.require_draft()
     item = draft.inventory.find(name)

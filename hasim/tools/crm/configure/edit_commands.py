@@ -74,7 +74,7 @@ def _apply_timeouts(primitive: Element, known: AgentMetadata, actions: list[str]
 
 @LEVEL.command("modgroup", "group_id subcmd prim_id [args ...]")
 def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
-    """change a group's members: modgroup GROUP {add ID [before|after ID] | remove ID}"""
+    """Change a group's members: ``modgroup GROUP {add ID [before|after ID] | remove ID}``."""
     group_id, action, resource, *place = arguments
     if action not in ("add", "remove"):
         shell.console.error(f"modgroup subcommand {action} unknown")
@@ -126,7 +126,7 @@ def _find_group_position(
 
 @LEVEL.command("set", "path value")
 def set_value(shell: CrmShell, arguments: list[str]) -> bool:
-    """set one value: set ID.[OPERATION.][INTERVAL.]NAME VALUE"""
+    """Set one value: ``set ID.[OPERATION.][INTERVAL.]NAME VALUE``."""
     path, value = arguments
     parts = path.split(".")
     if not 2 <= len(parts) <= 4:
@@ -168,7 +168,7 @@ def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Ele
 
 @LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
 def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
-    """set the operation timeouts of primitives to the values that their agents recommend"""
+    """Set the operation timeouts of primitives to the values that their agents recommend."""
     draft = shell.require_draft()
     messages = DiagnosticList()
     results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
@@ -178,7 +178,7 @@ def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("filter", "filterprog [args ...]")
 def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
-    """edit statements by piping them through a program: filter PROGRAM [ID...]"""
+    """Edit statements by piping them through a program: ``filter PROGRAM [ID...]``."""
     program, *chosen = arguments
     draft = shell.require_draft()
     text, succeeded = selection.format_selection(shell, draft, chosen, ())

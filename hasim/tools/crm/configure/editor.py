@@ -16,7 +16,7 @@ from hasim.tools.crm.shell import CrmShell
 
 @LEVEL.command("edit", "[args ...]")
 def edit(shell: CrmShell, arguments: list[str]) -> bool:
-    """edit the configuration or selected objects in the terminal's editor: edit [ID...]"""
+    """Edit the configuration or selected objects in the terminal's editor: ``edit [ID...]``."""
     terminal = shell.context.terminal
     if terminal is None:
         shell.console.info("edit not allowed in batch mode")

@@ -84,7 +84,7 @@ for _keyword, _help in _OBJECTS.items():
 
 @LEVEL.command("ms", "[args ...]", aliases=("master",))
 def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
-    """define a promotable clone (legacy syntax): ms ID RESOURCE [meta NAME=VALUE...]"""
+    """Define a promotable clone (legacy syntax): ``ms ID RESOURCE [meta NAME=VALUE...]``."""
     if not shell.context.dialect.has_crmsh_2:
         meta = " " if "meta" in arguments else " meta "
         shell.console.warning(f'"ms" is deprecated. Please use "clone {" ".join(arguments)}{meta}promotable=true"')
@@ -93,7 +93,7 @@ def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("show", "[args ...]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the configuration or selected objects: show [xml] [ID|type:KIND|tag:TAG|related:ID|changed]..."""
+    """Show the configuration or selected objects: ``show [xml] [ID|type:KIND|tag:TAG|related:ID|changed]...``."""
     hidden = tuple(argument[len("obscure:") :] for argument in arguments if argument.startswith("obscure:")) or _HIDDEN
     words = [argument for argument in arguments if not argument.startswith("obscure:")]
     text, succeeded = selection.format_selection(shell, shell.require_draft(), words, hidden)
@@ -104,7 +104,7 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("save", "[args ...]")
 def save(shell: CrmShell, arguments: list[str]) -> bool:
-    """save the configuration or selected objects to a file: save [xml] [ID...] FILE"""
+    """Save the configuration or selected objects to a file: ``save [xml] [ID...] FILE``."""
     if not arguments:
         raise CommandError("Expected 1 argument (0 given)")
     text, succeeded = selection.format_selection(shell, shell.require_draft(), arguments[:-1], ())
@@ -119,7 +119,7 @@ def save(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("load", "[args ...]")
 def load_file(shell: CrmShell, arguments: list[str]) -> bool:
-    """load statements from a file: load [xml] {update|replace|push} FILE"""
+    """Load statements from a file: ``load [xml] {update|replace|push} FILE``."""
     xml = bool(arguments) and arguments[0] == "xml"
     if len(arguments) < 2:
         raise CommandError("Expected 2 arguments (0 given)")
@@ -146,7 +146,7 @@ def load_file(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("delete", "[args ...]", aliases=("rm",))
 def delete_objects(shell: CrmShell, arguments: list[str]) -> bool:
-    """delete objects: delete [-f|--force] ID..."""
+    """Delete objects: ``delete [-f|--force] ID...``."""
     draft = shell.require_draft()
     ids = [argument for argument in arguments if argument not in ("-f", "--force")]
     if len(ids) != len(arguments) or shell.preferences.force:
@@ -168,7 +168,7 @@ def _stop(shell: CrmShell, draft: DraftCib, ids: list[str]) -> None:
 
 @LEVEL.command("rename", "old_id new_id")
 def rename_object(shell: CrmShell, arguments: list[str]) -> bool:
-    """rename an object"""
+    """Rename an object."""
     draft = shell.require_draft()
     succeeded = rename(draft, arguments[0], arguments[1], live=shell.context.cluster.live)
     shell.flush_messages(draft.messages)
@@ -177,7 +177,7 @@ def rename_object(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("erase", "[nodes]")
 def erase_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """delete everything except the nodes, or only the nodes"""
+    """Delete everything except the nodes, or only the nodes."""
     draft = shell.require_draft()
     if not arguments:
         succeeded = erase(draft, force=shell.preferences.force)
@@ -213,7 +213,7 @@ def get_property(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("verify")
 def verify(shell: CrmShell, arguments: list[str]) -> bool:
-    """check the configuration"""
+    """Check the configuration."""
     draft = shell.require_draft()
     everything = [(item.is_node, item.id) for item in draft.inventory.items]
     return verify_draft(shell, draft, everything)
@@ -221,7 +221,7 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("commit", "[arg0] [arg1]", waits=True)
 def commit(shell: CrmShell, arguments: list[str]) -> bool:
-    """apply the pending changes: commit [force] [replace]"""
+    """Apply the pending changes: ``commit [force] [replace]``."""
     for argument in arguments:
         if argument not in ("force", "replace"):
             shell.console.error(f"syntax parsing 'configure.commit {argument}'")
@@ -231,7 +231,7 @@ def commit(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("refresh")
 def refresh(shell: CrmShell, arguments: list[str]) -> bool:
-    """discard pending changes and reload the configuration"""
+    """Discard pending changes and reload the configuration."""
     asks = shell.is_interactive and shell.require_draft().has_changed
     if asks and not shell.confirm("All changes will be dropped. Do you want to proceed?"):
         return True

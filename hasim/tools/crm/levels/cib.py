@@ -33,7 +33,7 @@ def _validate_name(shell: CrmShell, name: str) -> str:
 
 @LEVEL.command("new", "[args ...]")
 def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
-    """copy the configuration to a new shadow CIB and use it: new [SHADOW] [withstatus] [force] [empty]"""
+    """Copy the configuration to a new shadow CIB and use it: ``new [SHADOW] [withstatus] [force] [empty]``."""
     options = [argument for argument in arguments if argument in _OPTIONS]
     names = [argument for argument in arguments if argument not in _OPTIONS]
     if len(names) > 1:
@@ -77,7 +77,7 @@ def _can_create(shell: CrmShell, name: str, *, empty: bool) -> bool:
 
 @LEVEL.command("import", "infile [name]")
 def import_file(shell: CrmShell, arguments: list[str]) -> bool:
-    """import a CIB file as a shadow CIB and use it with its status: import FILE [SHADOW]"""
+    """Import a CIB file as a shadow CIB and use it with its status: ``import FILE [SHADOW]``."""
     file, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
     if name:
         _validate_name(shell, name)
@@ -91,7 +91,7 @@ def import_file(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("delete", "name")
 def delete(shell: CrmShell, arguments: list[str]) -> None:
-    """delete a shadow CIB"""
+    """Delete a shadow CIB."""
     name = _validate_name(shell, arguments[0])
     if shell.shadow == name:
         raise CommandError(f"{name} shadow CIB is in use")
@@ -113,7 +113,7 @@ def _report_missing(shell: CrmShell, name: str) -> bool:
 
 @LEVEL.command("reset", "name")
 def reset(shell: CrmShell, arguments: list[str]) -> None:
-    """copy the live configuration to a shadow CIB again"""
+    """Copy the live configuration to a shadow CIB again."""
     name = _validate_name(shell, arguments[0])
     if _report_missing(shell, name) or not _copy_live(shell, name):
         raise CommandError(f"failed to copy live CIB to {name}")
@@ -132,7 +132,7 @@ def _copy_live(shell: CrmShell, name: str) -> bool:
 
 @LEVEL.command("commit", "[name]", waits=True)
 def commit(shell: CrmShell, arguments: list[str]) -> None:
-    """apply a shadow CIB to the cluster"""
+    """Apply a shadow CIB to the cluster."""
     name = _validate_name(shell, arguments[0]) if arguments else shell.shadow
     if not name:
         raise CommandError("There is nothing to commit")
@@ -157,7 +157,7 @@ def _commit(shell: CrmShell, name: str) -> bool:
 
 @LEVEL.command("diff")
 def diff(shell: CrmShell, arguments: list[str]) -> None:
-    """show how the active shadow CIB differs from the live configuration"""
+    """Show how the active shadow CIB differs from the live configuration."""
     if not shell.shadow:
         shell.context.err("No active shadow configuration defined\n")
         return
@@ -176,14 +176,14 @@ def diff(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("list")
 def list_shadows(shell: CrmShell, arguments: list[str]) -> None:
-    """list the shadow CIBs"""
+    """List the shadow CIBs."""
     for line in format_columns(list_shadow_names(shell.context)):
         shell.console.out(line)
 
 
 @LEVEL.command("use", "[name] [withstatus]")
 def use(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """switch to a shadow CIB or back to the live cluster: use [SHADOW|live] [withstatus]"""
+    """Switch to a shadow CIB or back to the live cluster: ``use [SHADOW|live] [withstatus]``."""
     name = _validate_name(shell, arguments[0]) if arguments and arguments[0] else ""
     if name and name != "live" and name not in list_shadow_names(shell.context):
         raise CommandError(f"{name}: no such shadow CIB")

@@ -57,7 +57,7 @@ def _read(shell: CrmShell, source: str) -> Cib | None:
 
 @LEVEL.command("load", "org")
 def load(shell: CrmShell, arguments: list[str]) -> bool:
-    """load the status from another source: load {FILE|shadow:SHADOW|live}"""
+    """Load the status from another source: ``load {FILE|shadow:SHADOW|live}``."""
     cib = _read(shell, arguments[0])
     if cib is None or cib.root.first("status") is None:
         shell.console.error("the cib contains no status")
@@ -68,7 +68,7 @@ def load(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("save", "[dest]")
 def save(shell: CrmShell, arguments: list[str]) -> bool:
-    """write the changed status to a file: save [FILE|shadow:SHADOW]"""
+    """Write the changed status to a file: ``save [FILE|shadow:SHADOW]``."""
     state = _get_scratch_status(shell)
     if not state.changes:
         shell.console.info("apparently you didn't modify status")
@@ -88,14 +88,14 @@ def save(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("origin")
 def show_origin(shell: CrmShell, arguments: list[str]) -> None:
-    """show the source of the status"""
+    """Show the source of the status."""
     state = shell.scratch_status
     shell.console.out(state.origin + (" (modified)" if state.changes else ""))
 
 
 @LEVEL.command("show", "[changed]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the status section or the changes to it"""
+    """Show the status section or the changes to it."""
     if arguments and arguments[0] != "changed":
         raise CommandError(f"Expected 'changed', got '{arguments[0]}'")
     if arguments:
@@ -124,7 +124,7 @@ def _inject(shell: CrmShell, name: str, description: str, *options: str) -> bool
 
 @LEVEL.command("quorum", "opt")
 def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
-    """set whether the partition has quorum: quorum {yes|no}"""
+    """Set whether the partition has quorum: ``quorum {yes|no}``."""
     word = arguments[0].lower()
     if word not in (*_TRUE, *_FALSE):
         raise CommandError(f"{arguments[0]}: bad boolean option")
@@ -134,7 +134,7 @@ def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("node", "node state")
 def set_node_state(shell: CrmShell, arguments: list[str]) -> bool:
-    """change the state of the node with this ID: node ID {online|offline|unclean}"""
+    """Change the state of the node with this ID: ``node ID {online|offline|unclean}``."""
     name, wanted = arguments
     cib = _get_scratch_status(shell).cib
     if wanted not in _NODE_STATES:
@@ -151,7 +151,7 @@ def set_node_state(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("ticket", "ticket subcmd")
 def set_ticket(shell: CrmShell, arguments: list[str]) -> bool:
-    """change a ticket: ticket TICKET {grant|revoke|activate|standby}"""
+    """Change a ticket: ``ticket TICKET {grant|revoke|activate|standby}``."""
     name, action = arguments
     if action not in _TICKET_ACTIONS:
         shell.console.error(f"unknown ticket command {action}")
@@ -161,7 +161,7 @@ def set_ticket(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("op", "op rsc rc [op_status] [node]")
 def set_operation_result(shell: CrmShell, arguments: list[str]) -> bool:
-    """change an operation's result: op OPERATION RESOURCE EXIT_CODE [STATUS] [NODE]"""
+    """Change an operation's result: ``op OPERATION RESOURCE EXIT_CODE [STATUS] [NODE]``."""
     name, resource, code, *more = arguments
     number = _EXIT_CODES.get(code, code)
     if not number.isdigit():

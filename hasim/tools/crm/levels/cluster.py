@@ -40,7 +40,7 @@ _UNSUPPORTED_COMMANDS = {
 
 @LEVEL.command("status")
 def show_status(shell: CrmShell, arguments: list[str]) -> None:
-    """show the status of the cluster's services and links"""
+    """Show the status of the cluster's services and links."""
     try:
         settings = shell.context.cluster.query().crm_config.walk()
         names = [element.get("value") or "" for element in settings if element.get("name") == "cluster-name"]
@@ -129,7 +129,7 @@ for _action in _DONE:
 
 @LEVEL.command("wait_for_startup", "[timeout]")
 def wait_for_startup(shell: CrmShell, arguments: list[str]) -> None:
-    """wait until the cluster responds (for up to 10 seconds by default)"""
+    """Wait until the cluster responds (for up to 10 seconds by default)."""
     text = arguments[0] if arguments else "10"
     if not text.isdecimal():
         raise CommandError(f"{text}: invalid timeout")
@@ -145,7 +145,7 @@ def wait_for_startup(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("run", "cmd [nodes ...]")
 def run_command(shell: CrmShell, arguments: list[str]) -> None:
-    """run a shell command on the given nodes, or on all nodes"""
+    """Run a shell command on the given nodes, or on all nodes."""
     get_local_host(shell)
     for name in arguments[1:] or list_cluster_nodes(shell):
         try:
@@ -160,7 +160,7 @@ def run_command(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("rename", "new_name")
 def rename(shell: CrmShell, arguments: list[str]) -> None:
-    """change the cluster name in corosync.conf and in the CIB"""
+    """Change the cluster name in corosync.conf and in the CIB."""
     local = get_local_host(shell)
     if not local.is_active("corosync"):
         raise CommandError("Can't rename cluster when cluster service is stopped")

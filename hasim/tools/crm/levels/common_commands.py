@@ -20,7 +20,7 @@ def add_common_commands(level: CommandLevel, *, is_root: bool) -> None:
 
 
 def show_help(shell: CrmShell, arguments: list[str]) -> None:
-    """show help for a level or command: help [LEVEL|COMMAND] [COMMAND]"""
+    """Show help for a level or command: ``help [LEVEL|COMMAND] [COMMAND]``."""
     level = shell.level
     for place, word in enumerate(arguments):
         entry = level.find(word, old=True) or shell.stack[0].find(word, old=True)
@@ -73,7 +73,7 @@ def format_level_help(level: CommandLevel) -> str:
 
 
 def list_names(shell: CrmShell, arguments: list[str]) -> None:
-    """list the levels and commands at this level"""
+    """List the levels and commands at this level."""
     here = [".."] if len(shell.stack) > 1 else []
     names = sorted([*here, *shell.level.levels, *shell.level.commands])
     width = max([_WIDTH, *map(len, names)]) + 2
@@ -83,17 +83,17 @@ def list_names(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def quit_shell(shell: CrmShell, arguments: list[str]) -> None:
-    """exit crm and commit any changes"""
+    """Exit crm and commit any changes."""
     raise QuitShell(shell.leave())
 
 
 def go_up(shell: CrmShell, arguments: list[str]) -> bool:
-    """go up one level"""
+    """Go up one level."""
     return shell.go_up()
 
 
 def change_level(shell: CrmShell, arguments: list[str]) -> bool:
-    """go to another level: cd .. | cd LEVEL | cd ../LEVEL"""
+    """Go to another level: ``cd .. | cd LEVEL | cd ../LEVEL``."""
     for step in (arguments[0] if arguments else "..").split("/"):
         if step == "..":
             if not shell.go_up():

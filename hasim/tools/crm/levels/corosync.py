@@ -180,7 +180,7 @@ def _write(shell: CrmShell, conf: CorosyncConf) -> None:
 
 @LEVEL.command("show")
 def show(shell: CrmShell, arguments: list[str]) -> None:
-    """show Corosync's configuration"""
+    """Show Corosync's configuration."""
     if not shell.context.files.exists(_get_conf_path(shell)):
         raise CommandError("No corosync configuration found on this node.")
     shell.console.page(_read_text(shell))
@@ -188,7 +188,7 @@ def show(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("status", "[status_type]")
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the state of the links (ring), quorum (quorum), or the quorum device (qdevice, qnetd)"""
+    """Show the state of the links (ring), quorum (quorum), or the quorum device (qdevice, qnetd)."""
     if shell.capture("systemctl", "is-active", "corosync.service")[0] != 0:
         shell.console.error("corosync.service is not running!")
         return False
@@ -233,20 +233,20 @@ def _print_nodes(shell: CrmShell) -> None:
 
 @LEVEL.command("reload")
 def reload(shell: CrmShell, arguments: list[str]) -> bool:
-    """reload the Corosync configuration on all nodes"""
+    """Reload the Corosync configuration on all nodes."""
     return shell.run_program("corosync-cfgtool", "-R") == 0
 
 
 @LEVEL.command("get", "path")
 def get(shell: CrmShell, arguments: list[str]) -> None:
-    """show the values of a setting: get totem.token"""
+    """Show the values of a setting: ``get totem.token``."""
     for value in _read_conf(shell).get_all(arguments[0]):
         shell.console.out(value)
 
 
 @LEVEL.command("set", "path value")
 def set_value(shell: CrmShell, arguments: list[str]) -> None:
-    """change a setting in the local corosync.conf: set totem.token 3000"""
+    """Change a setting in the local corosync.conf: ``set totem.token 3000``."""
     conf = _read_conf(shell)
     try:
         conf.set(*arguments)
@@ -257,7 +257,7 @@ def set_value(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("add-node", "addr [name]", aliases=("add_node",))
 def add_node(shell: CrmShell, arguments: list[str]) -> None:
-    """add a node to the local corosync.conf: add-node ADDRESS [NAME]"""
+    """Add a node to the local corosync.conf: ``add-node ADDRESS [NAME]``."""
     conf = _read_conf(shell)
     address, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
     written = conf.get_all("nodelist.node.ring0_addr") + conf.get_all("nodelist.node.name")
@@ -290,7 +290,7 @@ def _update_two_node(conf: CorosyncConf) -> None:
 
 @LEVEL.command("del-node", "name", aliases=("del_node",))
 def delete_node(shell: CrmShell, arguments: list[str]) -> None:
-    """remove a node from the local corosync.conf (udpu transport only): del-node ADDRESS"""
+    """Remove a node from the local corosync.conf (udpu transport only): ``del-node ADDRESS``."""
     conf = _read_conf(shell)
     if conf.get_all("totem.transport")[:1] != ["udpu"]:
         raise CommandError("Only support udpu transport now")
@@ -301,7 +301,7 @@ def delete_node(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("log")
 def show_log(shell: CrmShell, arguments: list[str]) -> None:
-    """show Corosync's log file"""
+    """Show Corosync's log file."""
     files = _read_conf(shell).get_all("logging.logfile")
     if not files:
         raise CommandError("No corosync log file configured")
@@ -313,26 +313,26 @@ def show_log(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("diff", "[nodes ...]")
 def diff(shell: CrmShell, arguments: list[str]) -> None:
-    """compare corosync.conf across nodes"""
+    """Compare corosync.conf across nodes."""
     compare_file(shell, [_get_conf_path(shell), *arguments])
 
 
 @LEVEL.command("push", "[nodes ...]")
 def push(shell: CrmShell, arguments: list[str]) -> None:
-    """copy corosync.conf to other nodes"""
+    """Copy corosync.conf to other nodes."""
     copy_file(shell, [_get_conf_path(shell), *arguments])
 
 
 @LEVEL.command("pull", "node")
 def pull(shell: CrmShell, arguments: list[str]) -> None:
-    """copy corosync.conf from another node"""
+    """Copy corosync.conf from another node."""
     path = _get_conf_path(shell)
     shell.context.files.write(path, connect(shell, arguments[0]).check("cat", path))
 
 
 @LEVEL.command("edit")
 def edit(shell: CrmShell, arguments: list[str]) -> None:
-    """edit corosync.conf in the terminal's editor"""
+    """Edit corosync.conf in the terminal's editor."""
     if shell.context.terminal is None:
         raise Unsupported(f"crm corosync edit without a terminal. {TERMINAL_HINT}")
     edit_file(shell.context, shell.context.terminal, _get_conf_path(shell))

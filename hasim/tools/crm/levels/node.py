@@ -19,7 +19,7 @@ LEVEL = CommandLevel("node", "nodes: standby, online, maintenance, attributes")
 
 @LEVEL.command("show", "[node]", aliases=("list",))
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show nodes and their attributes"""
+    """Show nodes and their attributes."""
     cib = shell.query_cib()
     if cib is None:
         return False
@@ -98,7 +98,7 @@ def _check_reachable(shell: CrmShell, name: str) -> str:
 
 @LEVEL.command("standby", "[args ...]", waits=True)
 def set_standby(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """put a node in standby: standby [--all|NODE...] [reboot|forever]"""
+    """Put a node in standby: ``standby [--all|NODE...] [reboot|forever]``."""
     words = list(arguments)
     lifetime = words.pop() if words and words[-1] in ("reboot", "forever") else "forever"
     if shell.context.dialect.has_crmsh_2:
@@ -115,7 +115,7 @@ def set_standby(shell: CrmShell, arguments: list[str]) -> bool | None:
 
 @LEVEL.command("online", "[args ...]", waits=True)
 def set_online(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """take a node out of standby: online [--all|NODE...]"""
+    """Take a node out of standby: ``online [--all|NODE...]``."""
     if shell.context.dialect.has_crmsh_2:
         node = arguments[0] if arguments else shell.context.node
         if not _is_known(shell, node):
@@ -236,7 +236,7 @@ def _edit_sets(cib: Cib, section: str, id_: str, change: Callable[[Element], Ele
 
 @LEVEL.command("maintenance", "[node]", waits=True)
 def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
-    """put a node in maintenance mode"""
+    """Put a node in maintenance mode."""
     name = arguments[0] if arguments else shell.context.node
     if not validate_names(shell, name):
         return False
@@ -265,7 +265,7 @@ def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("ready", "[node]", waits=True)
 def set_ready(shell: CrmShell, arguments: list[str]) -> bool:
-    """take a node out of maintenance mode"""
+    """Take a node out of maintenance mode."""
     name = arguments[0] if arguments else shell.context.node
     if not validate_names(shell, name):
         return False
@@ -274,7 +274,7 @@ def set_ready(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("fence", "node", waits=True)
 def fence(shell: CrmShell, arguments: list[str]) -> bool:
-    """fence a node"""
+    """Fence a node."""
     name = arguments[0]
     if not validate_names(shell, name):
         return False
@@ -289,7 +289,7 @@ def fence(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("clearstate", "[node]", waits=True)
 def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
-    """clear the state of a node that is down"""
+    """Clear the state of a node that is down."""
     name = arguments[0] if arguments else shell.context.node
     question = f"Do you really want to drop state for node {name}?"
     if not validate_names(shell, name) or not (shell.preferences.force or shell.confirm(question)):
@@ -310,7 +310,7 @@ def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("delete", "node")
 def delete(shell: CrmShell, arguments: list[str]) -> bool:
-    """remove a node from the cluster permanently"""
+    """Remove a node from the cluster permanently."""
     name = arguments[0]
     if not validate_names(shell, name):
         return False
@@ -353,7 +353,7 @@ _register_attribute_command("status-attr", "a transient node attribute", "-t", "
 
 @LEVEL.command("server", "[nodes ...]")
 def show_server(shell: CrmShell, arguments: list[str]) -> bool:
-    """show node names, or addresses for remote nodes"""
+    """Show node names, or addresses for remote nodes."""
     cib = shell.query_cib()
     if cib is None:
         return False

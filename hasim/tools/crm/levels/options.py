@@ -44,7 +44,7 @@ def _set(shell: CrmShell, name: str, value: str) -> None:
 
 @LEVEL.command("set", "option value")
 def set_option(shell: CrmShell, arguments: list[str]) -> None:
-    """set a preference: set SECTION.NAME VALUE"""
+    """Set a preference: ``set SECTION.NAME VALUE``."""
     name, value = arguments
     if name.count(".") != 1:
         raise CommandError(f"Unknown option: {name}")
@@ -65,12 +65,12 @@ for _name, (_usage, _preference, _help) in _SHORTCUT_COMMANDS.items():
 
 @LEVEL.command("colorscheme", "colors")
 def set_color_scheme(shell: CrmShell, arguments: list[str]) -> None:
-    """set the output colors (no effect in hasim)"""
+    """Set the output colors (no effect in hasim)."""
 
 
 @LEVEL.command("show", "[option]", aliases=("list",))
 def show(shell: CrmShell, arguments: list[str]) -> None:
-    """show the preferences that are set, or those whose names start or end with NAME: show [all|NAME]"""
+    """Show the preferences that are set, or those whose names start or end with NAME: ``show [all|NAME]``."""
     preferences = shell.preferences
     if not arguments:
         names = list(preferences.values)
@@ -84,10 +84,10 @@ def show(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("save")
 def save(shell: CrmShell, arguments: list[str]) -> None:
-    """save the preferences (no effect in hasim)"""
+    """Save the preferences (no effect in hasim)."""
 
 
 @LEVEL.command("reset")
 def reset(shell: CrmShell, arguments: list[str]) -> None:
-    """reset all preferences"""
+    """Reset all preferences."""
     shell.preferences.values = dict(PACKAGE_DEFAULTS)

@@ -25,14 +25,14 @@ def _get_providers() -> list[str]:
 
 @LEVEL.command("classes")
 def list_classes(shell: CrmShell, arguments: list[str]) -> None:
-    """list the agent classes"""
+    """List the agent classes."""
     for name in _get_classes():
         shell.console.out(f"ocf / {' '.join(_get_providers())}" if name == "ocf" else name)
 
 
 @LEVEL.command("list", "class_ [provider_]")
 def list_agents(shell: CrmShell, arguments: list[str]) -> None:
-    """list the agents of a class or provider"""
+    """List the agents of a class or provider."""
     class_, *provider = arguments
     if class_ not in _get_classes():
         raise CommandError(f"class {class_} does not exist")
@@ -46,7 +46,7 @@ def list_agents(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("providers", "ra_type [ra_class]")
 def list_providers(shell: CrmShell, arguments: list[str]) -> None:
-    """list the providers of an agent"""
+    """List the providers of an agent."""
     type_, class_ = arguments[0], arguments[1] if len(arguments) > 1 else "ocf"
     if class_ != "ocf":
         shell.console.error(f"no providers for class {class_}")
@@ -72,7 +72,7 @@ def _resolve_agent_name(words: list[str]) -> str:
 
 @LEVEL.command("info", "[args ...]", aliases=("meta",))
 def show_info(shell: CrmShell, arguments: list[str]) -> bool:
-    """show an agent's parameters and recommended timeouts: info [CLASS:[PROVIDER:]]TYPE"""
+    """Show an agent's parameters and recommended timeouts: ``info [CLASS:[PROVIDER:]]TYPE``."""
     if not arguments:
         raise CommandError("Expected [<class>:[<provider>:]]<type>")
     if arguments in (["cluster"], ["pengine"], ["pacemaker-schedulerd"]):
@@ -105,7 +105,7 @@ def _describe_agent(metadata: AgentMetadata) -> str:
 
 @LEVEL.command("validate", "agentname [params ...]")
 def validate(shell: CrmShell, arguments: list[str]) -> bool:
-    """validate parameters with an agent: validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]"""
+    """Validate parameters with an agent: ``validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]``."""
     name = _resolve_agent_name(arguments[:1])
     if get_agent(name) is None:
         shell.console.error(f"{name}: got no meta-data, does this RA exist?")

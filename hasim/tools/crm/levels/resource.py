@@ -26,7 +26,7 @@ _LIFETIME = re.compile(r"PT?[0-9].*|[0-9].*[:-].*")
 
 @LEVEL.command("status", "[resources ...]", aliases=("show", "list"))
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
-    """show where resources run"""
+    """Show where resources run."""
     if not arguments:
         return shell.run_program("crm_resource", "--list") == 0
     return all(
@@ -37,7 +37,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("locate", "[resources ...]")
 def locate(shell: CrmShell, arguments: list[str]) -> None:
-    """show where resources are running"""
+    """Show where resources are running."""
     _require_resources(arguments)
     for argument in arguments:
         shell.run_program("crm_resource", "--resource", argument, "--locate")
@@ -54,21 +54,21 @@ def _set_role(shell: CrmShell, arguments: list[str], role: str) -> bool:
 
 @LEVEL.command("start", "[resources ...]", waits=True)
 def start(shell: CrmShell, arguments: list[str]) -> bool:
-    """start resources"""
+    """Start resources."""
     _require_resources(arguments)
     return _set_role(shell, arguments, "Started")
 
 
 @LEVEL.command("stop", "[resources ...]", waits=True)
 def stop(shell: CrmShell, arguments: list[str]) -> bool:
-    """stop resources"""
+    """Stop resources."""
     _require_resources(arguments)
     return _set_role(shell, arguments, "Stopped")
 
 
 @LEVEL.command("restart", "[resources ...]", waits=True)
 def restart(shell: CrmShell, arguments: list[str]) -> bool:
-    """restart resources"""
+    """Restart resources."""
     shell.console.info(f"ordering {', '.join(arguments)} to stop")
     if not _set_role(shell, arguments, "Stopped") or not shell.wait_for_idle():
         return False
@@ -113,7 +113,7 @@ LEVEL.command("unmanage", "rsc", help="stop managing a resource")(_register_swit
 
 @LEVEL.command("maintenance", "resource [on_off]", waits=True)
 def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
-    """turn maintenance mode on (the default) or off for a resource"""
+    """Turn maintenance mode on (the default) or off for a resource."""
     state = arguments[1].lower() if len(arguments) > 1 else "true"
     if state not in ("on", "true", "off", "false"):
         raise CommandError("Expected <resource> [on|off|true|false]")
@@ -123,13 +123,13 @@ def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("move", "rsc [args ...]", aliases=("migrate",), waits=True)
 def move(shell: CrmShell, arguments: list[str]) -> bool:
-    """move a resource: move RSC [NODE] [LIFETIME] [force]"""
+    """Move a resource: ``move RSC [NODE] [LIFETIME] [force]``."""
     return _move_legacy(shell, arguments) if shell.context.dialect.has_crmsh_2 else _constrain(shell, "move", arguments)
 
 
 @LEVEL.command("ban", "rsc [args ...]", waits=True)
 def ban(shell: CrmShell, arguments: list[str]) -> bool:
-    """ban a resource from a node: ban RSC [NODE] [LIFETIME] [force]"""
+    """Ban a resource from a node: ``ban RSC [NODE] [LIFETIME] [force]``."""
     return _constrain(shell, "ban", arguments)
 
 
@@ -199,7 +199,7 @@ def _move_legacy(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("clear", "rsc", aliases=("unmove", "unban", "unmigrate"), waits=True, newer=("clear", "unban"))
 def clear(shell: CrmShell, arguments: list[str]) -> bool:
-    """remove the constraints created by move and ban"""
+    """Remove the constraints created by move and ban."""
     resource = arguments[0]
     if not validate_names(shell, resource):
         return False
@@ -240,20 +240,20 @@ LEVEL.command(
 
 @LEVEL.command("operations", "[resource] [node]", waits=True)
 def show_operations(shell: CrmShell, arguments: list[str]) -> None:
-    """show the operation history of resources: operations [RESOURCE] [NODE]"""
+    """Show the operation history of resources: ``operations [RESOURCE] [NODE]``."""
     options = [word for pair in zip(("-r", "-N"), arguments, strict=False) for word in pair]
     shell.run_program("crm_resource", "-O", *options)
 
 
 @LEVEL.command("constraints", "resource", waits=True)
 def show_constraints(shell: CrmShell, arguments: list[str]) -> None:
-    """show the constraints on a resource"""
+    """Show the constraints on a resource."""
     shell.run_program("crm_resource", "-a", "-r", arguments[0])
 
 
 @LEVEL.command("scores")
 def show_scores(shell: CrmShell, arguments: list[str]) -> None:
-    """show the scores of all resources on all nodes"""
+    """Show the scores of all resources on all nodes."""
     shell.run_program("crm_simulate", "-sUL")
 
 
@@ -280,7 +280,7 @@ _register_attribute_command("utilization", "set, delete, or show a resource's ut
 
 @LEVEL.command("failcount", "rsc cmd node [value] [operation] [interval]", waits=True)
 def manage_failcount(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """show, set, or delete a resource's fail count on a node: failcount RSC {show|set|delete} NODE [VALUE]"""
+    """Show, set, or delete a resource's fail count on a node: ``failcount RSC {show|set|delete} NODE [VALUE]``."""
     resource, action, node, *values = arguments
     cib = shell.query_cib("-o", "resources")
     if cib is None or not any(
@@ -337,7 +337,7 @@ def _select_failcounts(matches: list[re.Match[str]], values: list[str]) -> re.Ma
 
 @LEVEL.command("secret", "rsc cmd param [value]")
 def manage_secret(shell: CrmShell, arguments: list[str]) -> bool:
-    """store a parameter outside the CIB: secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER"""
+    """Store a parameter outside the CIB: ``secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER``."""
     problem = find_usage_error(arguments, ("set", "delete", "show", "stash", "unstash", "check"))
     if problem:
         return report_usage_error(shell, "secret", arguments, problem)

@@ -36,7 +36,7 @@ def _find_primitive(shell: CrmShell, resource: str) -> tuple[DraftCib, CibObject
 
 @LEVEL.command("trace", "rsc_id [args ...]")
 def trace(shell: CrmShell, arguments: list[str]) -> bool:
-    """trace a resource's agent: trace RSC [OPERATION] [INTERVAL] [FOLDER]"""
+    """Trace a resource's agent: ``trace RSC [OPERATION] [INTERVAL] [FOLDER]``."""
     primitive = _find_primitive(shell, arguments[0])
     if primitive is None:
         return False
@@ -99,7 +99,7 @@ def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, va
 
 @LEVEL.command("untrace", "rsc_id [op] [interval]")
 def untrace(shell: CrmShell, arguments: list[str]) -> bool:
-    """stop tracing a resource's agent"""
+    """Stop tracing a resource's agent."""
     primitive = _find_primitive(shell, arguments[0])
     if primitive is None:
         return False

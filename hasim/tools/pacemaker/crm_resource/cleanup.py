@@ -73,14 +73,14 @@ class _ReplyCounter:
 
 
 def cleanup(run: Invocation) -> int:
-    """--cleanup: delete the failures of one resource or all, on one node or all."""
+    """Delete the failures of one or all resources on one or all nodes (``--cleanup``)."""
     if not run.resource_id:
         return _clean_all(run)
     return _clean(run, _list_primitives(run), just_failures=True)
 
 
 def refresh(run: Invocation) -> int:
-    """--refresh: delete the whole operation history of one resource or all, so that the cluster probes them again."""
+    """Delete the operation history of one or all resources, so that they are probed again (``--refresh``)."""
     if not run.resource_id:
         return _refresh_all(run)
     return _clean(run, _list_primitives(run), just_failures=False)
@@ -192,7 +192,7 @@ def _refresh_all(run: Invocation) -> int:
 
 
 def fail(run: Invocation) -> int:
-    """--fail: tell the cluster that a resource has failed."""
+    """Report a resource failure to the cluster (``--fail``)."""
     node = run.parsed.get("node")
     if not run.resource_id:
         raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)

@@ -22,7 +22,7 @@ _MASKED = ("id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcm
 
 
 def show_digests(run: Invocation) -> int:
-    """--digests: print the digests of all, non-private, and non-reloadable parameters."""
+    """Print the digests of all, non-private, and non-reloadable parameters (``--digests``)."""
     resource, node = run.require_resource(), run.get_node()
     if node is None:
         raise ToolError("crm_resource: Must supply a node name with -N", USAGE)

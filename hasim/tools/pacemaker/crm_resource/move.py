@@ -24,7 +24,7 @@ _INVALID_CONFIGURATION = 78
 
 
 def move(run: Invocation) -> int:
-    """--move: prefer a node, and with --force also ban the current node. Without a node, only add the ban."""
+    """Prefer a node, and with --force also ban the current node (``--move``). Without a node, only add the ban."""
     resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
@@ -53,7 +53,7 @@ def move(run: Invocation) -> int:
 
 
 def ban(run: Invocation) -> int:
-    """--ban: ban a resource from a node, which defaults to its current node."""
+    """Ban a resource from a node, which defaults to its current node (``--ban``)."""
     resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
@@ -62,7 +62,7 @@ def ban(run: Invocation) -> int:
 
 
 def clear(run: Invocation) -> int:
-    """--clear: remove the constraints of --move and --ban."""
+    """Remove the constraints of --move and --ban (``--clear``)."""
     if not run.resource_id and "expired" not in run.parsed:
         raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)
     resource_id = _get_base_id(_require_movable(run)) if run.resource_id else ""

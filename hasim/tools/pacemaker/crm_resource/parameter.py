@@ -19,7 +19,7 @@ def _get_set_tag(run: Invocation) -> str:
 
 
 def get_parameter(run: Invocation) -> int:
-    """--get-parameter: print the effective value, including inherited ones."""
+    """Print the effective value, including inherited ones (``--get-parameter``)."""
     resource, name = run.require_resource(), run.parsed.get("get-parameter")
     value = _get_value(run, resource, name)
     if value is None:
@@ -117,7 +117,7 @@ def _reject_meta_name_clash(run: Invocation, resource: Resource, name: str) -> N
 
 
 def set_parameter(run: Invocation) -> int:
-    """--set-parameter: set a parameter or meta-attribute."""
+    """Set a parameter or meta-attribute (``--set-parameter``)."""
     name = run.parsed.get("set-parameter")
     if not run.parsed.get("parameter-value"):
         raise ToolError("crm_resource: You need to supply a value with the -v option", 64)
@@ -162,7 +162,7 @@ def _print_set(run: Invocation, resource: str, pair: str, set_id: str, name: str
 
 
 def delete_parameter(run: Invocation) -> int:
-    """--delete-parameter: delete a parameter or meta-attribute; it is not an error if it is not set."""
+    """Delete a parameter or meta-attribute if it is set (``--delete-parameter``)."""
     name, resource = run.parsed.get("delete-parameter"), run.require_resource()
     for target in _resolve_targets(run, resource, "delete", name):
         present = _find_pairs(run, target, name)
@@ -201,7 +201,7 @@ def _make_ambiguity_error(run: Invocation, present: list[NvpairMatch], name: str
 
 
 def get_property(run: Invocation) -> int:
-    """--get-property: print an XML attribute of the resource's element."""
+    """Print an XML attribute of the resource's element (``--get-property``)."""
     resource, name = run.require_resource(), run.parsed.get("get-property")
     value = resource.element.get(name)
     if value is not None:
@@ -211,7 +211,7 @@ def get_property(run: Invocation) -> int:
 
 
 def set_property(run: Invocation) -> int:
-    """--set-property: change an XML attribute of the resource's element; -t must name its tag."""
+    """Change an XML attribute of the resource's element (``--set-property``). ``-t`` must name its tag."""
     name, kind = run.parsed.get("set-property"), run.parsed.get("resource-type")
     if not kind:
         raise ToolError(
@@ -233,7 +233,7 @@ def set_property(run: Invocation) -> int:
 
 
 def delete_resource(run: Invocation) -> int:
-    """--delete: delete the resource from the configuration; -t must name its tag."""
+    """Delete the resource from the configuration (``--delete``). ``-t`` must name its tag."""
     kind = run.parsed.get("resource-type")
     if not run.resource_id:
         raise ToolError("crm_resource: Must supply a resource id with -r", 64)

@@ -21,7 +21,7 @@ from hasim.tools.pacemaker.status_format.xml import build_resource_element
 
 
 def list_resources(run: Invocation) -> int:
-    """--list: print all resources with their states, without the names of nodes."""
+    """Print all resources with their states, without the names of nodes (``--list``)."""
     style = DisplayOptions(run.dialect, inactive=True, node_names=False)
     shown = (build_resource_element(resource, style) for resource in list_visible_resources(run.cluster, style))
     run.parsed.content.append(Element("resources", {}, tuple(resource for resource in shown if resource is not None)))
@@ -35,7 +35,7 @@ def list_resources(run: Invocation) -> int:
 
 
 def list_raw(run: Invocation) -> int:
-    """--list-raw: print the ids of all primitives, for clones those of the instances."""
+    """Print the IDs of all primitives, including clone instances (``--list-raw``)."""
     ids = [leaf.id for leaf in run.cluster.leaves()]
     if not ids:
         run.warn("NO resources configured")
@@ -63,7 +63,7 @@ def _is_same_resource(instance: Resource, resource: Resource) -> Resource:
 
 
 def locate(run: Invocation) -> int:
-    """--locate: print the nodes where a resource is active."""
+    """Print the nodes where a resource is active (``--locate``)."""
     resource, name, old = run.require_resource(), run.resource_id, run.dialect.uses_legacy_messages
     exact = name == resource.id and resource.id != resource.configured_id
     places = [(n, resource.current_role) for n in resource.current_nodes] if exact else list_locations(resource)
@@ -86,7 +86,7 @@ def locate(run: Invocation) -> int:
 
 
 def list_operations(run: Invocation) -> int:
-    """--list-operations (since the last start) and --list-all-operations: print the operation history by node."""
+    """Print the operation history by node, in full (``--list-all-operations``) or since the last start."""
     wanted, everything = run.get_node(), "list-all-operations" in run.parsed
     elements: list[Element] = []
     for state in run.cib.status.all("node_state"):
@@ -139,7 +139,7 @@ def _build_operation_element(run: Invocation, resource: Primitive, node: Node, o
 
 
 def query_xml(run: Invocation, *, raw: bool) -> int:
-    """--query-xml and --query-xml-raw: print a resource's state and XML; unless `raw`, with its template filled in."""
+    """Print a resource's state and XML (``--query-xml``). The template is expanded unless `raw` is true."""
     resource = run.require_resource()
     lines = _format_state(resource, DisplayOptions(run.dialect, inactive=True))
     for line in lines:
@@ -165,7 +165,7 @@ def _format_state(resource: Resource, style: DisplayOptions) -> list[str]:
 
 
 def show_why(run: Invocation) -> int:
-    """--why: print whether resources are running, and which settings prevent it."""
+    """Print whether resources are running, and which settings prevent it (``--why``)."""
     node = run.get_node()
     if run.resource_id:
         _show_why_one(run, run.require_resource(), node)
@@ -230,18 +230,18 @@ def _print_list(run: Invocation, names: list[str], tag: str, attributes: dict[st
 
 
 def list_standards(run: Invocation) -> int:
-    """--list-standards: list the standards (classes) of agents."""
+    """List the standards (classes) of agents (``--list-standards``)."""
     return _print_list(run, list(_STANDARDS), "list", {"name": "standards", "count": str(len(_STANDARDS))}, "item")
 
 
 def list_providers(run: Invocation) -> int:
-    """--list-ocf-providers: list the providers of OCF agents."""
+    """List the providers of OCF agents (``--list-ocf-providers``)."""
     names = sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
     return _print_list(run, names, "providers", {"standard": "ocf"}, "provider")
 
 
 def list_agents(run: Invocation) -> int:
-    """--list-agents: list the agents of a standard, or of one of its providers."""
+    """List the agents of a standard, or of one of its providers (``--list-agents``)."""
     standard, colon, provider = run.parsed.get("list-agents").partition(":")
     prefix = f"{standard}:{provider}:" if provider else f"{standard}:"
     names = [name for name in list_agent_names() if name.startswith(prefix)]
@@ -255,7 +255,7 @@ def list_agents(run: Invocation) -> int:
 
 
 def list_alternatives(run: Invocation) -> int:
-    """--list-ocf-alternatives: list the providers of an OCF agent."""
+    """List the providers of an OCF agent (``--list-ocf-alternatives``)."""
     wanted = run.parsed.get("list-ocf-alternatives")
     names = sorted(find_providers(wanted))
     if not names:
@@ -266,7 +266,7 @@ def list_alternatives(run: Invocation) -> int:
 
 
 def show_metadata(run: Invocation) -> int:
-    """--show-metadata: print the metadata of a script. This is not simulated for packaged agents."""
+    """Print the metadata of a script (``--show-metadata``). This is not simulated for packaged agents."""
     specification = run.parsed.get("show-metadata")
     standard, _, rest = specification.partition(":")
     provider, _, type_ = rest.partition(":") if standard == "ocf" else ("", "", rest)

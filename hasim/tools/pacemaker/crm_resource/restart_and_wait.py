@@ -21,7 +21,7 @@ _DEFAULT_TIMEOUT_SECONDS = 3600.0
 
 
 def wait_until_stable(run: Invocation) -> int:
-    """--wait: return when the scheduler has no actions left.
+    """Return when the scheduler has no actions left (``--wait``).
 
     With a CIB file, no action is ever executed, so the timeout error is printed immediately.
     """
@@ -78,7 +78,7 @@ _STOP_TIMEOUT_MS = 20_000
 
 
 def restart(run: Invocation) -> int:
-    """--restart: stop a resource by its target-role, wait until it has stopped, and start it again.
+    """Stop a resource by its target-role, wait until it has stopped, and start it again (``--restart``).
 
     The scheduler predicts which other resources stop and start with it. An instance of a clone on a single node
     (--node) is stopped by a ban, without output. Steps and timeouts follow the source of the real tool.

@@ -36,7 +36,7 @@ SHORTCUTS = {
 
 
 def parse_user(cursor: TokenCursor) -> Element:
-    """``user ID {role:ROLE | RIGHT SPEC}...`` (schemas before 2.0)."""
+    """Parse ``user ID {role:ROLE | RIGHT SPEC}...`` (schemas before 2.0)."""
     attributes = {"id": cursor.take_identifier()}
     children: list[Element] = []
     while cursor.remaining:
@@ -46,12 +46,12 @@ def parse_user(cursor: TokenCursor) -> Element:
 
 
 def parse_acl_target(cursor: TokenCursor) -> Element:
-    """``acl_target ID ROLE...``."""
+    """Parse ``acl_target ID ROLE...``."""
     return _parse_with_roles(cursor, "acl_target")
 
 
 def parse_acl_group(cursor: TokenCursor) -> Element:
-    """``acl_group ID ROLE...``."""
+    """Parse ``acl_group ID ROLE...``."""
     return _parse_with_roles(cursor, "acl_group")
 
 
@@ -64,7 +64,7 @@ def _parse_with_roles(cursor: TokenCursor, tag: str) -> Element:
 
 
 def parse_role(cursor: TokenCursor) -> Element:
-    """``role ID {RIGHT SPEC...}...``."""
+    """Parse ``role ID {RIGHT SPEC...}...``."""
     attributes = {"id": cursor.take_identifier()}
     permissions = cursor.context.schema.acl_permissions
     if permissions:

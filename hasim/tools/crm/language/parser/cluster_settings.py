@@ -19,7 +19,7 @@ _TARGET_PATTERN = re.compile(r"pattern:(.+)", re.I)
 
 
 def parse_node(cursor: TokenCursor) -> Element:
-    """``node [ID:] NAME[:TYPE] [description=...] [attributes ...] [utilization ...]``."""
+    """Parse ``node [ID:] NAME[:TYPE] [description=...] [attributes ...] [utilization ...]``."""
     id_ = cursor.take_initial_id()
     attributes = {"id": id_} if id_ else {}
     match = cursor.expect(_UNAME, "Expected uname[:type]")
@@ -32,17 +32,17 @@ def parse_node(cursor: TokenCursor) -> Element:
 
 
 def parse_properties(cursor: TokenCursor) -> Element:
-    """``property [ID:] [rule ...] name=value...``."""
+    """Parse ``property [ID:] [rule ...] name=value...``."""
     return _parse_settings(cursor, "cluster_property_set")
 
 
 def parse_rsc_defaults(cursor: TokenCursor) -> Element:
-    """``rsc_defaults [ID:] [rule ...] name=value...``."""
+    """Parse ``rsc_defaults [ID:] [rule ...] name=value...``."""
     return Element("rsc_defaults", {}, (_parse_settings(cursor, "meta_attributes"),))
 
 
 def parse_op_defaults(cursor: TokenCursor) -> Element:
-    """``op_defaults [ID:] [rule ...] name=value...``."""
+    """Parse ``op_defaults [ID:] [rule ...] name=value...``."""
     return Element("op_defaults", {}, (_parse_settings(cursor, "meta_attributes"),))
 
 
@@ -94,7 +94,7 @@ def _parse_levels(levels: list[tuple[dict[str, str] | None, str]]) -> list[Eleme
 
 
 def parse_tag(cursor: TokenCursor) -> Element:
-    """``tag ID[:] RSC...``."""
+    """Parse ``tag ID[:] RSC...``."""
     name = cursor.expect(_TAG, "Expected tag name")[1]
     members: list[Element] = []
     while cursor.remaining:
@@ -105,7 +105,7 @@ def parse_tag(cursor: TokenCursor) -> Element:
 
 
 def parse_raw_xml(cursor: TokenCursor) -> Element:
-    """``xml <element .../>``: any object as XML.
+    """Parse ``xml <element .../>``, which defines any object as XML.
 
     A bare meta-attribute set could belong to rsc_defaults or op_defaults (crm prints this form but cannot parse it).
     An existing set stays in its section. A new set goes into op_defaults if it has only operation attributes or an

@@ -144,7 +144,7 @@ _LOSS_POLICY = re.compile(r"loss-policy=(stop|demote|fence|freeze)", re.I)
 
 
 def parse_location(cursor: TokenCursor) -> Element:
-    """``location ID {RSC | /REGEX/ | { RSC... }} [role=R] {SCORE: NODE | rule...}``."""
+    """Parse ``location ID {RSC | /REGEX/ | { RSC... }} [role=R] {SCORE: NODE | rule...}``."""
     attributes = {"id": cursor.take_identifier()}
     children: list[Element] = []
     pattern = cursor.accept(_PATTERN)
@@ -183,7 +183,7 @@ def _parse_braced(cursor: TokenCursor) -> list[Element]:
 
 
 def parse_colocation(cursor: TokenCursor) -> Element:
-    """``colocation ID SCORE: RSC[:ROLE] WITH[:ROLE] [node-attribute=A]``, or sets."""
+    """Parse ``colocation ID SCORE: RSC[:ROLE] WITH[:ROLE] [node-attribute=A]``, or sets."""
     attributes = {"id": cursor.take_identifier()}
     attributes |= parse_score(cursor.expect(SCORE, "Expected <score>:")[1])
     node_attribute = cursor.take_last(_NODE_ATTRIBUTE)
@@ -193,7 +193,7 @@ def parse_colocation(cursor: TokenCursor) -> Element:
 
 
 def parse_order(cursor: TokenCursor) -> Element:
-    """``order ID [KIND:|SCORE:] FIRST[:ACTION] THEN[:ACTION] [symmetrical=B]``, or sets."""
+    """Parse ``order ID [KIND:|SCORE:] FIRST[:ACTION] THEN[:ACTION] [symmetrical=B]``, or sets."""
     attributes = {"id": cursor.take_identifier()}
     score = cursor.accept(SCORE)
     if score is not None:
@@ -205,7 +205,7 @@ def parse_order(cursor: TokenCursor) -> Element:
 
 
 def parse_ticket(cursor: TokenCursor) -> Element:
-    """``rsc_ticket ID TICKET: RSC[:ROLE]... [loss-policy=P]``."""
+    """Parse ``rsc_ticket ID TICKET: RSC[:ROLE]... [loss-policy=P]``."""
     attributes = {"id": cursor.take_identifier()}
     attributes["ticket"] = cursor.expect(SCORE, "Expected <ticket-id>:")[1]
     policy = cursor.take_last(_LOSS_POLICY)

@@ -25,7 +25,7 @@ _MAPPINGS = ("port-mapping", "storage-mapping")
 
 
 def parse_primitive(cursor: TokenCursor) -> Element:
-    """``primitive ID {AGENT | @TEMPLATE} [description=...] [params...] [meta...] [utilization...] [op...]``."""
+    """Parse ``primitive ID {AGENT | @TEMPLATE} [description=...] [params...] [meta...] [utilization...] [op...]``."""
     return _parse_with_agent(cursor, "primitive")
 
 
@@ -116,7 +116,7 @@ def _parse_operation(cursor: TokenCursor) -> Element:
 
 
 def parse_clone(cursor: TokenCursor) -> Element:
-    """``clone ID CHILD [description=...] [params...] [meta...]``."""
+    """Parse ``clone ID CHILD [description=...] [params...] [meta...]``."""
     return _parse_clone_like(cursor, "clone")
 
 
@@ -133,7 +133,7 @@ def _parse_clone_like(cursor: TokenCursor, tag: str) -> Element:
 
 
 def parse_group(cursor: TokenCursor) -> Element:
-    """``group ID MEMBER... [description=...] [params...] [meta...]``."""
+    """Parse ``group ID MEMBER... [description=...] [params...] [meta...]``."""
     attributes = {"id": cursor.take_identifier()}
     members: list[str] = []
     while cursor.next and "=" not in cursor.next and cursor.keyword not in _SETS:
@@ -147,7 +147,7 @@ def parse_group(cursor: TokenCursor) -> Element:
 
 
 def parse_bundle(cursor: TokenCursor) -> Element:
-    """``bundle ID docker|rkt ... [network ...] [storage ...] [primitive ID] [meta ...]``."""
+    """Parse ``bundle ID docker|rkt ... [network ...] [storage ...] [primitive ID] [meta ...]``."""
     attributes = {"id": cursor.take_identifier()} | cursor.take_description()
     children: list[Element] = []
     while cursor.keyword in (*_BUNDLE_PARTS, "meta"):
