@@ -115,6 +115,10 @@ def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     completer.mkdir()
     # By default, JupyterLab discards completions that take more than a second.
     (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
+    # On every page load, the build check starts Node.js, and the extension manager queries the package index.
+    page_config = {"buildCheck": False, "disabledExtensions": {"@jupyterlab/extensionmanager-extension": True}}
+    (settings / "labconfig").mkdir()
+    (settings / "labconfig" / "page_config.json").write_text(json.dumps(page_config))
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
     options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
