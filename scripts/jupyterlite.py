@@ -6,8 +6,6 @@ import functools
 import hashlib
 import json
 import shutil
-import subprocess
-import sys
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -16,8 +14,6 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 from zipfile import ZipFile
-
-from scripts import ROOT
 
 REPORT_PATH = "/csp-report"
 LOCAL_SOURCES = "'self' 'unsafe-inline' 'unsafe-eval' blob: data:"
@@ -66,14 +62,6 @@ def copy_with_stubs(folder: Path, target: Path) -> Path:
         package.update(file_name=f"{STUBS}/{path.name}", sha256=hashlib.sha256(path.read_bytes()).hexdigest())
     (target / LOCK).write_text(json.dumps(lock), encoding="utf-8")
     return target
-
-
-def build(out: Path) -> Path:
-    """Build the site without the static lessons, and return the folder of the live lessons."""
-    command = [sys.executable, str(ROOT / "docs" / "build.py"), str(out), "--live", "--lessons", ""]
-    result = subprocess.run(command, capture_output=True, text=True)
-    assert 0 == result.returncode, result.stdout[-2000:] + result.stderr[-2000:]
-    return out / "live"
 
 
 @dataclass(slots=True)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import sqlite3
+import subprocess
+import sys
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from filelock import FileLock
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
@@ -73,3 +76,25 @@ def real_program() -> Callable[[str], str]:
 def snapshots(request: pytest.FixtureRequest) -> Snapshots:
     """The transcripts in ``tests/data/snapshots``."""
     return Snapshots(request.config.getoption("--update-snapshots"))
+
+
+@pytest.fixture(scope="session")
+def run_folder(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
+    """A temporary folder that all workers of this test run share."""
+    base = tmp_path_factory.getbasetemp()
+    return base if worker_id == "master" else base.parent
+
+
+@pytest.fixture(scope="session")
+def built_site(run_folder: Path) -> Path:
+    """The documentation with lesson 6 and the JupyterLite site, built once for all workers."""
+    support.require_program("npm")
+    pytest.importorskip("sphinx")
+    target, complete = run_folder / "site", run_folder / "site.complete"
+    with FileLock(run_folder / "site.lock"):
+        if not target.exists():
+            command = [sys.executable, support.ROOT / "docs" / "build.py", target, "--live", "--lessons", "06"]
+            subprocess.run(command, check=True)
+            complete.touch()
+    assert complete.exists(), "the site could not be built"
+    return target

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import subprocess
-import sys
 import tomllib
 import xml.etree.ElementTree as ET
 from importlib import import_module
@@ -135,9 +133,14 @@ def test_relative_links_resolve(page: Path) -> None:
     assert dead == []
 
 
+def list_site_pages(site: Path) -> list[Path]:
+    """Return the pages of a built site, without those of JupyterLite."""
+    return [page for page in site.rglob("*.html") if not page.is_relative_to(site / "live")]
+
+
 def find_broken_links(site: Path) -> list[str]:
     """Return the links of a built site whose file or anchor is missing. Lessons that were not built are ignored."""
-    pages = {page.resolve(): page.read_text(encoding="utf-8") for page in site.rglob("*.html")}
+    pages = {page.resolve(): page.read_text(encoding="utf-8") for page in list_site_pages(site)}
     ids = {page: {"", *re.findall(r' id="([^"]+)"', text)} for page, text in pages.items()}
     broken = []
     for page, text in pages.items():
@@ -159,29 +162,24 @@ def test_site_lists_lessons_in_every_language() -> None:
 
 
 @pytest.mark.packaging
-def test_site_builds_with_lesson_in_each_language(tmp_path: Path) -> None:
+def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
     """Sphinx warnings, such as broken links, invalid pages, and missing API names, are treated as errors."""
-    pytest.importorskip("sphinx")
-    command = [sys.executable, str(ROOT / "docs" / "build.py"), str(tmp_path / "site"), "--lessons", "06"]
-    result = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
-    assert 0 == result.returncode, result.stderr
-    site = tmp_path / "site"
     loaded = re.compile(
         r'(?:<script[^>]* src|<link[^>]* rel="(?:stylesheet|preload)"[^>]* href|<img[^>]* src)="(\w+:)?//'
     )
-    for page in site.rglob("*.html"):
+    for page in list_site_pages(built_site):
         assert loaded.findall(page.read_text(encoding="utf-8")) == [], page.name
-    assert find_broken_links(site) == []
-    gallery = (site / "reference" / "gallery.html").read_text(encoding="utf-8")
+    assert find_broken_links(built_site) == []
+    gallery = (built_site / "reference" / "gallery.html").read_text(encoding="utf-8")
     assert gallery.count('src="../_images/gallery-') == (DOCS / "reference" / "gallery.md").read_text("utf-8").count(
         "<!-- figure"
     )
-    api = (site / "reference" / "api.html").read_text(encoding="utf-8")
+    api = (built_site / "reference" / "api.html").read_text(encoding="utf-8")
     assert [
         name for name in list_public_names() if not re.search(rf'id="hasim[\w.]*\.{name.rpartition(".")[2]}"', api)
     ] == []
     for lang in lessons.LANGUAGES:
-        text = (site / "lessons" / lang / "06-together.html").read_text(encoding="utf-8")
+        text = (built_site / "lessons" / lang / "06-together.html").read_text(encoding="utf-8")
         shown = re.findall(r'<figure class="hasim-result".*?</figure>', text)
         assert len(shown) > 4
         assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}

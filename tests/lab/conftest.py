@@ -35,13 +35,6 @@ def board(start: Session) -> Board:
 
 
 @pytest.fixture(scope="session")
-def run_folder(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
-    """A temporary folder that all workers of this test run share."""
-    base = tmp_path_factory.getbasetemp()
-    return base if worker_id == "master" else base.parent
-
-
-@pytest.fixture(scope="session")
 def lessons(run_folder: Path) -> LessonRunner:
     """The lessons, each executed on first use."""
     return LessonRunner(run_folder / "lessons")

@@ -15,7 +15,7 @@ DURATION = (
 
 
 @pytest.mark.browser
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: str) -> None:
     page = lab_page.page

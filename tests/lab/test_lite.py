@@ -12,7 +12,6 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
-from filelock import FileLock
 
 from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
@@ -20,7 +19,7 @@ from scripts import browser, jupyterlite
 from tests import support
 from tests.lab.lab_page import RESTART, RESTORE_BUTTON
 from tests.lab.terminal_pane import check_command_and_edit
-from tests.support import ROOT, require_program
+from tests.support import ROOT
 
 pytestmark = pytest.mark.browser
 
@@ -46,19 +45,9 @@ FAILED = "[data-node=node1] [data-key=httpd] .hasim-resource-note:has-text('1')"
 
 
 @pytest.fixture(scope="module")
-def folder(run_folder: Path) -> Path:
-    """The live lessons, built once for all workers. HASIM_SITE names an existing site to use instead."""
-    require_program("npm")
-    if built := os.environ.get("HASIM_SITE"):
-        return Path(built) / "live"
-    pytest.importorskip("sphinx")
-    target, complete = run_folder / "site", run_folder / "site.complete"
-    with FileLock(run_folder / "site.lock"):
-        if not target.exists():
-            jupyterlite.build(target)
-            complete.touch()
-    assert complete.exists(), "the site could not be built"
-    return target / "live"
+def folder(request: pytest.FixtureRequest) -> Path:
+    """The folder of the live lessons. HASIM_SITE names an existing site to use instead of building one."""
+    return Path(os.environ.get("HASIM_SITE") or request.getfixturevalue("built_site")) / "live"
 
 
 @pytest.fixture

@@ -142,6 +142,7 @@ def verifier(tmp_path: Path) -> BreakdownVerifier:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive
 def test_terms_match_crm_simulate_on_handwritten_clusters(verifier: BreakdownVerifier) -> None:
     for cib in corpus().values():
         verifier.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)

@@ -68,6 +68,7 @@ PLAYING = f"""() =>
 """JavaScript that also returns the caption height, while the animation shows the failed resource."""
 
 
+@pytest.mark.exhaustive
 def test_animation_can_be_skipped_and_replayed(lab_page: Any) -> None:
     page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")

@@ -39,6 +39,7 @@ def accept_completion(page: Any, word: str) -> list[str]:
     return [str(each) for each in offered]
 
 
+@pytest.mark.exhaustive
 def test_tab_completes_and_shift_tab_shows_help(lab_page: Any) -> None:
     lab_page.open_lab(BOARD, "%%on node1\nhostname")
     lab_page.wait_for_board()

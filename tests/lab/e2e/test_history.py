@@ -9,6 +9,7 @@ from scripts import browser
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.exhaustive
 def test_history_can_be_played_forked_and_compared(lab_page: Any) -> None:
     page = lab_page.page
     lab_page.open_lab(lang="en")

@@ -29,6 +29,7 @@ board
 """
 
 
+@pytest.mark.exhaustive
 def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     page = lab_page.page
     lab_page.open_lab(CELL, lang="ja")

@@ -35,6 +35,7 @@ def choose_file(lab_page: Any, button: str, file: Path) -> None:
     waiting.value.set_files(file)
 
 
+@pytest.mark.exhaustive
 def test_running_all_cells_again_offers_to_resume(lab_page: Any) -> None:
     lab_page.open_lab()
     lab_page.wait_for_board()

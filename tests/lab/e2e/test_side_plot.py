@@ -26,6 +26,7 @@ def read_plot(lab_page: LabPage, attribute: str = "alt") -> str:
     return str(lab_page.page.get_attribute(f"{browser.PLOT}:visible", attribute))
 
 
+@pytest.mark.exhaustive
 def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     page = lab_page.page
     lab_page.run_cell(next(iter(open_lesson(lab_page, "01", "en"))))
