@@ -36,7 +36,8 @@ jobs:
     timeout-minutes: 60
     container:
       image: python:3.11-bookworm # The differential tests expect Debian 12's Pacemaker.
-      options: --ipc=host # Chromium needs more shared memory than a container has by default.
+      # Chromium needs the host's shared memory, and the differential tier creates a network namespace.
+      options: --ipc=host --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -58,7 +58,10 @@ class RealCrm:
         beside = [path for path in map(Path, arguments) if path.is_absolute() and path.is_relative_to(folder.parent)]
         question = [arguments, stdin, str(folder)]
         places = [folder, *beside]
-        return CrmOutput(*get_or_compute("crm", question, places, lambda: self._ask(arguments, stdin, folder)))
+        status, *texts = get_or_compute("crm", question, places, lambda: self._ask(arguments, stdin, folder))
+        # The resolver's message for an unknown host depends on whether a name server is reachable.
+        offline, online = "Temporary failure in name resolution", "Name or service not known"
+        return CrmOutput(status, *(text.replace(offline, online) for text in texts))
 
     def _ask(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> list[int | str]:
         request = {
