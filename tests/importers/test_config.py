@@ -140,7 +140,7 @@ def test_too_many_or_invalid_nodes_are_static() -> None:
     many = parse_config(cib("", [f"n{number}" for number in range(17)]))
     unparsed = parse_config(cib("", ["n 1", "n2"]))
     twice = parse_config(cib("", ["n1", "n1"]))
-    for config, key in ((many, "large"), (unparsed, "names"), (twice, "twice")):
+    for config, key in ((many, "large"), (unparsed, "names"), (twice, "duplicate-nodes")):
         assert config.mode is ImportMode.STATIC
         assert f"static.{key}" in collect_keys(config)
         assert_notes_translate(config)

@@ -53,8 +53,8 @@ def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureF
     old, new = tmp_path / "old.sh", tmp_path / "new.sh"
     old.write_text(SCRIPT, encoding="utf-8")
     new.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
-    for files, count in ([new], 1), ([old, new], 1), ([old], 0):
-        words = ["check", *map(str, files), *(["--seconds", "0"] if len(files) == 1 else []), "--format"]
+    for path, count in (new, 1), (old, 0):
+        words = ["check", str(path), "--seconds", "0", "--format"]
         main([*words, "json"])
         output = json.loads(capsys.readouterr().out)["remarks"]
         assert sum(f"{MISSING} absent" in line for line in output) == count

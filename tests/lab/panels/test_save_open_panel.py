@@ -82,7 +82,7 @@ def test_opened_file_replaces_nodes(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
     panel = open_panel(board, "save")
-    panel._uploaded({"new": ({"content": memoryview(session.dumps().encode())},)})
+    panel._on_upload({"new": ({"content": memoryview(session.dumps().encode())},)})
     assert board.session.nodes == ("x", "y", "z")
     board.power("y", True)
     assert board.controller.outcome.error == ""
@@ -110,7 +110,7 @@ def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None
 
 def test_binary_upload_shows_error(board: Board) -> None:
     panel = open_panel(board, "save")
-    panel._uploaded({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
+    panel._on_upload({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
     assert 'role="alert"' in panel._note.value
 
 
@@ -139,10 +139,10 @@ def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
     assert panel.box._node.value == "alpha"
     places = panel.box._taken.forecast().before["a"]
     panel.box._node.value = next(iter(places))
-    panel.box._event.value = "dead"
+    panel.box._event.value = "failure"
     panel.box._forecast()
     assert "<code>" in panel.box._answer.value
-    panel.box._event.value = "nothing"
+    panel.box._event.value = "no_change"
     panel.box._forecast()
     assert "<code>" not in panel.box._answer.value
 
