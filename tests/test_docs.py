@@ -31,8 +31,8 @@ PUBLIC_MODULES = (
     "importers",
     "analysis",
     "explain",
-    "pacemaker.agents",
-    "pacemaker.scheduler",
+    "cluster.agents",
+    "core.scheduler",
 )
 
 

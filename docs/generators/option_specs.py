@@ -15,7 +15,13 @@ from hasim.tools.common.tool_spec_registry import list_tools
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
 from hasim.tools.pcs.command_registry import NOUNS, list_commands
 
-__all__ = ["PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_ignored_options"]
+__all__ = [
+    "IGNORED_PCS_OPTIONS",
+    "OptionSummary",
+    "find_unread_pcs_options",
+    "list_option_summaries",
+    "render_ignored_options",
+]
 
 
 @dataclass(frozen=True)
@@ -24,7 +30,7 @@ class OptionSummary:
 
     program: str
     options: tuple[str, ...]
-    idle: tuple[str, ...]
+    ignored: tuple[str, ...]
     refused: tuple[str, ...]
 
 
@@ -85,7 +91,7 @@ def _summarize_module(tree: ast.Module) -> Iterator[OptionSummary]:
                 return ast.literal_eval(constants[node.id] if isinstance(node, ast.Name) else node)
 
             named = {
-                keyword.arg: value(keyword.value) for keyword in call.keywords if keyword.arg in ("idle", "refused")
+                keyword.arg: value(keyword.value) for keyword in call.keywords if keyword.arg in ("ignored", "refused")
             }
             long = value(call.args[3]) if len(call.args) > 3 else ()
             assert isinstance(long, tuple | list)
@@ -98,11 +104,11 @@ def _summarize_module(tree: ast.Module) -> Iterator[OptionSummary]:
             yield OptionSummary(
                 str(value(call.args[0])),
                 (*short, *(option.rstrip("?") for option in long)),
-                *(tuple(str(named.get(kind, "")).split()) for kind in ("idle", "refused")),
+                *(tuple(str(named.get(kind, "")).split()) for kind in ("ignored", "refused")),
             )
 
 
-PCS_IDLE = {
+IGNORED_PCS_OPTIONS = {
     "--agent-validation": "the agents here check nothing by themselves",
     "--debug": "there are no other programs whose calls could be shown",
     "--nodesc": "lists of agents have no descriptions",
@@ -136,14 +142,14 @@ def render_ignored_options() -> Iterator[str]:
     """Yield the table of options that are accepted but have no effect."""
     yield from ("| Program | Options |", "|---|---|")
     yield from dict.fromkeys(
-        f"| `{summary.program}` | {', '.join(f'`{_add_dashes(name)}`' for name in summary.idle)} |"
+        f"| `{summary.program}` | {', '.join(f'`{_add_dashes(name)}`' for name in summary.ignored)} |"
         for summary in _list_with_ignored_options()
     )
-    yield f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(PCS_IDLE))} |"
+    yield f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(IGNORED_PCS_OPTIONS))} |"
 
 
 def _list_with_ignored_options() -> list[OptionSummary]:
-    return [summary for summary in list_option_summaries() if summary.idle]
+    return [summary for summary in list_option_summaries() if summary.ignored]
 
 
 def _add_dashes(name: str) -> str:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from docs.generators.option_specs import (
-    PCS_IDLE,
+    IGNORED_PCS_OPTIONS,
     OptionSummary,
     find_unread_pcs_options,
     list_option_summaries,
@@ -182,7 +182,7 @@ def test_option_has_effect(spec: OptionSummary, option: str) -> None:
 
 
 def test_pcs_reads_every_accepted_option() -> None:
-    assert find_unread_pcs_options() <= set(PCS_IDLE)
+    assert find_unread_pcs_options() <= set(IGNORED_PCS_OPTIONS)
 
 
 @pytest.mark.parametrize(
