@@ -34,6 +34,7 @@ EXIT_STATUSES = {
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
+    parser.usage = "%(prog)s FILE [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
     parser.add_argument(
         "--corosync-conf", metavar="FILE", default="", help="the cluster's corosync.conf (timeouts, links, and quorum)"

@@ -46,12 +46,10 @@ def iter_resource_failures(world: World) -> Iterator[Disturbance]:
     return (event for event in iter_major_faults(world) if event.kind == "fails")
 
 
-def check(folder: Path, *texts: str, options: tuple[str, ...] = ()) -> int:
-    paths = [folder / f"cluster{number}" for number in range(len(texts))]
-    for path, text in zip(paths, texts, strict=True):
-        path.write_text(text, encoding="utf-8")
-    limits = ("--seconds", "0", "--workers", "1") if len(texts) == 1 else ()
-    return main(["check", *map(str, paths), *limits, *options])
+def check(folder: Path, text: str, *, options: tuple[str, ...] = ()) -> int:
+    path = folder / "cluster"
+    path.write_text(text, encoding="utf-8")
+    return main(["check", str(path), "--seconds", "0", "--workers", "1", *options])
 
 
 def search_single_faults(session: Session, executor: Executor | None = None) -> OutageSearch:
@@ -89,9 +87,9 @@ def test_failed_command_is_preserved_in_saved_session() -> None:
     assert search_single_faults(Session.from_config(SAFE)).assess().verdict is Verdict.PASS
 
 
-def test_comparison_with_unparsed_line_is_inconclusive(tmp_path: Path) -> None:
+def test_unparsed_line_is_inconclusive(tmp_path: Path) -> None:
     single = "node a\nproperty stonith-enabled=false\n" + APP
-    assert check(tmp_path, single, single + "colocaton typo inf: app other\n") == 2
+    assert check(tmp_path, single + "colocaton typo inf: app other\n") == 2
 
 
 @pytest.mark.parametrize(

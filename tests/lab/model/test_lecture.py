@@ -240,7 +240,7 @@ def test_script_panel_loads_and_validates_file(start: Session) -> None:
 
 
 def load(panel: Any, text: str) -> None:
-    panel._loaded({"new": ({"name": "script.jsonl", "content": memoryview(text.encode())},)})
+    panel._on_upload({"new": ({"name": "script.jsonl", "content": memoryview(text.encode())},)})
 
 
 def test_failing_scene_shows_error(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:

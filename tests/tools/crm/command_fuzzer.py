@@ -98,6 +98,7 @@ class CommandFuzzer(StatementFuzzer):
                 lambda: f"property {self.one('batch-limit', 'stonith-enabled', 'foo')}={self.one(*VALUES)!r}",
                 lambda: f"rsc_defaults {self.one('resource-stickiness', 'foo')}=1",
                 lambda: self.one("verify", "refresh", "erase", "erase nodes", "get_property cluster-delay"),
+                lambda: f"{self.one('show', 'delete')} {self.primitive_id()} {self.primitive_id()}",
                 lambda: f"{self.one('verify', 'commit', 'commit', 'save x.crm', 'validate-all ' + self.id())}",
                 self.random.choice(self.statements),
             ]

@@ -79,6 +79,7 @@ class StatementFuzzer:
             lambda: f"ms {self.id()} {self.member()} meta master-max=1",
             lambda: f"primitive {self.id()} Dummy params {self.rule()} fake=2",
             lambda: f"location {self.id()} {{ {self.id()} {self.id()} }} {self.one(*SCORES)} node1",
+            lambda: f"{self.one('show', 'delete')} {self.primitive_id()} {self.primitive_id()}",
         ]
 
     def one(self, *choices: str) -> str:
