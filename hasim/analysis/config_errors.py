@@ -20,7 +20,7 @@ from hasim.cluster.world import World
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import resolve
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.impossible_roles import find_impossible_roles
@@ -79,7 +79,7 @@ def find_config_errors(cib: Cib, now: int) -> tuple[ConfigError, ...]:
     ]
     for leaf in cluster.leaves():
         if leaf.provider == "heartbeat" and not leaf.removed and leaf.target_role is not Role.STOPPED:
-            errors += (error for node in cluster.nodes for error in _check_parameters(leaf, parameters(leaf, node)))
+            errors += (error for node in cluster.nodes for error in _check_parameters(leaf, get_parameters(leaf, node)))
     errors += _check_duplicate_addresses(cluster.leaves())
     errors += _check_drbd_colocation(cluster)
     members = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
@@ -111,7 +111,7 @@ def _check_duplicate_addresses(leaves: Iterable[Primitive]) -> Iterator[ConfigEr
     """Yield an error for each resource whose address another resource holds on a different node."""
     owners: dict[str, Primitive] = {}
     for leaf in leaves:
-        values = parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
+        values = get_parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
         if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
             continue
         owner = owners.setdefault(values["ip"], leaf)
@@ -131,7 +131,7 @@ def _check_drbd_colocation(cluster: WorkingSet) -> Iterator[ConfigError]:
         return
     for leaf in leaves:
         is_mount = leaf.type == "Filesystem" and not isinstance(leaf.top, Clone)
-        if is_mount and parameters(leaf).get("device", "").startswith("/dev/drbd"):
+        if is_mount and get_parameters(leaf).get("device", "").startswith("/dev/drbd"):
             name = leaf.configured_id
             yield ConfigError(f"resource:{name} colocation", name, frozenset({leaf.top.id}), "check.error.drbd")
 

@@ -14,7 +14,7 @@ from hasim.cluster.fencing.catalog import FenceDependency, FenceEffect, classify
 from hasim.cluster.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
 from hasim.cluster.world import Simulation, World
-from hasim.core.scheduler.actions.fencing import compute_node_priority, priority_fencing_delay
+from hasim.core.scheduler.actions.fencing import compute_node_priority, get_priority_fencing_delay
 from hasim.i18n import translate
 
 REQUEST_SPREAD_MS: Final = 1000
@@ -36,7 +36,7 @@ def find_fence_race(world: World) -> tuple[str, str] | None:
         return None
     priorities = {node.name: compute_node_priority(node) for node in cluster.nodes if node.name in confs}
     highest = max(priorities.values(), default=0)
-    extra = {name: 1000 * priority_fencing_delay(cluster) for name, value in priorities.items() if value == highest}
+    extra = {name: 1000 * get_priority_fencing_delay(cluster) for name, value in priorities.items() if value == highest}
     sim = Simulation(world)
     for first, second in combinations(confs, 2):
         one, other = _compute_delay(sim, second, first), _compute_delay(sim, first, second)

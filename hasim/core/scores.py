@@ -171,7 +171,7 @@ class ScoreTable(dict["Node", ScoreEntry]):
             if not allowed(node):
                 entry.ban(cause)
 
-    def in_order(self) -> list[ScoreEntry]:
+    def sort_by_node(self) -> list[ScoreEntry]:
         """Return the entries in node order."""
         return sorted(self.values(), key=attrgetter("node.position"))
 
@@ -206,7 +206,7 @@ class ScoreRecord(NamedTuple):
         return f"{what}: {format_score(self.score)}"
 
 
-def sum_of(causes: Iterable[ScoreCause]) -> int:
+def sum_causes(causes: Iterable[ScoreCause]) -> int:
     """Return the score that `causes` add up to."""
     total = 0
     for cause in causes:

@@ -12,7 +12,7 @@ from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord, Tr
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
-from hasim.core.scheduler.unpack.colocation import this_with
+from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
@@ -99,7 +99,9 @@ def _find_colocation_root(leaf: Primitive) -> Primitive:
     chain = [leaf]
     while True:
         primaries = (
-            colocation.primary for colocation in this_with(chain[-1]) if colocation.mandatory and colocation.score > 0
+            colocation.primary
+            for colocation in list_this_with(chain[-1])
+            if colocation.mandatory and colocation.score > 0
         )
         following = next(
             (first for primary in primaries if (first := next(primary.leaves(), None)) and first not in chain), None

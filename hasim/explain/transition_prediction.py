@@ -53,7 +53,7 @@ class TransitionPrediction:
     def __init__(self, decision: Decision) -> None:
         self.cluster, self._graph = decision.cluster, decision.graph
         self._done: dict[str, dict[tuple[str, str], int]] = {}
-        for action in self._graph.executable_actions():
+        for action in self._graph.list_executable_actions():
             if action.primitive is not None:
                 name = action.primitive.long_id or action.primitive.id
                 self._done.setdefault(name, {})[action.operation, action.node] = action.id

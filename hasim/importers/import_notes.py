@@ -18,7 +18,7 @@ from hasim.cluster.support.unsupported import find_unsupported_features
 from hasim.core.failcount import is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.i18n import format_list, has_message, translate
 from hasim.importers.config_remarks import abbreviate_names, iter_misspelled_agents
 from hasim.linux.shell.quoting import quote_command
@@ -150,7 +150,7 @@ def _iter_port_conflicts(cib: Cib) -> Iterator[str]:
 
 
 def _read_remote_port(connection: Primitive) -> str:
-    return parameters(connection).get("port") or str(PORT)
+    return get_parameters(connection).get("port") or str(PORT)
 
 
 def iter_live_notes(cib: Cib) -> Iterator[ImportNote]:

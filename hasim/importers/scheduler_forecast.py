@@ -10,9 +10,9 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.agents.node_attributes import find_published_attribute
 from hasim.cluster.daemons.status_edits import put_attribute
 from hasim.core.roles import Role
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.summary import TransitionSummary
-from hasim.core.scheduler.summary_text import summary_lines
+from hasim.core.scheduler.summary_text import format_summary
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.injection import Injections, inject
@@ -50,7 +50,7 @@ class SchedulerForecast:
     @property
     def actions(self) -> tuple[str, ...]:
         """The lines of the transition summary of ``crm_simulate``."""
-        return tuple(" ".join(line.split()) for line in summary_lines(self.summary))
+        return tuple(" ".join(line.split()) for line in format_summary(self.summary))
 
     @property
     def stopped(self) -> tuple[str, ...]:
@@ -108,7 +108,7 @@ def _add_agent_attributes(cib: Cib, now: int) -> Cib:
         for node in leaf.active_on:
             values = {}
             name = leaf.id if leaf.unique else leaf.configured_id
-            if attribute := find_published_attribute(leaf.type, name, parameters(leaf, node)):
+            if attribute := find_published_attribute(leaf.type, name, get_parameters(leaf, node)):
                 values[attribute.name] = attribute.healthy
             if leaf.in_clone is not None and leaf.in_clone.promotable:
                 values[f"master-{name}"] = ASSUMED_PROMOTION_SCORE

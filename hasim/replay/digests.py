@@ -8,8 +8,8 @@ from typing import Any, Final
 from hasim.cib import Cib, Element
 from hasim.cib.status import HistoryEntry
 from hasim.cib.timestamp import read_timestamp
-from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.history.parameter_changes import device_digests, operation_parameters
+from hasim.core.scheduler.history.digest import compute_parameter_digest
+from hasim.core.scheduler.history.parameter_changes import compute_device_digests, merge_operation_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
 
@@ -53,7 +53,7 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
                 continue
             for name, options in _list_digest_options(operation, before):
                 recorded = operation.other.get(name)
-                original, masked = (parameter_digest(values, **options) for values in (before, after))
+                original, masked = (compute_parameter_digest(values, **options) for values in (before, after))
                 if recorded is not None and original in (recorded, masked):
                     yield (
                         (old_history.node.name, operation.id, name, recorded),
@@ -82,12 +82,12 @@ def _resolve_parameters(history: ResourceHistory, operation: HistoryEntry) -> di
     """Return the current parameters of an operation, or None for a removed resource."""
     if history.resource is None or (history.resource.removed and history.resource.parent is None):
         return None
-    return operation_parameters(history.resource, history.node, operation.operation, operation.interval_ms)
+    return merge_operation_parameters(history.resource, history.node, operation.operation, operation.interval_ms)
 
 
 def _iter_device_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[str, str]]:
     """Yield (old, new) digests of the devices that unfenced each node."""
     for old_node, new_node in zip(old.nodes, new.nodes, strict=True):
-        before, after = device_digests(old, old_node), device_digests(new, new_node)
+        before, after = compute_device_digests(old, old_node), compute_device_digests(new, new_node)
         for old_entries, new_entries in ((before.everything, after.everything), (before.public, after.public)):
             yield from zip(old_entries.split(","), new_entries.split(","), strict=True)

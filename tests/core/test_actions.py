@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.core.node import Node
 from hasim.core.scheduler import schedule
-from hasim.core.scheduler.actions.action import Action, connect, notify_key, operation_key, split_key
+from hasim.core.scheduler.actions.action import Action, connect, format_notify_key, format_operation_key, split_key
 from hasim.core.scheduler.actions.flags import (
     FORCED,
     ON_DC,
@@ -18,7 +18,7 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
 )
 from hasim.core.scheduler.actions.plan import clear, set_reason
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.ordering.graph_inputs import is_eligible
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
@@ -34,9 +34,9 @@ def action(id: int, flags: int = RUNNABLE, *, online: bool = True, task: str = "
 @pytest.mark.parametrize(
     ("key", "parts"),
     [
-        (operation_key("web", "monitor", 10000), ("web", "monitor", 10000)),
-        (operation_key("a_b:1", "migrate_from"), ("a_b:1", "migrate_from", 0)),
-        (notify_key("db:0", "pre", "start"), ("db:0", "pre_notify_start", 0)),
+        (format_operation_key("web", "monitor", 10000), ("web", "monitor", 10000)),
+        (format_operation_key("a_b:1", "migrate_from"), ("a_b:1", "migrate_from", 0)),
+        (format_notify_key("db:0", "pre", "start"), ("db:0", "pre_notify_start", 0)),
         ("nonsense", ("nonsense", "", 0)),
     ],
 )
@@ -87,9 +87,13 @@ def test_eligibility_depends_on_flags_and_node_state(given: Action, expected: bo
 
 def test_digest_sorts_names_and_excludes_meta_attributes() -> None:
     given = {"b": '1"<', "a": "2", "CRM_meta_timeout": "20000", "CRM_meta_on_node": "n1", "crm_feature_set": "3"}
-    assert parameter_digest(given) == parameter_digest({"a": "2", "b": '1"<'})
-    assert parameter_digest(given, recurring=True) != parameter_digest(given)
-    assert parameter_digest(given, only=["a"]) == parameter_digest({"a": "2"}) == parameter_digest(given, without=["b"])
+    assert compute_parameter_digest(given) == compute_parameter_digest({"a": "2", "b": '1"<'})
+    assert compute_parameter_digest(given, recurring=True) != compute_parameter_digest(given)
+    assert (
+        compute_parameter_digest(given, only=["a"])
+        == compute_parameter_digest({"a": "2"})
+        == compute_parameter_digest(given, without=["b"])
+    )
 
 
 def build_input_map(document: Cib) -> dict[str, set[str]]:

@@ -7,7 +7,7 @@ import pytest
 from hasim.core.resource import Bundle
 from hasim.core.roles import Role
 from hasim.core.scheduler.decision import schedule
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, primitive
 
@@ -48,7 +48,7 @@ def test_replica_has_container_address_and_connection() -> None:
 @pytest.mark.parametrize(("agent", "restart"), [("docker", " --restart=no"), ("podman", "")])
 def test_container_run_options_include_mounts_ports_and_hosts(agent: str, restart: str) -> None:
     container = unpack_bundle(bundle(primitive("httpd"), agent=agent, network=RANGE)).replicas[0].container
-    assert parameters(container)["run_opts"] == (
+    assert get_parameters(container)["run_opts"] == (
         f"{restart} -h web-0 -e PCMK_stderr=1 -e PCMK_remote_port=3121"
         " -v /etc/pacemaker/authkey:/etc/pacemaker/authkey -v /var/log/pacemaker/bundles/web-0:/var/log"
         " -p 192.168.122.254:80:80 -p 192.168.122.254:3121:3121"

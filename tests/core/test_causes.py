@@ -9,7 +9,7 @@ from hypothesis import given
 
 from hasim.cib import Cib
 from hasim.core.scheduler import schedule
-from hasim.core.scores import sum_of
+from hasim.core.scores import sum_causes
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 
 
@@ -19,7 +19,7 @@ def test_causes_sum_to_score_and_do_not_affect_decision(cib: Cib) -> None:
     plain, explained = schedule(cib, NOW), schedule(cib, NOW, explain=True)
     assert [record.text() for record in plain.scores] == [record.text() for record in explained.scores]
     for record in explained.scores:
-        assert sum_of(record.causes) == record.score, (record, cib.text())
+        assert sum_causes(record.causes) == record.score, (record, cib.text())
     assert plain.graph == explained.graph
     assert plain.summary == explained.summary
 

@@ -7,8 +7,8 @@ import pytest
 from hasim.cib.score import INFINITY
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Requires, Role
-from hasim.core.scheduler.configured_operations import on_fail, operation_options
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.configured_operations import get_on_fail, read_operation_options
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, collective, nvset, primitive
 
@@ -117,7 +117,7 @@ def test_template_is_merged_into_primitive() -> None:
     )
     resource = unpack_primitive(TEMPLATE + own)
     assert resource.agent == ("ocf", "heartbeat", "apache")
-    assert parameters(resource) == {"x": "2", "y": "1"}
+    assert get_parameters(resource) == {"x": "2", "y": "1"}
     assert [operation.id for operation in resource.operations] == ["a-m", "t-s"]
     assert resource.cluster.templates == {"t": ["a"]}
 
@@ -132,7 +132,7 @@ def test_parameter_rules_are_evaluated_per_node() -> None:
     sets = '<instance_attributes id="p"><nvpair id="p-x" name="x" value="1"/></instance_attributes>'
     sets += f'<instance_attributes id="q">{rule}<nvpair id="q-x" name="x" value="2"/></instance_attributes>'
     resource = unpack_primitive(primitive("a", sets))
-    assert [parameters(resource, node)["x"] for node in resource.cluster.nodes] == ["1", "2"]
+    assert [get_parameters(resource, node)["x"] for node in resource.cluster.nodes] == ["1", "2"]
 
 
 def test_operation_attributes_override_meta_sets_and_defaults() -> None:
@@ -141,9 +141,9 @@ def test_operation_attributes_override_meta_sets_and_defaults() -> None:
     inner = nvset("meta_attributes", "om", {"timeout": "8s", "enabled": "true"})
     operations = f'<operations><op id="m" name="monitor" interval="10s" timeout="7s">{inner}</op></operations>'
     resource = unpack_primitive(primitive("a", operations), extra=defaults)
-    found = operation_options(resource, "monitor", 10_000)
+    found = read_operation_options(resource, "monitor", 10_000)
     assert (found["timeout"], found["enabled"], found["record-pending"]) == ("7s", "true", "true")
-    assert operation_options(resource, "start", 0) == {"timeout": "9s", "record-pending": "true"}
+    assert read_operation_options(resource, "start", 0) == {"timeout": "9s", "record-pending": "true"}
 
 
 @pytest.mark.parametrize(
@@ -166,4 +166,4 @@ def test_on_fail_depends_on_action_and_fencing(task: str, value: str | None, fen
     option = "" if value is None else f'on-fail="{value}"'
     operations = f'<operations><op id="o" name="{task}" interval="0" {option}/></operations>'
     resource = unpack_primitive(primitive("a", operations), stonith_enabled=fencing)
-    assert on_fail(resource, task, 0) is expected
+    assert get_on_fail(resource, task, 0) is expected

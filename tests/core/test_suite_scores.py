@@ -12,7 +12,7 @@ from hasim.cib.dates import parse_date
 from hasim.core.scheduler.placement.assign_all import assign_all, prepare
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.core.scores import sum_of
+from hasim.core.scores import sum_causes
 from tests.support import list_recordings, require_shared
 from tests.support.scheduler_inputs import NOW
 
@@ -44,4 +44,4 @@ def test_scores_match_suite_and_equal_sum_of_causes(case: Path) -> None:
     recorded = require_shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
     expected = sorted(" ".join(line.split()) for line in recorded if line.strip())
     assert sorted(record.text() for record in cluster.records) == expected
-    assert [sum_of(record.causes) for record in cluster.records] == [record.score for record in cluster.records]
+    assert [sum_causes(record.causes) for record in cluster.records] == [record.score for record in cluster.records]

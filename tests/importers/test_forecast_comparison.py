@@ -10,7 +10,7 @@ import pytest
 from hasim import Session
 from hasim.cib import Cib
 from hasim.cli import main
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.importers import ConfigImportError, DifferenceReason, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison
 from hasim.lab.widgets.config_upload import render_import_notes
@@ -20,7 +20,7 @@ FENCE_DEVICE = (
     '<primitive id="st" class="stonith" type="fence_ipmilan"><instance_attributes id="st-i">'
     '<nvpair id="st-hosts" name="pcmk_host_list" value="a b c"/></instance_attributes></primitive>'
 )
-DIGESTS = parameter_digest({}), parameter_digest({"CRM_meta_timeout": "20000"}, recurring=True)
+DIGESTS = compute_parameter_digest({}), compute_parameter_digest({"CRM_meta_timeout": "20000"}, recurring=True)
 ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"'
 LOST = 'in_ccm="false" crmd="offline" join="down" expected="member"'
 OFFLINE = 'in_ccm="false" crmd="offline" join="down" expected="down"'

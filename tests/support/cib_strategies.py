@@ -16,7 +16,7 @@ from hypothesis import HealthCheck, Verbosity, settings
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Element
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from tests import support
 
 EXAMPLES_OVERRIDE = int(os.environ.get("HASIM_EXAMPLES") or "0")
@@ -288,7 +288,7 @@ class HistoryBuilder:
                 "last-rc-change": str(at),
                 "exec-time": "10",
                 "queue-time": "0",
-                "op-digest": parameter_digest(timeout, recurring=interval > 0),
+                "op-digest": compute_parameter_digest(timeout, recurring=interval > 0),
             }
             self.entries.pop(id, None)
             self.entries[id] = Element("lrm_rsc_op", values)

@@ -16,7 +16,7 @@ from hasim.cluster.daemons.daemon_state import OperationRequest, set_controller
 from hasim.cluster.daemons.executor import CANCELLED, OperationResult
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.world import Simulation
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.util.fast_replace import replace
 
 PENDING, PENDING_RC = -1, 193
@@ -55,7 +55,7 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
         "exec-time": "0" if repeat else str(result.exec_ms),
         "queue-time": "0",
         **_get_migration_nodes(request),
-        "op-digest": parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
+        "op-digest": compute_parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
     }
     if not sim.dialect.records_partial_digests and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
@@ -107,7 +107,7 @@ def _compute_restart_digest(
     if reloadable is None or request.interval:
         return {}
     names = [name for name in reversed(parameters) if name not in reloadable]
-    digest = parameter_digest(request.parameters, only=names)
+    digest = compute_parameter_digest(request.parameters, only=names)
     return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
 
 
@@ -117,7 +117,7 @@ def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...
     if not names:
         return {}
     values = {**request.parameters, **request.meta}
-    digest = parameter_digest(values, recurring=request.interval > 0, without=names)
+    digest = compute_parameter_digest(values, recurring=request.interval > 0, without=names)
     return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
 
 

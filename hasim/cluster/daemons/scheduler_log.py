@@ -24,7 +24,7 @@ from hasim.core.scheduler.diagnostics import (
     FencingDiagnostic,
     TieDiagnostic,
 )
-from hasim.core.scheduler.summary_text import column_widths, summary_lines
+from hasim.core.scheduler.summary_text import compute_column_widths, format_summary
 from hasim.core.scheduler.transition import Synapse
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.linux.time_formats import MONTHS, to_local_time
@@ -79,7 +79,7 @@ def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, sour
         _write(sim, dc, "pcmk__primitive_create_actions", text, "error")
     for message in format_unclean_nodes(decision, sim.dialect):
         _write(sim, dc, *message)
-    for line in summary_lines(decision.summary, _update_column_widths(sim, dc, decision)):
+    for line in format_summary(decision.summary, _update_column_widths(sim, dc, decision)):
         _write(sim, dc, "log_list_item", f"Actions: {line}")
     remark, severity = _SERIES[choose_input_series(decision)]
     text = f"Calculated transition {number}{remark}, saving inputs in {source}"
@@ -99,7 +99,7 @@ def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple
     """Return the log column widths, which never shrink while the scheduler is running."""
     launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
     known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
-    widths = column_widths(decision.summary, known)
+    widths = compute_column_widths(decision.summary, known)
     if launcher and (pid, *widths) != launcher.columns:
         update_stack(sim, dc, launcher=replace(launcher, columns=(pid, *widths)))
     return widths

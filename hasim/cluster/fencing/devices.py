@@ -22,7 +22,7 @@ from hasim.cluster.fencing.stubs import find_fence_agent
 from hasim.cluster.world import Simulation
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler.resource_attributes import ancestry, parameters
+from hasim.core.scheduler.resource_attributes import get_parameters, iter_ancestry
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.working_set import WorkingSet
@@ -177,13 +177,13 @@ def _build_device(leaf: Primitive, cluster: WorkingSet, stub_agents: frozenset[s
     """Build a device; it is banned from nodes on which its location constraints, or its parents', do not allow it."""
     scores: dict[str, int] = {}
     for location in cluster.locations:
-        if location.resource in ancestry(leaf):
+        if location.resource in iter_ancestry(leaf):
             for entry in location.entries:
                 scores[entry.node.name] = add(scores.get(entry.node.name, 0), entry.score)
     unnamed = 0 if cluster.options.symmetric else -INFINITY
     banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, unnamed) < 0)
     agent = find_fence_agent(leaf.type, stub_agents)
-    return FenceDevice(leaf.configured_id, leaf.type, dict(parameters(leaf)), banned, agent)
+    return FenceDevice(leaf.configured_id, leaf.type, dict(get_parameters(leaf)), banned, agent)
 
 
 def list_registered_devices(sim: Simulation, node: str) -> list[FenceDevice]:

@@ -124,7 +124,7 @@ def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     for resource in cluster.resources:
         order_internally(plan, resource)
     handle_changes(plan)
-    with _deep_recursion():
+    with _allow_deep_recursion():
         assign_all(cluster)
         for leaf in cluster.leaves():
             if leaf.assigned is None and leaf.next_role is Role.STOPPED:
@@ -147,7 +147,7 @@ def _plan_actions(plan: ActionPlan) -> None:
 
 
 @contextmanager
-def _deep_recursion() -> Iterator[None]:
+def _allow_deep_recursion() -> Iterator[None]:
     before = sys.getrecursionlimit()
     sys.setrecursionlimit(max(before, _RECURSION_LIMIT))
     try:

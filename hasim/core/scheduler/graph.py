@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
-from hasim.core.scheduler.actions.action import Action, OrderingEdge, notify_key, operation_key
+from hasim.core.scheduler.actions.action import Action, OrderingEdge, format_notify_key, format_operation_key
 from hasim.core.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
 from hasim.core.scheduler.actions.notify import send_notifications
-from hasim.core.scheduler.actions.operation_meta import action_meta, operation_parameters
+from hasim.core.scheduler.actions.operation_meta import build_action_meta, read_operation_parameters
 from hasim.core.scheduler.actions.remote_connection import find_router_node
-from hasim.core.scheduler.history.parameter_changes import container_host
+from hasim.core.scheduler.history.parameter_changes import get_container_host
 from hasim.core.scheduler.ordering.graph_inputs import is_eligible, is_input
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
 
 if TYPE_CHECKING:
@@ -33,13 +33,13 @@ def build_transition(plan: ActionPlan) -> Transition:
     builder = _GraphBuilder(plan)
     for resource in plan.cluster.resources:
         builder.add_resource(resource)
-    _note_maintenance(plan)
+    _add_maintenance_action(plan)
     for action in reversed(plan.actions):
         builder.add(action)
-    return Transition(_root_attributes(plan.cluster), tuple(builder.synapses), builder.absent())
+    return Transition(_build_root_attributes(plan.cluster), tuple(builder.synapses), builder.list_absent())
 
 
-def _root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
+def _build_root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
     options = cluster.options
     values = options.values
     attributes = {
@@ -102,13 +102,13 @@ class _GraphBuilder:
         action.flags |= IN_GRAPH
         inputs = tuple(edge.action.id for edge in action.before if is_input(action, edge))
         priority = max(action.priority, action.resource.priority if action.resource is not None else 0, 0)
-        self.synapses.append(Synapse(len(self.synapses), (graph_action(self.plan, action),), inputs, priority))
+        self.synapses.append(Synapse(len(self.synapses), (build_graph_action(self.plan, action),), inputs, priority))
 
-    def absent(self) -> tuple[GraphAction, ...]:
+    def list_absent(self) -> tuple[GraphAction, ...]:
         """Return the actions that synapses wait for although the transition does not contain them."""
         inputs = {number for synapse in self.synapses for number in synapse.inputs}
         missing = (self.plan.actions[number - 1] for number in sorted(inputs))
-        return tuple(graph_action(self.plan, action) for action in missing if not action.flags & IN_GRAPH)
+        return tuple(build_graph_action(self.plan, action) for action in missing if not action.flags & IN_GRAPH)
 
 
 def _merge_inputs(action: Action) -> None:
@@ -125,13 +125,13 @@ def _merge_inputs(action: Action) -> None:
     action.before[:] = merged.values()
 
 
-def graph_action(plan: ActionPlan, action: Action) -> GraphAction:
+def build_graph_action(plan: ActionPlan, action: Action) -> GraphAction:
     """Convert a scheduled action to a `GraphAction`."""
     pseudo = bool(action.flags & PSEUDO)
     kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
     node = action.node if not pseudo or action.task == "stonith" else None
     router = find_router_node(action) if node is not None else None
-    history_key = _history_key(action)
+    history_key = _get_history_key(action)
     resource = action.resource
     return GraphAction(
         id=action.id,
@@ -143,27 +143,27 @@ def graph_action(plan: ActionPlan, action: Action) -> GraphAction:
         node_id=node.id if node else "",
         router_node=router.name if router else "",
         mode="cib" if action.task == "lrm_delete" else "",
-        shutdown_lock=_shutdown_lock(action),
-        primitive=_reference(resource) if isinstance(resource, Primitive) and not pseudo else None,
-        attributes=_attributes(plan, action, with_node=node is not None),
-        downed=_downed(plan, action),
-        maintenance=_maintenance(plan.cluster) if action.task == "maintenance_nodes" else (),
+        shutdown_lock=_get_shutdown_lock(action),
+        primitive=_build_reference(resource) if isinstance(resource, Primitive) and not pseudo else None,
+        attributes=_build_attributes(plan, action, with_node=node is not None),
+        downed=_list_downed(plan, action),
+        maintenance=_list_maintenance_changes(plan.cluster) if action.task == "maintenance_nodes" else (),
         reason=action.reason,
     )
 
 
-def _history_key(action: Action) -> str:
+def _get_history_key(action: Action) -> str:
     """Return the operation key based on the resource's history name, or "" if that name equals its ID."""
     resource = action.resource
     if resource is None or resource.history_name is None:
         return ""
     name = resource.history_name
     if action.task == "notify":
-        return notify_key(name, action.meta.get("notify_type", ""), action.meta.get("notify_operation", ""))
-    return operation_key(name, action.cancel_task or action.task, action.interval)
+        return format_notify_key(name, action.meta.get("notify_type", ""), action.meta.get("notify_operation", ""))
+    return format_operation_key(name, action.cancel_task or action.task, action.interval)
 
 
-def _shutdown_lock(action: Action) -> str:
+def _get_shutdown_lock(action: Action) -> str:
     """Return the lock time for an action on the node that holds the lock (`pcmk__action_locks_rsc_to_node`)."""
     resource, node = action.resource, action.node
     if resource is None or not resource.lock_time or action.flags & PSEUDO or action.task == "lrm_delete":
@@ -173,7 +173,7 @@ def _shutdown_lock(action: Action) -> str:
     return str(resource.lock_time)
 
 
-def _reference(resource: Primitive) -> PrimitiveReference:
+def _build_reference(resource: Primitive) -> PrimitiveReference:
     id, long_id = resource.id, ""
     if resource.removed and resource.history_name:
         id, long_id = resource.history_name, resource.id
@@ -184,23 +184,23 @@ def _reference(resource: Primitive) -> PrimitiveReference:
     return PrimitiveReference(id, resource.agent_class, resource.type, resource.provider, long_id)
 
 
-def _note_maintenance(plan: ActionPlan) -> None:
+def _add_maintenance_action(plan: ActionPlan) -> None:
     """Add the pseudo-action that records which remote nodes entered or left maintenance mode, if any did."""
-    if _maintenance(plan.cluster):
-        plan.pseudo("maintenance_nodes").flags |= FORCED
+    if _list_maintenance_changes(plan.cluster):
+        plan.get_pseudo("maintenance_nodes").flags |= FORCED
 
 
-def _maintenance(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
+def _list_maintenance_changes(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
     changed = (node for node in cluster.nodes if node.is_remote and node.maintenance is not node.remote_maintenance)
     return tuple((node.id, node.maintenance) for node in changed)
 
 
-def _downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
+def _list_downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
     """Return the IDs of the nodes that an action takes down, including a fenced node's guests and remote nodes."""
     if action.node is None:
         return ()
     if action.task == "stonith" and action.meta.get("stonith_action") in ("off", "reboot"):
-        guests = (node for node in plan.cluster.nodes if node.is_guest and _host(node) is action.node)
+        guests = (node for node in plan.cluster.nodes if node.is_guest and _get_host(node) is action.node)
         return (action.node.id, *(node.id for node in guests))
     resource = action.resource
     if isinstance(resource, Primitive) and resource.is_remote_connection and action.task == "stop":
@@ -209,44 +209,44 @@ def _downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
     return (action.node.id,) if action.task == "do_shutdown" else ()
 
 
-def _host(guest: Node) -> Node | None:
+def _get_host(guest: Node) -> Node | None:
     launcher = guest.launcher
     return launcher.active_on[0] if launcher is not None and launcher.active_on else None
 
 
-def _attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> Mapping[str, str]:
+def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> Mapping[str, str]:
     feature_set = ".".join(map(str, plan.cluster.cib.feature_set))
     attributes = {"crm_feature_set": feature_set} if feature_set else {}
-    for name, value in operation_parameters(action).items():
+    for name, value in read_operation_parameters(action).items():
         attributes.setdefault(name, value)
     resource = action.resource
     if isinstance(resource, Primitive):
-        for name, value in parameters(resource, action.node).items():
+        for name, value in get_parameters(resource, action.node).items():
             attributes.setdefault(name, value)
-        host = container_host(resource) if attributes.get("addr") == "#uname" else None
+        host = get_container_host(resource) if attributes.get("addr") == "#uname" else None
         if host is not None:
             attributes["addr"] = host.name
-    for name, value in action_meta(action).items():
+    for name, value in build_action_meta(action).items():
         if "#" not in name and ":" not in name:
-            attributes.setdefault(_meta_name(name), value)
+            attributes.setdefault(_format_meta_name(name), value)
     while resource is not None:
-        for name, value in _resource_meta(resource).items():
-            attributes.setdefault(_meta_name(name), value)
+        for name, value in _build_resource_meta(resource).items():
+            attributes.setdefault(_format_meta_name(name), value)
         resource = resource.parent
     if with_node and action.node is not None:
         attributes |= {"CRM_meta_on_node": action.node.name, "CRM_meta_on_node_uuid": action.node.id}
     return dict(sorted(attributes.items()))
 
 
-def _meta_name(name: str) -> str:
+def _format_meta_name(name: str) -> str:
     return "CRM_meta_" + name.replace("-", "_")
 
 
-def _resource_meta(resource: Resource) -> dict[str, str]:
+def _build_resource_meta(resource: Resource) -> dict[str, str]:
     if isinstance(resource, Clone):
         known = {
-            "globally_unique": _text(resource.unique),
-            "notify": _text(resource.notify),
+            "globally_unique": _format_bool(resource.unique),
+            "notify": _format_bool(resource.notify),
             "clone_max": str(resource.clone_max),
             "clone_node_max": str(resource.clone_node_max),
         }
@@ -265,5 +265,5 @@ def _resource_meta(resource: Resource) -> dict[str, str]:
     return {}
 
 
-def _text(flag: bool) -> str:
+def _format_bool(flag: bool) -> str:
     return "true" if flag else "false"

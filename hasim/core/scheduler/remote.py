@@ -28,7 +28,7 @@ def is_connection(element: Element) -> bool:
 
 def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
     """Add the remote and guest nodes that resources define, and return the guest nodes' implicit connections."""
-    connections = _connections(cluster.cib.resources)
+    connections = _list_connections(cluster.cib.resources)
     for element, _ in connections:
         add_remote_node(cluster, element.id)
     if connections:
@@ -37,7 +37,7 @@ def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
 
 
 @cache_by_identity(16)
-def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
+def _list_connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
     """Return all connections to remote and guest nodes, each with a flag for whether it is implicit."""
     connections = []
     for element in resources.all("primitive", "group"):
@@ -45,7 +45,7 @@ def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
             connections.append((element, False))
             continue
         for primitive in [element] if element.tag == "primitive" else element.all("primitive"):
-            connection = _implied_connection(primitive)
+            connection = _build_implied_connection(primitive)
             if connection is not None:
                 connections.append((connection, True))
     return tuple(connections)
@@ -61,26 +61,26 @@ def add_remote_node(cluster: WorkingSet, name: str) -> Node:
     return node
 
 
-def _implied_connection(launcher: Element) -> Element | None:
+def _build_implied_connection(launcher: Element) -> Element | None:
     """Return the implicit connection to the guest node that a primitive launches, or None."""
-    meta = dict(_literal_meta(launcher))
+    meta = dict(_read_literal_meta(launcher))
     name = meta.get("remote-node")
     if name is None:
         return None
     options = {option: meta[meta_name] for meta_name, option in _INHERITED_META.items() if meta_name in meta}
     parameters = {name: meta[f"remote-{name}"] for name in ("addr", "port") if f"remote-{name}" in meta}
-    return connection_element(
+    return build_connection(
         name, launcher.id, options, parameters, start_timeout=meta.get("remote-connect-timeout", "")
     )
 
 
-def _literal_meta(element: Element) -> Iterator[tuple[str, str]]:
+def _read_literal_meta(element: Element) -> Iterator[tuple[str, str]]:
     for block in element.all("meta_attributes"):
         for pair in block.all("nvpair"):
             yield pair.get("name") or "", pair.get("value") or ""
 
 
-def connection_element(
+def build_connection(
     name: str,
     launcher: str,
     options: dict[str, str],
@@ -96,13 +96,13 @@ def connection_element(
     if start_timeout:
         start = {"id": f"{name}-start-interval-0", "name": "start", "interval": "0", "timeout": start_timeout}
         operations.append(Element("op", start))
-    children = [_pairs("meta_attributes", name, meta), Element("operations", {}, tuple(operations))]
+    children = [_build_nvset("meta_attributes", name, meta), Element("operations", {}, tuple(operations))]
     if parameters:
-        children.append(_pairs("instance_attributes", name, parameters))
+        children.append(_build_nvset("instance_attributes", name, parameters))
     return Element("primitive", {"id": name, **_CONNECTION}, tuple(children))
 
 
-def _pairs(tag: str, owner: str, values: dict[str, str]) -> Element:
+def _build_nvset(tag: str, owner: str, values: dict[str, str]) -> Element:
     id = f"{owner}-{tag}"
     pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
     return Element(tag, {"id": id}, tuple(pairs))
@@ -122,7 +122,7 @@ def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
         node.unseen = True
 
 
-def guest_of(resource: Resource) -> Primitive | None:
+def find_guest_connection(resource: Resource) -> Primitive | None:
     """Return the connection to the guest node that a resource launches, or None."""
     for launched in resource.launched:
         if isinstance(launched, Primitive) and launched.is_remote_connection:

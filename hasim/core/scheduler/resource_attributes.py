@@ -13,7 +13,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 
 
-def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
+def build_rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
     """Return the rule evaluation context for `resource`. It includes node attributes only if `node` is given."""
     rules = resource.cluster.rules
     if isinstance(resource, Primitive):
@@ -21,7 +21,7 @@ def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
     return rules if node is None else rules.for_node(node.attributes)
 
 
-def ancestry(resource: Resource) -> Iterator[Resource]:
+def iter_ancestry(resource: Resource) -> Iterator[Resource]:
     """Iterate over a resource and its ancestors, innermost first."""
     ancestor: Resource | None = resource
     while ancestor is not None:
@@ -29,15 +29,15 @@ def ancestry(resource: Resource) -> Iterator[Resource]:
         ancestor = ancestor.parent
 
 
-def meta_attributes(resource: Resource) -> dict[str, str]:
+def read_meta_attributes(resource: Resource) -> dict[str, str]:
     """Return the meta-attributes of a resource.
 
     In order of precedence, the sources are the element's XML attributes, its meta-attributes, the meta-attributes of
     its ancestors, rsc_defaults, and the parent's effective meta-attributes.
     """
-    context = rule_context(resource)
+    context = build_rule_context(resource)
     values = dict(resource.element.attributes)
-    for ancestor in ancestry(resource):
+    for ancestor in iter_ancestry(resource):
         if resource.cluster.policy.keeps_inner_values:
             values = unpack_nvpairs(ancestor.element, "meta_attributes", context) | values
         else:
@@ -49,13 +49,13 @@ def meta_attributes(resource: Resource) -> dict[str, str]:
     return values
 
 
-def parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
+def get_parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
     """Return a resource's instance attributes on `node`. The result is cached and must not be modified."""
     known = resource.parameters_on.get(node)
     if known is None:
-        context = rule_context(resource, node)
+        context = build_rule_context(resource, node)
         known = {}
-        for ancestor in ancestry(resource):
+        for ancestor in iter_ancestry(resource):
             unpack_nvpairs(ancestor.element, "instance_attributes", context, into=known)
         resource.parameters_on[node] = known
     return known

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, operation_key
-from hasim.core.scheduler.actions.primitive import representative_node
+from hasim.core.scheduler.actions.action import Action, format_operation_key
+from hasim.core.scheduler.actions.primitive import find_main_node
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -60,7 +60,7 @@ class TransitionSummary:
 def summarize(plan: ActionPlan) -> TransitionSummary:
     """Return the summary of a plan whose orderings have been applied."""
     fencing = [
-        FencingRow(action.node.name, action.meta["stonith_action"], action.reason, _launcher_name(action.node))
+        FencingRow(action.node.name, action.meta["stonith_action"], action.reason, _get_launcher_name(action.node))
         for action in reversed(plan.actions)
         if action.task == "stonith" and action.required and action.reason and action.node is not None
     ]
@@ -70,20 +70,20 @@ def summarize(plan: ActionPlan) -> TransitionSummary:
     return TransitionSummary(tuple(fencing), tuple(rows))
 
 
-def _launcher_name(node: Node) -> str:
+def _get_launcher_name(node: Node) -> str:
     launcher = node.launcher if node.is_guest else None
     return launcher.id if launcher is not None else ""
 
 
 def _add_rows(plan: ActionPlan, resource: Resource, rows: list[ResourceRow]) -> None:
     if isinstance(resource, Primitive):
-        rows.extend(_RowBuilder(plan, resource).rows())
+        rows.extend(_RowBuilder(plan, resource).build_rows())
         return
-    for child in _parts(resource):
+    for child in _iter_children(resource):
         _add_rows(plan, child, rows)
 
 
-def _parts(resource: Resource) -> Iterator[Resource]:
+def _iter_children(resource: Resource) -> Iterator[Resource]:
     """Iterate over a resource's children in summary order. A bundle's children are grouped by replica."""
     if not isinstance(resource, Bundle):
         yield from resource.children
@@ -103,10 +103,10 @@ class _RowBuilder:
         self.current = resource.current_node
         self.next = resource.assigned
         if resource.partial_source is None:
-            self.current = representative_node(resource)[0]
+            self.current = find_main_node(resource)[0]
         self.moving = self.current is not None and self.next is not None and self.current is not self.next
 
-    def rows(self) -> list[ResourceRow]:
+    def build_rows(self) -> list[ResourceRow]:
         resource = self.resource
         if resource.removed and resource.role <= Role.STOPPED and not resource.active_on:
             return []
@@ -114,26 +114,26 @@ class _RowBuilder:
             resource.role = Role.STARTED
         if not resource.managed or (self.current is None and self.next is None):
             return []
-        start, stop, promote, demote = self._actions()
+        start, stop, promote, demote = self._find_actions()
         if resource.role is resource.next_role:
-            return self._same_role(start, stop, promote, demote)
-        return self._other_role(start, stop, promote, demote)
+            return self._summarize_same_role(start, stop, promote, demote)
+        return self._summarize_role_change(start, stop, promote, demote)
 
-    def _actions(self) -> tuple[Action | None, Action | None, Action | None, Action | None]:
-        start = self._oldest("start", self.next)
+    def _find_actions(self) -> tuple[Action | None, Action | None, Action | None, Action | None]:
+        start = self._find_oldest("start", self.next)
         if start is not None and start.runnable:
-            stop = self._oldest("stop", self.current)
+            stop = self._find_oldest("stop", self.current)
             if stop is None and self.resource in self.plan.stop_unexpected:
-                stop = self._oldest("stop", None)
+                stop = self._find_oldest("stop", None)
         else:
-            stop = self._oldest("stop", None)
-        return start, stop, self._oldest("promote", self.next), self._oldest("demote", self.next)
+            stop = self._find_oldest("stop", None)
+        return start, stop, self._find_oldest("promote", self.next), self._find_oldest("demote", self.next)
 
-    def _oldest(self, task: str, node: Node | None) -> Action | None:
-        actions = self.plan.find(self.resource, operation_key(self.resource.id, task), node)
+    def _find_oldest(self, task: str, node: Node | None) -> Action | None:
+        actions = self.plan.find(self.resource, format_operation_key(self.resource.id, task), node)
         return actions[0] if actions else None
 
-    def _row(
+    def _build_row(
         self, verb: str, action: Action | None, source: Action | None = None, stopped_on: Node | None = None
     ) -> ResourceRow:
         """Return a summary row. With `stopped_on`, the row describes a stop on that node and has no destination."""
@@ -150,50 +150,50 @@ class _RowBuilder:
             runnable=action is None or action.runnable,
         )
 
-    def _same_role(
+    def _summarize_same_role(
         self, start: Action | None, stop: Action | None, promote: Action | None, demote: Action | None
     ) -> list[ResourceRow]:
-        migrate = self._oldest("migrate_from", self.next)
+        migrate = self._find_oldest("migrate_from", self.next)
         if migrate is not None and migrate.runnable and self.current is not None:
-            return [self._row("Migrate", start)]
+            return [self._build_row("Migrate", start)]
         if self.resource in self.plan.reloading:
-            return [self._row("Reload", start)]
+            return [self._build_row("Reload", start)]
         if start is None or start.optional:
             if demote is not None and demote.required and promote is not None and promote.required:
-                return [self._row("Re-promote", promote, demote)]
+                return [self._build_row("Re-promote", promote, demote)]
             return []
         if not start.runnable:
             source = stop if stop is not None and stop.reason else start
-            return [self._row("Stop", stop, source, stopped_on=self.current)]
+            return [self._build_row("Stop", stop, source, stopped_on=self.current)]
         if self.moving:
-            return [self._row("Recover" if self.resource.failed else "Move", stop)]
+            return [self._build_row("Recover" if self.resource.failed else "Move", stop)]
         if self.resource.failed:
-            return [self._row("Recover", stop)]
-        return [self._row("Restart", start)]
+            return [self._build_row("Recover", stop)]
+        return [self._build_row("Restart", start)]
 
-    def _other_role(
+    def _summarize_role_change(
         self, start: Action | None, stop: Action | None, promote: Action | None, demote: Action | None
     ) -> list[ResourceRow]:
         resource = self.resource
         if stop is not None and (resource.next_role is Role.STOPPED or (start is not None and not start.runnable)):
-            return [self._stop_row(node, start) for node in resource.active_on]
+            return [self._build_stop_row(node, start) for node in resource.active_on]
         if stop is not None and resource.failed and resource.stop_if_failed:
-            return [self._row("Recover", stop, start)]
+            return [self._build_row("Recover", stop, start)]
         if self.moving:
-            return [self._row("Move", stop)]
+            return [self._build_row("Move", stop)]
         if resource in self.plan.reloading:
-            return [self._row("Reload", start)]
+            return [self._build_row("Reload", start)]
         if stop is not None and stop.required:
-            return [self._row("Restart", start)]
+            return [self._build_row("Restart", start)]
         if resource.role is Role.PROMOTED:
-            return [self._row("Demote", demote)]
+            return [self._build_row("Demote", demote)]
         if resource.next_role is Role.PROMOTED:
-            return [self._row("Promote", promote)]
+            return [self._build_row("Promote", promote)]
         if resource.role is Role.STOPPED and resource.next_role > Role.STOPPED:
-            return [self._row("Start", start)]
+            return [self._build_row("Start", start)]
         return []
 
-    def _stop_row(self, node: Node, start: Action | None) -> ResourceRow:
-        stop = self._oldest("stop", node)
+    def _build_stop_row(self, node: Node, start: Action | None) -> ResourceRow:
+        stop = self._find_oldest("stop", node)
         source = stop if stop is not None and stop.reason else start
-        return self._row("Stop", stop, source, stopped_on=node)
+        return self._build_row("Stop", stop, source, stopped_on=node)

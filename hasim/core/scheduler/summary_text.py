@@ -11,29 +11,29 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.summary import ResourceRow, TransitionSummary
 
 
-def column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
+def compute_column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
     """Return the widths of the resource and detail columns, which are at least the earlier widths in ``known``."""
     id_width, detail_width = known
     for row in summary.resources:
         if len(row.resource) > id_width:
             id_width = len(row.resource) + 2
-        detail_width = max(detail_width, len(_details(row)))
+        detail_width = max(detail_width, len(_format_details(row)))
     return id_width, detail_width
 
 
-def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
+def format_summary(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
     """Return the lines of the transition summary, with aligned columns."""
     for fence in summary.fencing:
         launcher = f" (resource: {fence.launcher})" if fence.launcher else ""
         yield f"Fence ({fence.operation}) {fence.node}{launcher} '{fence.reason}'"
-    id_width, detail_width = column_widths(summary, known)
+    id_width, detail_width = compute_column_widths(summary, known)
     for row in summary.resources:
         why = _format_reason(row)
-        line = f"{row.verb:<8}   {row.resource:<{id_width}}   ( {_details(row):>{detail_width}} )"
+        line = f"{row.verb:<8}   {row.resource:<{id_width}}   ( {_format_details(row):>{detail_width}} )"
         yield f"{line}  {why}" if why else line
 
 
-def _details(row: ResourceRow) -> str:
+def _format_details(row: ResourceRow) -> str:
     """Return the change of node and role, such as ``node1 -> node2``."""
     before, after = row.role.text, row.next_role.text
     origin, destination = row.origin, row.destination

@@ -102,7 +102,7 @@ class Transition:
         """All actions by id, in the order of the synapses."""
         return {action.id: action for synapse in self.synapses for action in synapse.actions}
 
-    def executable_actions(self) -> list[GraphAction]:
+    def list_executable_actions(self) -> list[GraphAction]:
         """Return the actions that run if none fails, which excludes those with circular or missing dependencies."""
         waiting, done = list(self.synapses), set[int]()
         started: list[GraphAction] = []

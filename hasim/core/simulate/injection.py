@@ -97,10 +97,10 @@ def inject(cluster: WorkingSet, injections: Injections) -> InjectionOutcome:
     Raises UnknownNodeError if a node-down, node-fail, or operation injection refers to an unknown node.
     """
     injector = _Injector(cluster)
-    injector.nodes_and_quorum(injections)
-    injector.tickets(injections)
+    injector.inject_nodes_and_quorum(injections)
+    injector.inject_tickets(injections)
     for text in injections.operations:
-        injector.operation(text)
+        injector.inject_operation(text)
     return InjectionOutcome(injector.build(), tuple(injector.changes), tuple(injector.problems))
 
 
@@ -116,7 +116,7 @@ class _Injector:
         """Return the CIB with all changes."""
         return self.cib.with_section(self.draft.status())
 
-    def nodes_and_quorum(self, injections: Injections) -> None:
+    def inject_nodes_and_quorum(self, injections: Injections) -> None:
         """Set quorum, watchdog and the states of nodes."""
         if injections.quorum:
             self.changes.append(InjectedChange("quorum", injections.quorum))
@@ -127,16 +127,16 @@ class _Injector:
         for name in injections.node_up:
             self.changes.append(InjectedChange("node", name, "Online"))
             self._make_node(name)
-            self._state(name, UP)
+            self._set_state(name, UP)
         for name in injections.node_down:
             self.changes.append(InjectedChange("node", name, "Offline"))
-            self._state(name, DOWN)
+            self._set_state(name, DOWN)
             self.draft.node(name).take_down()
         for name in injections.node_fail:
             self.changes.append(InjectedChange("node", name, "Failing"))
-            self._state(name, {**UP, "in_ccm": "false"})
+            self._set_state(name, {**UP, "in_ccm": "false"})
 
-    def _state(self, name: str, state: dict[str, str]) -> None:
+    def _set_state(self, name: str, state: dict[str, str]) -> None:
         node = self.cluster.node(name)
         if node is None and self.draft.find(name) is None:
             raise UnknownNodeError(name)
@@ -148,22 +148,22 @@ class _Injector:
             self.cib = self.cib.with_section(self.cib.nodes.with_child(entry))
             self.draft.node(name, name)
 
-    def tickets(self, injections: Injections) -> None:
+    def inject_tickets(self, injections: Injections) -> None:
         """Set the states of tickets."""
         for name in injections.ticket_grant:
-            self._ticket("Granting", name, "granted", "true")
+            self._set_ticket("Granting", name, "granted", "true")
         for name in injections.ticket_revoke:
-            self._ticket("Revoking", name, "granted", "false")
+            self._set_ticket("Revoking", name, "granted", "false")
         for name in injections.ticket_standby:
-            self._ticket("Standby", name, "standby", "true")
+            self._set_ticket("Standby", name, "standby", "true")
         for name in injections.ticket_activate:
-            self._ticket("Activating", name, "standby", "false")
+            self._set_ticket("Activating", name, "standby", "false")
 
-    def _ticket(self, word: str, name: str, attribute: str, value: str) -> None:
+    def _set_ticket(self, word: str, name: str, attribute: str, value: str) -> None:
         self.changes.append(InjectedChange("ticket", name, word))
         self.draft.set_ticket(name, attribute, value)
 
-    def operation(self, text: str) -> None:
+    def inject_operation(self, text: str) -> None:
         """Write the result of an operation, given as ``RESOURCE_TASK_INTERVAL@NODE=RC``."""
         self.changes.append(InjectedChange("operation", text))
         spec = OperationSpec.parse(text)

@@ -23,7 +23,7 @@ class ResourceHistoryBuilder:
         self.element = element
         self.entries = list(element.children)
 
-    def last_call(self) -> int:
+    def get_last_call(self) -> int:
         """Return the highest call id in the history, or 0 if it is empty."""
         calls = [entry.get("call-id", "0") or "0" for entry in self.entries]
         return max((int(call) for call in calls if call.lstrip("-").isdecimal()), default=0)
@@ -81,7 +81,7 @@ class NodeStateBuilder:
 
     def attribute(self, name: str) -> str | None:
         """Return the value of a transient attribute, or None if it is not set."""
-        for set_ in self._attribute_sets():
+        for set_ in self._list_attribute_sets():
             for pair in set_.children:
                 if pair.get("name") == name:
                     return pair.get("value")
@@ -106,7 +106,7 @@ class NodeStateBuilder:
             children.append(pair)
         self.children[index] = transient.with_children((sets[0].with_children(children), *sets[1:]))
 
-    def _attribute_sets(self) -> list[Element]:
+    def _list_attribute_sets(self) -> list[Element]:
         return [s for c in self.children if c.tag == "transient_attributes" for s in c.all("instance_attributes")]
 
     def count_failure(

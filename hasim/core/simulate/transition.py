@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
 from hasim.core.scheduler.actions.action import split_key
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
 from hasim.core.simulate.status_builder import ResourceHistoryBuilder, StatusBuilder
 
@@ -107,7 +107,7 @@ class _TransitionSimulator:
             fired = False
             for entry in list(waiting):
                 synapse, inputs = entry
-                if not self._ready(synapse, inputs, confirmed, failed):
+                if not self._is_ready(synapse, inputs, confirmed, failed):
                     continue
                 waiting.remove(entry)
                 fired = True
@@ -115,7 +115,7 @@ class _TransitionSimulator:
                     (confirmed if self._execute(action) else failed).add(action.id)
         return self.aborted or not waiting
 
-    def _ready(self, synapse: Synapse, inputs: set[int], confirmed: set[int], failed: set[int]) -> bool:
+    def _is_ready(self, synapse: Synapse, inputs: set[int], confirmed: set[int], failed: set[int]) -> bool:
         if self.aborted and synapse.priority < 1_000_000 and any(a.kind != "pseudo_event" for a in synapse.actions):
             return False
         if synapse.priority >= 1_000_000:
@@ -134,7 +134,7 @@ class _TransitionSimulator:
         if action.attributes.get("CRM_meta_stonith_action") != "on":
             self.draft.node(action.node, action.node_id).take_down()
 
-    def printed_name(self, primitive: PrimitiveReference) -> str:
+    def get_printed_name(self, primitive: PrimitiveReference) -> str:
         """Return the name that ``crm_simulate`` prints for a resource."""
         if primitive.id in self.known:
             return primitive.id
@@ -145,13 +145,13 @@ class _TransitionSimulator:
         if primitive is None or not action.node:
             self.steps.append(SimulatedAction(action))
             return True
-        name = self.printed_name(primitive)
+        name = self.get_printed_name(primitive)
         if action.operation in _SILENT or primitive.agent_class not in _CLUSTER_CLASSES:
             self.steps.append(SimulatedAction(action, name))
             return True
         node = self.draft.node(action.node, action.node_id, remote=bool(action.router_node))
         entry = node.resource(name, primitive)
-        failure = self._failure(action, name, primitive.id)
+        failure = self._find_failure(action, name, primitive.id)
         if failure is None:
             record_result(entry, action, name, action.target_rc, self.now, self.feature_set)
             self.steps.append(SimulatedAction(action, name))
@@ -162,7 +162,7 @@ class _TransitionSimulator:
         self.steps.append(SimulatedAction(action, name, failure, notes))
         return False
 
-    def _failure(self, action: GraphAction, *names: str) -> OperationSpec | None:
+    def _find_failure(self, action: GraphAction, *names: str) -> OperationSpec | None:
         for spec in self.failures:
             same = (spec.task, spec.interval_ms) == (action.operation, action.interval_ms)
             if same and spec.resource in names and spec.node.lower() == action.node.lower():
@@ -187,14 +187,14 @@ def record_result(
     keeps its digest.
     """
     ids = _list_entry_ids(action, name, rc)
-    call = entry.last_call() + 1
+    call = entry.get_last_call() + 1
     if action.operation == "notify":
         rc = 0
     values = _build_result(action, name, rc, call, now, feature_set)
     if rc != action.target_rc:
         values["exit-reason"] = exit_reason
     if with_digest:
-        values["op-digest"] = parameter_digest(action.attributes, recurring=action.interval_ms > 0)
+        values["op-digest"] = compute_parameter_digest(action.attributes, recurring=action.interval_ms > 0)
     for id in ids:
         entry.put(Element("lrm_rsc_op", {"id": id, **values}))
 

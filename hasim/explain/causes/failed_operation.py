@@ -13,7 +13,7 @@ from hasim.cib.status import HistoryEntry
 from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
-from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import ScoreCause
 from hasim.explain.cause import Cause
@@ -153,7 +153,7 @@ class FailureCauseBuilder:
 
     def blame_threshold(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a resource that has reached its migration threshold on a node."""
-        leaf = next((leaf for leaf in owner.leaves() if failures(leaf, node)), next(owner.leaves()))
+        leaf = next((leaf for leaf in owner.leaves() if count_failures(leaf, node)), next(owner.leaves()))
         recorded = [
             failure for failure in self.cluster.failures if failure.node is node and failure.resource.name == leaf.name
         ]
@@ -162,7 +162,7 @@ class FailureCauseBuilder:
             last = recorded[0].operation
             result = describe_result(last.rc, last.status, last.exit_reason)
             fix = changes.repair(fix, result, missing=last.rc == NOT_INSTALLED)
-        count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
+        count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
         key = "start-failed" if any(failure.operation.operation == "start" for failure in recorded) else "failures"
         fields = {"resource": leaf.name, "count": count, "threshold": threshold}
         ids = [failure.operation.id for failure in recorded]

@@ -11,7 +11,7 @@ from hasim.cib.rule import evaluate_rule
 from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES, PING_AGENTS, iter_tested_attributes
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes, cib_edits
@@ -42,7 +42,7 @@ def blame_attribute(
     writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
-    fields |= {"writer": writer.configured_id, "hosts": parameters(writer).get("host_list", "")}
+    fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
     return Cause("unreachable", fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
 
 
@@ -68,7 +68,7 @@ def find_unknown_attribute(
 def _find_ping_resource(cluster: WorkingSet, name: str, node: Node) -> Primitive | None:
     """Return the ping resource that sets an attribute on a node, if any."""
     for leaf in cluster.leaves():
-        if leaf.type in PING_AGENTS and node in leaf.active_on and parameters(leaf).get("name", "pingd") == name:
+        if leaf.type in PING_AGENTS and node in leaf.active_on and get_parameters(leaf).get("name", "pingd") == name:
             return leaf
     return None
 

@@ -78,7 +78,7 @@ def _find_cycle_steps(decision: Decision, leaf: Primitive) -> tuple[CycleStep, .
     synapses = tuple(
         replace(synapse, inputs=tuple(i for i in synapse.inputs if i in graph.actions)) for synapse in graph.synapses
     )
-    done = {action.id for action in replace(graph, synapses=synapses).executable_actions()}
+    done = {action.id for action in replace(graph, synapses=synapses).list_executable_actions()}
     inputs = {
         action.id: [session_input for session_input in synapse.inputs if session_input not in done]
         for synapse in synapses

@@ -10,7 +10,7 @@ from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.history.mark_active import is_multiply_active
-from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause, ResourceDependency, merge_causes
@@ -226,7 +226,7 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
         is_local_monitor = failure.node.name in state.current and failure.operation.interval_ms > 0
         is_current = failure.node.name in state.current or failure.operation.operation.startswith("migrate")
         if failure.resource.name == leaf.name and (is_local_monitor or (is_current and failure.resource.failed)):
-            count = failures(leaf, failure.node)
+            count = count_failures(leaf, failure.node)
             key = "recovers-repeatedly" if count > 1 else "recovers"
             if "stop" not in state.tasks and not failure.resource.failed:
                 key = "ignored" if failure.resource.failure_ignored else "restarted"

@@ -9,7 +9,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
@@ -201,7 +201,7 @@ class CandidateGenerator:
 
     def _raise_threshold(self, resource: Resource, node: Node) -> Iterator[RemedyChange]:
         for leaf in resource.leaves():
-            count = failures(leaf, node)
+            count = count_failures(leaf, node)
             if 0 < leaf.migration_threshold <= count < INFINITY:
                 yield changes.set_meta_attribute(
                     self.find_meta_holder(leaf, "migration-threshold"), "migration-threshold", str(count + 1)

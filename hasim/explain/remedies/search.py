@@ -244,7 +244,7 @@ class _RemedySearch:
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
         actions = [
             action
-            for action in decision.graph.executable_actions()
+            for action in decision.graph.list_executable_actions()
             if action.primitive is not None and action.node == self._node
         ]
         tasks = {

@@ -9,10 +9,10 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ResourceAgent, find_agent, format_agent_name
 from hasim.cluster.agents.simple import DelayAgent
 from hasim.core.resource import Primitive
-from hasim.core.scheduler.configured_operations import operation_options
-from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, operation_parameters
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.configured_operations import read_operation_options
+from hasim.core.scheduler.history.digest import compute_parameter_digest
+from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, merge_operation_parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
 
@@ -48,7 +48,7 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
 def _lacks_parameter(resource: Primitive, cluster: WorkingSet) -> bool:
     name = ESSENTIAL_PARAMETERS.get(resource.type)
     return name is not None and not any(
-        name in operation_parameters(resource, node, "start", 0) for node in cluster.nodes
+        name in merge_operation_parameters(resource, node, "start", 0) for node in cluster.nodes
     )
 
 
@@ -66,8 +66,8 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
     if not isinstance(agent, DelayAgent):
         return False
     for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
-        timeout = parse_duration(operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
-        if name not in parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
+        timeout = parse_duration(read_operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
+        if name not in get_parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
             return True
     return False
 
@@ -77,5 +77,5 @@ def _awaits_reload(instance: RecordedInstance) -> bool:
     starts = [entry for entry in instance.operations if "op-force-restart" in entry.other and not entry.interval_ms]
     if not starts or not instance.is_active:
         return False
-    digest = parameter_digest(operation_parameters(instance.resource, instance.node, "start", 0))
+    digest = compute_parameter_digest(merge_operation_parameters(instance.resource, instance.node, "start", 0))
     return starts[-1].other.get("op-digest") != digest

@@ -13,7 +13,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.agents import format_agent_name, list_agents
 from hasim.cluster.primitive_lookup import list_primitives
-from hasim.core.scheduler.unpack.bundle_config import address_element, read_bundle
+from hasim.core.scheduler.unpack.bundle_config import build_address, read_bundle
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.agent_selection import find_unsuitable_agents
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
@@ -146,7 +146,7 @@ class HostRequirements:
 def _iter_bundle_addresses(cib: Cib) -> Iterator[Element]:
     """Yield the IP address resources that bundles imply."""
     for bundle in filter(None, map(read_bundle, cib.resources.all("bundle"))):
-        yield from (address_element(bundle, number, ip) for number, ip in enumerate(bundle.addresses) if ip)
+        yield from (build_address(bundle, number, ip) for number, ip in enumerate(bundle.addresses) if ip)
 
 
 def _iter_orphans(status: WorkingSet | None) -> Iterator[Element]:

@@ -13,7 +13,7 @@ from hasim.cluster.daemons.executor import MISSING
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler.history.parameter_changes import operation_parameters
+from hasim.core.scheduler.history.parameter_changes import merge_operation_parameters
 from hasim.core.scheduler.history.sorting import PENDING
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
@@ -140,7 +140,7 @@ class RecordedInstance:
     def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
         """Build the executor request that the cluster would send for an operation."""
         resource = self.resource
-        values = operation_parameters(resource, self.node, operation, interval)
+        values = merge_operation_parameters(resource, self.node, operation, interval)
         meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
         meta |= {
             f"CRM_meta_{name.replace('-', '_')}": text

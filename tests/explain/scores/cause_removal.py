@@ -12,7 +12,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.score import add
 from hasim.core.resource import Resource
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.core.scores import CauseKind, ScoreCause, sum_of
+from hasim.core.scores import CauseKind, ScoreCause, sum_causes
 from hasim.explain import ScoreBreakdown
 from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import iter_lineage
@@ -111,11 +111,11 @@ def _predict_term(cause: ScoreCause, owner: str, removed: ScoreCause, removed_ow
         return None  # the term may become active, or share node maintenance as its source
     inner = cause.resource or owner
     rest = _sum(_predict_term(term, inner, removed, removed_owner) for term in cause.because)
-    if rest == sum_of(cause.because):
+    if rest == sum_causes(cause.because):
         return cause.score
     if rest is not None and cause.kind is CauseKind.LIMIT:
         return cause.score if rest < 0 else 0
-    return rest if cause.score == sum_of(cause.because) else None  # the breakdown does not show weights
+    return rest if cause.score == sum_causes(cause.because) else None  # the breakdown does not show weights
 
 
 def _has_same_source(cause: ScoreCause, owner: str, removed: ScoreCause, removed_owner: str) -> bool:

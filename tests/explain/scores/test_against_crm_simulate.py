@@ -21,7 +21,7 @@ from hypothesis import strategies as st
 from hasim.cib import Cib, Unsupported
 from hasim.cib.score import parse_score
 from hasim.core.scheduler import Decision, schedule
-from hasim.core.scores import CauseKind, ScoreCause, sum_of
+from hasim.core.scores import CauseKind, ScoreCause, sum_causes
 from hasim.explain import ScoreBreakdown
 from hasim.explain.scores import ScoreIndex
 from tests.explain.scores.cause_removal import predict_score, remove_cause
@@ -65,7 +65,7 @@ class BreakdownVerifier:
             if breakdown.score is None or real_scores.get((resource, node)) != breakdown.score:
                 self.tally["", "other version"] += breakdown.score is not None
                 continue
-            assert sum_of(breakdown.causes) == breakdown.score
+            assert sum_causes(breakdown.causes) == breakdown.score
             for cause in breakdown.causes:
                 self.line(decision, breakdown, cause, now)
 

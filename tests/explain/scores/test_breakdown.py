@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.core.scores import CauseKind, sum_of
+from hasim.core.scores import CauseKind, sum_causes
 from hasim.explain import break_down_score, list_scores
 from hasim.i18n import LANGUAGES, translate
 
@@ -28,7 +28,7 @@ def test_terms_add_up_to_scheduler_score(session: Session, resource: str, node: 
     breakdown = session.why(resource, node)
     decisive = [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
     assert decisive[-1:] == [breakdown.score]
-    assert breakdown.score == sum_of(breakdown.causes)
+    assert breakdown.score == sum_causes(breakdown.causes)
 
 
 def test_breakdown_includes_failure_of_dependent(session: Session) -> None:

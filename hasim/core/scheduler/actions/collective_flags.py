@@ -20,37 +20,37 @@ COMPLETES = {"running": "start", "stopped": "stop", "promoted": "promote", "demo
 COMPLETION = {task: done for done, task in COMPLETES.items()}
 
 
-def task_of_member(member: Resource, task: str) -> str:
+def get_member_task(member: Resource, task: str) -> str:
     """Map a collective resource's task to a member's task, such as ``running`` to ``start`` for a primitive."""
     return COMPLETES.get(task, task) if isinstance(member, Primitive) else task
 
 
-def task_of_instance(action: Action) -> str:
+def get_instance_task(action: Action) -> str:
     """Return the instance task for a clone action. For a notification, return the task being notified."""
     task = action.task
     if task in ("notify", "notified"):
         task = action.key.rpartition("_notify_")[2].rpartition("_")[0]
     assert action.resource is not None
     instances = action.resource.instances
-    return task_of_member(instances[0], task) if instances else task
+    return get_member_task(instances[0], task) if instances else task
 
 
-def action_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
+def get_action_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """Return an action's flags. For a collective resource, derive them from its children on `node` (None for all)."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
-    return collective_flags(plan, action, node)
+    return get_collective_flags(plan, action, node)
 
 
-def collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
+def get_collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """Derive a collective action's flags from its children. Some flags are also cleared on the action itself."""
     resource = action.resource
     if isinstance(resource, Group):
-        return _group_flags(plan, action, resource, node)
+        return _get_group_flags(plan, action, resource, node)
     if isinstance(resource, Clone):
-        return _combine_instance_flags(plan, action, resource.children, task_of_instance(action), node)
+        return _combine_instance_flags(plan, action, resource.children, get_instance_task(action), node)
     if isinstance(resource, Bundle):
-        return _bundle_flags(plan, action, resource, node)
+        return _get_bundle_flags(plan, action, resource, node)
     return action.flags
 
 
@@ -58,20 +58,20 @@ _BUNDLED_RESOURCE_TASKS = frozenset({"notify", "notified", "promote", "promoted"
 """Tasks of a bundle that concern the bundled resource rather than the containers."""
 
 
-def _bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node | None) -> int:
+def _get_bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node | None) -> int:
     if bundle.inner is not None and action.task in _BUNDLED_RESOURCE_TASKS:
         instances = bundle.inner.children
     else:
         instances = bundle.instances
-    task = task_of_member(instances[0], action.task) if instances else action.task
+    task = get_member_task(instances[0], action.task) if instances else action.task
     return _combine_instance_flags(plan, action, instances, task, node)
 
 
-def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
+def _get_group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
     flags = OPTIONAL | RUNNABLE | PSEUDO
     task = COMPLETES.get(action.task, action.task)
     for member in group.children:  # Group members are always primitives.
-        part = plan.newest(member, task, node)
+        part = plan.find_newest(member, task, node)
         if part is None:
             if task not in ("stop", "demote"):
                 flags &= ~RUNNABLE
@@ -91,10 +91,10 @@ def _combine_instance_flags(
     flags = OPTIONAL | PSEUDO
     for instance in instances:
         instance_node = node if isinstance(instance, Primitive) else None
-        part = plan.newest(instance, task, instance_node)
+        part = plan.find_newest(instance, task, instance_node)
         if part is None:
             continue
-        part_flags = action_flags(plan, part, node)
+        part_flags = get_action_flags(plan, part, node)
         if not part_flags & OPTIONAL:
             flags &= ~OPTIONAL
             action.flags &= ~OPTIONAL
@@ -104,11 +104,11 @@ def _combine_instance_flags(
     return flags
 
 
-def flags_for_ordering(plan: ActionPlan, action: Action, node: Node | None) -> int:
+def get_ordering_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """Return the flags of an action for the purpose of ordering it with an action on `node`."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
-    flags = collective_flags(plan, action, None)
+    flags = get_collective_flags(plan, action, None)
     if node is None or not isinstance(action.resource, (Clone, Bundle)):
         return flags
-    return collective_flags(plan, action, node) | (flags & RUNNABLE)
+    return get_collective_flags(plan, action, node) | (flags & RUNNABLE)

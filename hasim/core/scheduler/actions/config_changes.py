@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING
 from hasim.cib.value_parsing import parse_boolean
 from hasim.core.failcount import get_fail_count
 from hasim.core.resource import Clone, Primitive
-from hasim.core.scheduler.actions.action import operation_key
+from hasim.core.scheduler.actions.action import format_operation_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import set_reason
 from hasim.core.scheduler.actions.recurring import cancel_action
 from hasim.core.scheduler.actions.requested import clear_failcount
 from hasim.core.scheduler.actions.unfencing import trigger_unfencing
 from hasim.core.scheduler.configured_operations import find_operation
-from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host, operation_parameters
+from hasim.core.scheduler.history.digest import compute_parameter_digest
+from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host, merge_operation_parameters
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
@@ -73,7 +73,7 @@ def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history:
         if not (isinstance(resource.top, Clone) and not resource.unique):
             clean_up(plan, resource, node, optional=False)
         return
-    changed = _agent_changed(resource, history.element)
+    changed = _has_agent_changed(resource, history.element)
     if changed and resource.is_fence_device and plan.cluster.unfencing_used:
         trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_DEFINITION))
     if node not in resource.active_on:
@@ -90,7 +90,7 @@ def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history:
         _compare_operation(plan, resource, node, operation)
 
 
-def _agent_changed(resource: Primitive, history: Element) -> bool:
+def _has_agent_changed(resource: Primitive, history: Element) -> bool:
     recorded = history.attributes
     return resource.agent != (recorded.get("class", ""), recorded.get("provider", ""), recorded.get("type", ""))
 
@@ -129,7 +129,7 @@ def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: boo
 def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
     cancel.meta["call_id"] = str(operation.call_id)
-    plan.order(resource, operation_key(resource.id, "stop"), resource, cancel, ORDERED)
+    plan.order(resource, format_operation_key(resource.id, "stop"), resource, cancel, ORDERED)
 
 
 def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
@@ -143,7 +143,7 @@ def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node,
     change = compare_digests(resource, node, operation)
     if change is DigestComparison.NONE:
         return False
-    if plan.sanitized and _only_private_changed(resource, node, operation):
+    if plan.sanitized and _is_private_change(resource, node, operation):
         return False
     _apply_change(plan, resource, node, operation, change)
     return True
@@ -175,17 +175,17 @@ def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
 
 def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
     """Compare the parameter digests recorded for an operation with those of the current configuration."""
-    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if restart_digest is not None:
         listed = operation.other.get("op-force-restart")
         only = listed.split() if listed is not None else None
-        if parameter_digest(values, recurring=recurring, only=only) != restart_digest:
+        if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
             return DigestComparison.RESTART
     if digest is None:
         return DigestComparison.ALL
-    if parameter_digest(values, recurring=recurring) == digest:
+    if compute_parameter_digest(values, recurring=recurring) == digest:
         return DigestComparison.NONE
     return (
         DigestComparison.RESTART if not recurring and _has_own_parameters(resource, operation) else DigestComparison.ALL
@@ -197,15 +197,15 @@ def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
     return op is not None and any(pairs.children for pairs in op.all("instance_attributes"))
 
 
-def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+def _is_private_change(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     secure = operation.other.get("op-secure-digest")
     if secure is None:
         return False
-    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     hidden = (operation.other.get("op-secure-params") or "").split()
     if resource.is_fence_device:  # These parameters are used by the fencer, not the agent.
         hidden += [name for name in values if name.startswith("pcmk_")]
-    return parameter_digest(values, without=hidden) == secure
+    return compute_parameter_digest(values, without=hidden) == secure
 
 
 def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: int) -> None:
@@ -226,7 +226,7 @@ def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
     action = plan.get(resource, "reload-agent", node, optional=False)
     set_reason(action, DEFINITION_CHANGE)
     for task in ("stop", "demote"):
-        plan.order(None, action, resource, operation_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
+        plan.order(None, action, resource, format_operation_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
 
 
 def clear_removed_failcounts(plan: ActionPlan) -> None:
@@ -237,4 +237,4 @@ def clear_removed_failcounts(plan: ActionPlan) -> None:
         for node in plan.cluster.nodes:
             if node.online and get_fail_count(resource, node).count:
                 action = clear_failcount(plan, resource, node)
-                plan.order(resource, action, resource, operation_key(resource.id, "stop"), ORDERED)
+                plan.order(resource, action, resource, format_operation_key(resource.id, "stop"), ORDERED)

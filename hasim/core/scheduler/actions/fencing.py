@@ -12,7 +12,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import connect, operation_key
+from hasim.core.scheduler.actions.action import connect, format_operation_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     GUEST_ALLOWED,
@@ -48,7 +48,7 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
                 _fence_guest(plan, node)
             continue
         if node.unclean and any_managed and can_fence(cluster, node):
-            fence = plan.fence_action(node, optional=False)
+            fence = plan.get_fence_action(node, optional=False)
             set_reason(fence, Reason(ReasonKind.UNCLEAN))
             _order_around_fencing(plan, node, fence)
             if node.is_dc:
@@ -58,7 +58,7 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
                     connect(fences[-1], fence, ORDERED)
                 fences.append(fence)
         elif not node.is_remote and node.online and node.shutting_down:
-            shutdown = _shutdown(plan, node)
+            shutdown = _create_shutdown(plan, node)
             if node.is_dc:
                 dc_down = shutdown
             else:
@@ -70,20 +70,20 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
 def _fence_guest(plan: ActionPlan, node: Node) -> None:
     """Schedule the fencing of a guest node, as a pseudo-action that follows the stop of its launcher."""
     connection, launcher = node.connection, node.launcher
-    stop = plan.newest(launcher, "stop") if launcher is not None else None
-    restarts = launcher is not None and plan.newest(launcher, "start") is not None
-    fence = plan.fence_action(
+    stop = plan.find_newest(launcher, "stop") if launcher is not None else None
+    restarts = launcher is not None and plan.find_newest(launcher, "start") is not None
+    fence = plan.get_fence_action(
         node, optional=False, reason=Reason(ReasonKind.GUEST_UNCLEAN), operation="reboot" if restarts else "off"
     )
     fence.flags |= PSEUDO | RUNNABLE
     if stop is not None and stop.flags & PSEUDO and stop.node is not None:
-        host_fenced = plan.fence_action(stop.node, optional=False)
+        host_fenced = plan.get_fence_action(stop.node, optional=False)
         connect(host_fenced, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
     elif stop is not None:
         connect(stop, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
     # The guest may still be active, and its launcher is probed before the connection stops.
     elif connection is not None:
-        connect(plan.newest(connection, "stop"), fence, ORDERED)
+        connect(plan.find_newest(connection, "stop"), fence, ORDERED)
     _order_around_fencing(plan, node, fence)
 
 
@@ -98,7 +98,7 @@ def _order_dc_last(
         connect(fence, dc_down, ORDERED)
 
 
-def _shutdown(plan: ActionPlan, node: Node) -> Action:
+def _create_shutdown(plan: ActionPlan, node: Node) -> Action:
     """Return a node's shutdown action, ordered after all stops on that node."""
     action = plan.get(None, "do_shutdown", node, optional=False, key=f"do_shutdown-{node.name}")
     action.meta["op_no_wait"] = "true"
@@ -133,24 +133,24 @@ def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fe
     """Convert the stops and demotes on a fenced node to pseudo-actions, because fencing implies them."""
     implicit = leaf.needs_fencing or node.is_guest
     top = leaf.top
-    for stop in list(plan.find_exact(leaf, operation_key(leaf.id, "stop"), node)):
+    for stop in list(plan.find_exact(leaf, format_operation_key(leaf.id, "stop"), node)):
         stop.flags |= PSEUDO | RUNNABLE
         if implicit:
             if leaf.bundle is None:  # In a bundle, only the collective stop waits for fencing.
                 connect(fence, stop, GUEST_ALLOWED)
-            collective = plan.newest(top, "stop")
+            collective = plan.find_newest(top, "stop")
             if collective is not None:
                 connect(fence, collective, GUEST_ALLOWED)
         if is_true(leaf.meta.get("notify")):
             notify_fencing(plan, stop, fence)
-    for demote in list(plan.find_exact(leaf, operation_key(leaf.id, "demote"), node)):
+    for demote in list(plan.find_exact(leaf, format_operation_key(leaf.id, "demote"), node)):
         if not node.online or node.unclean or leaf.failed:
             demote.flags |= PSEUDO | RUNNABLE
             if implicit and leaf.bundle is None:
                 connect(fence, demote, GUEST_ALLOWED | ORDERED)
 
 
-def priority_fencing_delay(cluster: WorkingSet) -> int:
+def get_priority_fencing_delay(cluster: WorkingSet) -> int:
     """Return priority-fencing-delay in seconds, or 0 if it is not set."""
     return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
 
@@ -170,7 +170,7 @@ def compute_fencing_delay(cluster: WorkingSet, target: Node) -> int:
         return 0
     if highest == min(priorities.values(), default=0) or priorities[target] < highest:
         return 0
-    return priority_fencing_delay(cluster)
+    return get_priority_fencing_delay(cluster)
 
 
 def compute_node_priority(node: Node) -> int:

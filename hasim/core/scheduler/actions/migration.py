@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.core.scheduler.actions.action import PendingOrdering, operation_key
+from hasim.core.scheduler.actions.action import PendingOrdering, format_operation_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_ELSE_THEN,
     IF_FIRST_UNMIGRATABLE,
@@ -63,23 +63,23 @@ def add_migration_orderings(plan: ActionPlan, relation: PendingOrdering, first: 
     """Add the orderings that are equivalent to `relation` when its resources are live-migrated."""
     if first.contains(then) or then.contains(first):
         return
-    step = (_task(relation.first_key, first, relation), _task(relation.then_key, then, relation, then=True))
+    step = (_get_task(relation.first_key, first, relation), _get_task(relation.then_key, then, relation, then=True))
     if step == ("start", "start"):
         _order_migration_starts(plan, first, then)
     elif step == ("stop", "stop") and then.allow_migrate:
-        _before_migration(plan, first, "stop", then, _unless_migrated(first))
+        _order_before_migration(plan, first, "stop", then, _get_unmigrated_flags(first))
     elif step == ("promote", "start") and then.allow_migrate:
         plan.order_tasks(first, "promote", then, "migrate_to", ORDERED)
     elif step == ("demote", "stop") and then.allow_migrate:
-        _before_migration(plan, first, "demote", then, ORDERED)
+        _order_before_migration(plan, first, "demote", then, ORDERED)
 
 
-def _task(key: str, resource: Resource, relation: PendingOrdering, *, then: bool = False) -> str:
+def _get_task(key: str, resource: Resource, relation: PendingOrdering, *, then: bool = False) -> str:
     action = relation.then_action if then else relation.first_action
     if action is not None:
         return action.task
     for task in ("start", "stop", "promote", "demote"):
-        if key == operation_key(resource.id, task):
+        if key == format_operation_key(resource.id, task):
             return task
     return ""
 
@@ -88,14 +88,14 @@ def _order_migration_starts(plan: ActionPlan, first: Resource, then: Resource) -
     if first.allow_migrate and then.allow_migrate:
         plan.order_tasks(first, "migrate_from", then, "migrate_to", ORDERED)
     if then.allow_migrate:
-        plan.order_tasks(first, "start", then, "migrate_to", _unless_migrated(first))
+        plan.order_tasks(first, "start", then, "migrate_to", _get_unmigrated_flags(first))
 
 
-def _unless_migrated(first: Resource) -> int:
+def _get_unmigrated_flags(first: Resource) -> int:
     return ORDERED | (IF_FIRST_UNMIGRATABLE if first.allow_migrate else 0)
 
 
-def _before_migration(plan: ActionPlan, first: Resource, task: str, then: Resource, flags: int) -> None:
+def _order_before_migration(plan: ActionPlan, first: Resource, task: str, then: Resource, flags: int) -> None:
     plan.order_tasks(first, task, then, "migrate_to", flags)
     if then.partial_target is not None:
         plan.order_tasks(first, task, then, "migrate_from", flags)

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.score import INFINITY
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, connect, notify_key
-from hasim.core.scheduler.actions.collective_flags import collective_flags
+from hasim.core.scheduler.actions.action import Action, connect, format_notify_key
+from hasim.core.scheduler.actions.collective_flags import get_collective_flags
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL, ORDERED, PSEUDO, RUNNABLE
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ class NotifyActions:
     post: Action
     post_done: Action
 
-    def milestones(self) -> tuple[Action, Action, Action, Action]:
+    def list_milestones(self) -> tuple[Action, Action, Action, Action]:
         """Return the four pseudo-actions in creation order."""
         return self.pre, self.pre_done, self.post, self.post_done
 
@@ -99,7 +99,7 @@ def create_notify_actions(
 def _create_pseudo_action(
     plan: ActionPlan, resource: Resource, kind: str, task: str, about: str, like: Action
 ) -> Action:
-    key = notify_key(resource.id, kind, about)
+    key = format_notify_key(resource.id, kind, about)
     action = plan.get(resource, task, None, optional=like.optional, key=key)
     action.flags |= PSEUDO
     action.meta |= {"notify_key_type": kind, "notify_key_operation": about}
@@ -143,7 +143,7 @@ _SPELLINGS = (
 def send_notifications(plan: ActionPlan, clone: Clone) -> None:
     """Schedule the notifications for a clone's instances in this transition."""
     for action in list(clone.actions):
-        collective_flags(plan, action, None)
+        get_collective_flags(plan, action, None)
     notifications = plan.notifications.get(clone)
     if notifications is None:
         return
@@ -172,7 +172,7 @@ def _send(plan: ActionPlan, clone: Resource, notify_actions: NotifyActions) -> N
     notify_data = _collect_notify_data(clone)
     keys = _build_notify_meta(plan, clone, notify_data)
     if notify_data.lists[notify_actions.task]:
-        for milestone in notify_actions.milestones():
+        for milestone in notify_actions.list_milestones():
             milestone.flags &= ~OPTIONAL
     for leaf in clone.leaves():
         _notify_instances(plan, leaf, notify_actions, notify_data, keys)
@@ -253,14 +253,14 @@ def _notify_instances(
 
 def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
     """Return whether a node can receive notifications. A remote node cannot if its connection cannot start."""
-    start = plan.newest(node.connection, "start") if node.connection is not None else None
+    start = plan.find_newest(node.connection, "start") if node.connection is not None else None
     return start is None or start.runnable
 
 
 def _notify_stop_or_demote(
     plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, node: Node, keys: dict[str, str]
 ) -> None:
-    stop = plan.newest(leaf, "stop")
+    stop = plan.find_newest(leaf, "stop")
     if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
         return
     if notify_actions.pre is not notify_actions.post:
@@ -281,7 +281,7 @@ def _notify(
     if not parent.runnable or not node.online:
         return
     about = parent.meta.get("notify_operation", notify_actions.task)
-    key = notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
+    key = format_notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
     action = plan.get(leaf, "notify", node, optional=parent.optional, key=key)
     action.meta = parent.meta | action.meta | keys
     connect(parent, action, ORDERED)

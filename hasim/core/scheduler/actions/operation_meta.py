@@ -13,7 +13,7 @@ from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 
 if TYPE_CHECKING:
     from hasim.cib.rule import RuleContext
@@ -23,18 +23,18 @@ if TYPE_CHECKING:
 DEFAULT_TIMEOUT_MS = 20_000
 
 
-def action_meta(action: Action) -> dict[str, str]:
+def build_action_meta(action: Action) -> dict[str, str]:
     """Return an action's meta-attributes. An action without a resource has only those set during scheduling."""
     resource = action.resource
     if resource is None:
         return dict(action.meta)
     interval = action.interval
-    name = configured_name(action)
-    values = operation_meta(resource, name, interval, action)
+    name = get_configured_name(action)
+    values = build_operation_meta(resource, name, interval, action)
     return {**values, **action.meta}
 
 
-def configured_name(action: Action) -> str:
+def get_configured_name(action: Action) -> str:
     """Return the name under which an action's operation is configured."""
     if "_notify_" in action.key:
         return "notify"
@@ -44,9 +44,9 @@ def configured_name(action: Action) -> str:
     return action.task
 
 
-def operation_meta(resource: Resource, name: str, interval: int, action: Action) -> dict[str, str]:
+def build_operation_meta(resource: Resource, name: str, interval: int, action: Action) -> dict[str, str]:
     """Return the meta-attributes of a resource operation."""
-    context = _context(resource, name, interval)
+    context = _build_context(resource, name, interval)
     values: dict[str, str] = {}
     config = action.config
     if config is not None:
@@ -54,7 +54,7 @@ def operation_meta(resource: Resource, name: str, interval: int, action: Action)
         values.update(config.attributes)
     is_probe = name == "monitor" and interval == 0
     if is_probe and "timeout" not in values and isinstance(resource, Primitive):
-        timeout = _shortest_monitor_timeout(resource)
+        timeout = _find_monitor_timeout(resource)
         if timeout is not None:
             values["timeout"] = timeout
     unpack_nvpairs(resource.cluster.cib.op_defaults, "meta_attributes", context, into=values)
@@ -68,12 +68,12 @@ def operation_meta(resource: Resource, name: str, interval: int, action: Action)
     return values
 
 
-def _context(resource: Resource, name: str, interval: int) -> RuleContext:
+def _build_context(resource: Resource, name: str, interval: int) -> RuleContext:
     agent = resource.agent if isinstance(resource, Primitive) else None
     return resource.cluster.rules.for_agent(agent, (name, interval))
 
 
-def _shortest_monitor_timeout(resource: Primitive) -> str | None:
+def _find_monitor_timeout(resource: Primitive) -> str | None:
     shortest, timeout = 0, None
     for op in resource.operations:
         if op.get("name") != "monitor" or parse_boolean(op.get("enabled")) is False:
@@ -87,7 +87,7 @@ def _shortest_monitor_timeout(resource: Primitive) -> str | None:
 def _normalize_timeout(resource: Resource, name: str, values: dict[str, str], *, is_probe: bool) -> None:
     text = values.get("timeout")
     if isinstance(resource, Primitive) and resource.is_fence_device and (name == "start" or is_probe):
-        text = parameters(resource).get("pcmk_monitor_timeout", text)
+        text = get_parameters(resource).get("pcmk_monitor_timeout", text)
     timeout = parse_duration(text) if text is not None else 0
     values["timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
 
@@ -99,7 +99,7 @@ def _normalize_on_fail(resource: Resource, name: str, interval: int, values: dic
     elif name == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         del values["on-fail"]
     elif name == "demote" and value is None and isinstance(resource, Primitive):
-        copied = _promoted_monitor_on_fail(resource)
+        copied = _find_promoted_on_fail(resource)
         if copied is not None:
             values["on-fail"] = copied
     elif value is not None and value.lower() == "demote" and name != "promote":
@@ -107,7 +107,7 @@ def _normalize_on_fail(resource: Resource, name: str, interval: int, values: dic
             del values["on-fail"]
 
 
-def _promoted_monitor_on_fail(resource: Primitive) -> str | None:
+def _find_promoted_on_fail(resource: Primitive) -> str | None:
     on_fail = None
     for op in resource.operations:
         value = op.get("on-fail")
@@ -129,12 +129,12 @@ def _normalize_delay(resource: Resource, interval: int, values: dict[str, str]) 
             values["start-delay"] = str((interval // 1000 - past) * 1000 if past > 0 else 0)
 
 
-def operation_parameters(action: Action) -> dict[str, str]:
+def read_operation_parameters(action: Action) -> dict[str, str]:
     """Return the instance attributes configured on the operation itself."""
     if action.config is None or action.resource is None or action.config.first("instance_attributes") is None:
         return {}
     resource, node = action.resource, action.node
-    context = _context(resource, configured_name(action), action.interval)
+    context = _build_context(resource, get_configured_name(action), action.interval)
     if node is not None:
         context = context.for_node(node.attributes)
     return dict(unpack_nvpairs(action.config, "instance_attributes", context))

@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import Action, PendingOrdering, operation_key
+from hasim.core.scheduler.actions.action import Action, PendingOrdering, format_operation_key
 from hasim.core.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.core.scheduler.actions.migration import add_migration_orderings
 from hasim.core.scheduler.configured_operations import find_operation
-from hasim.core.scheduler.history.parameter_changes import device_digests
+from hasim.core.scheduler.history.parameter_changes import compute_device_digests
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence, is_unstarted_guest, mark_unclean
 
@@ -72,7 +72,7 @@ class ActionPlan:
         """Return the actions with a key that are already on `node`, oldest first. None matches no action."""
         return [action for action in self._index.get((resource, key), ()) if node is not None and action.node is node]
 
-    def newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:
+    def find_newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:
         """Return a resource's most recent action for a task, optionally restricted to a node."""
         for action in reversed(resource.actions):
             if action.task == task and (node is None or action.node is node):
@@ -95,14 +95,14 @@ class ActionPlan:
         """Return the action with the given task or `key`, creating it if necessary."""
         if not key:
             assert resource is not None
-            key = operation_key(resource.id, task, interval)
+            key = format_operation_key(resource.id, task, interval)
         existing = self.find(resource, key, node)
         action = existing[0] if existing else self._create_action(resource, key, task, node, optional, interval)
         self._update_optional(action, optional)
         self.update_runnable(action)
         return action
 
-    def pseudo(self, task: str, *, key: str = "") -> Action:
+    def get_pseudo(self, task: str, *, key: str = "") -> Action:
         """Return a runnable pseudo-action that has no resource, creating it if necessary."""
         action = self.get(None, task, None, optional=True, key=key or task)
         action.flags |= PSEUDO | RUNNABLE
@@ -116,7 +116,7 @@ class ActionPlan:
         if isinstance(resource, Primitive):
             action.config = find_operation(resource, "notify" if "_notify_" in key else task, interval)
             if task in ("start", "promote"):
-                action.needs = _needs(resource)
+                action.needs = _get_requirement(resource)
         self.actions.append(action)
         if resource is not None:
             resource.actions.append(action)
@@ -160,7 +160,7 @@ class ActionPlan:
             self._apply_quorum(action, resource)
 
     def _apply_quorum(self, action: Action, resource: Resource) -> None:
-        policy = self.effective_quorum_policy(resource)
+        policy = self.get_quorum_policy(resource)
         if policy == "stop":
             action.flags &= ~RUNNABLE
             set_reason(action, Reason(ReasonKind.NO_QUORUM), overwrite=True)
@@ -171,7 +171,7 @@ class ActionPlan:
         else:
             action.flags |= RUNNABLE
 
-    def effective_quorum_policy(self, resource: Resource) -> str:
+    def get_quorum_policy(self, resource: Resource) -> str:
         """Return the no-quorum-policy that applies to a resource, or ``ignore`` if the partition has quorum.
 
         With ``demote``, this also changes the next role of a promotable resource from promoted to unpromoted.
@@ -190,9 +190,11 @@ class ActionPlan:
     def mark_for_fencing(self, node: Node, reason: Reason) -> None:
         """Mark a node as unclean and schedule its fencing, unless it is already marked."""
         if mark_unclean(self.cluster, node, reason):
-            self.fence_action(node, optional=True, reason=reason)
+            self.get_fence_action(node, optional=True, reason=reason)
 
-    def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
+    def get_fence_action(
+        self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = ""
+    ) -> Action:
         """Return the action that fences a node. `operation` defaults to the cluster's fencing-action."""
         operation = operation or self.cluster.options.fencing_action
         key = f"stonith-{node.name}-{operation}"
@@ -203,7 +205,7 @@ class ActionPlan:
             action = self.get(None, "stonith", node, optional=True, key=key)
             action.meta |= {"on_node": node.name, "on_node_uuid": node.id, "stonith_action": operation}
             if self.cluster.unfencing_used and not node.is_remote:
-                digests = device_digests(self.cluster, node)
+                digests = compute_device_digests(self.cluster, node)
                 action.meta |= {"digests_all": digests.everything, "digests_secure": digests.public}
                 optional = optional and not digests.changed
         if not optional:
@@ -236,10 +238,12 @@ class ActionPlan:
 
     def order_tasks(self, first: Resource, first_task: str, then: Resource, then_task: str, flags: int) -> None:
         """Add an ordering between non-recurring tasks of two resources."""
-        self.order(first, operation_key(first.id, first_task), then, operation_key(then.id, then_task), flags)
+        self.order(
+            first, format_operation_key(first.id, first_task), then, format_operation_key(then.id, then_task), flags
+        )
 
 
-def _needs(resource: Primitive) -> Requires:
+def _get_requirement(resource: Primitive) -> Requires:
     return Requires.FENCING if resource.needs_fencing else resource.requires
 
 

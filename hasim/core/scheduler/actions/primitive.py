@@ -25,7 +25,7 @@ from hasim.core.scheduler.actions.flags import (
 from hasim.core.scheduler.actions.migration import can_migrate, create_migration
 from hasim.core.scheduler.actions.plan import set_reason
 from hasim.core.scheduler.actions.recurring import create_recurring
-from hasim.core.scheduler.actions.unfencing import order_unfencing, unfence_action
+from hasim.core.scheduler.actions.unfencing import get_unfence_action, order_unfencing
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ _NEXT_ROLE = {
 """The next intermediate role, keyed by the current role and then by the target role."""
 
 
-def representative_node(resource: Primitive) -> tuple[Node | None, int, int]:
+def find_main_node(resource: Primitive) -> tuple[Node | None, int, int]:
     """Return a resource's main active node, its number of active nodes, and how many of those are clean."""
     current: Node | None = None
     clean = 0
@@ -72,7 +72,7 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
     """Schedule all actions for a primitive."""
     if resource.next_role is Role.UNKNOWN:
         resource.next_role = Role.STOPPED if resource.assigned is None else Role.STARTED
-    current, active, clean = representative_node(resource)
+    current, active, clean = find_main_node(resource)
     for source in resource.dangling_sources:
         plan.get(resource, "stop", source, optional=False).flags |= ABORTS_MIGRATION
     need = _RequiredActions()
@@ -86,7 +86,7 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
         plan.start_pending.add(resource)
         plan.get(resource, "start", target, optional=True).flags |= FORCED
     if not moving:
-        _need_of_staying(plan, resource, need, current)
+        _update_need_in_place(plan, resource, need, current)
     _restart(plan, resource, current, need)
     _schedule_role_changes(plan, resource, resource.role, resource.next_role, target, optional=False)
     create_recurring(plan, resource)
@@ -119,7 +119,7 @@ def _handle_multiple_active(
         plan.stop_unexpected.add(resource)
 
 
-def _need_of_staying(plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
+def _update_need_in_place(plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
     if resource.failed:
         if resource.stop_if_failed:
             need.stop = True
@@ -138,11 +138,11 @@ def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: 
     plan.restarting.add(resource)
     role = resource.role
     while role is not Role.STOPPED:
-        following = _step(role, Role.STOPPED)
+        following = _get_next_role(role, Role.STOPPED)
         _schedule_role_change(plan, resource, role, following, current, optional=not need.stop)
         role = following
     while resource.role <= resource.next_role and role is not resource.role and not resource.blocked:
-        following = _step(role, resource.role)
+        following = _get_next_role(role, resource.role)
         required = need.stop or (following is Role.PROMOTED and need.promote)
         if not _schedule_role_change(plan, resource, role, following, resource.assigned, optional=not required):
             break
@@ -154,13 +154,13 @@ def _schedule_role_changes(
     plan: ActionPlan, resource: Primitive, role: Role, wanted: Role, node: Node | None, *, optional: bool
 ) -> None:
     while role is not wanted:
-        following = _step(role, wanted)
+        following = _get_next_role(role, wanted)
         if not _schedule_role_change(plan, resource, role, following, node, optional=optional):
             break
         role = following
 
 
-def _step(role: Role, wanted: Role) -> Role:
+def _get_next_role(role: Role, wanted: Role) -> Role:
     return _NEXT_ROLE[role].get(wanted, wanted) if role in _NEXT_ROLE else Role.STOPPED
 
 
@@ -207,7 +207,7 @@ def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
         if not resource.managed:
             stop.flags &= ~RUNNABLE
         if resource.requires is Requires.UNFENCING:
-            unfence = unfence_action(plan, node, optional=True)
+            unfence = get_unfence_action(plan, node, optional=True)
             connect(stop, unfence, THEN_IMPLIES_FIRST)
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import operation_key
+from hasim.core.scheduler.actions.action import format_operation_key
 from hasim.core.scheduler.actions.flags import (
     IF_ON_SAME_NODE,
     NESTED_REMOTE_PROBE,
@@ -20,7 +20,7 @@ from hasim.core.scheduler.actions.flags import (
 from hasim.core.scheduler.actions.remote_connection import is_failed_remote
 from hasim.core.scheduler.actions.unfencing import order_unfencing
 from hasim.core.scheduler.reason import Reason, ReasonKind
-from hasim.core.scheduler.remote import guest_of
+from hasim.core.scheduler.remote import find_guest_connection
 from hasim.core.scores import ResourceDiscovery
 
 if TYPE_CHECKING:
@@ -60,25 +60,27 @@ def _probe_replica(plan: ActionPlan, replica: Replica, node: Node) -> bool:
     made = replica.ip is not None and _probe(plan, replica.ip, node)
     if child is not None and node is replica.node:
         made = _probe(plan, child, node) or made
-    key = operation_key(container.id, "monitor")
+    key = format_operation_key(container.id, "monitor")
     if _probe(plan, container, node):
         made = True
         # No other container may start on this node until this one is known to be inactive.
         if replica.bundle.per_host == 1:
             for other in replica.bundle.replicas:
                 if other is not replica:
-                    start = operation_key(other.container.id, "start")
+                    start = format_operation_key(other.container.id, "start")
                     plan.order(container, key, other.container, start, ORDERED | IF_ON_SAME_NODE)
     connection = replica.connection
     if connection is not None and _probe(plan, connection, node):
         made = True
-        probes = plan.find_exact(connection, operation_key(connection.id, "monitor"), node)
+        probes = plan.find_exact(connection, format_operation_key(connection.id, "monitor"), node)
         if probes:
-            plan.order(container, operation_key(container.id, "start"), connection, probes[-1], NESTED_REMOTE_PROBE)
+            plan.order(
+                container, format_operation_key(container.id, "start"), connection, probes[-1], NESTED_REMOTE_PROBE
+            )
     return made
 
 
-def _discovery(resource: Resource, node: Node) -> ResourceDiscovery:
+def _get_discovery(resource: Resource, node: Node) -> ResourceDiscovery:
     entry = resource.scores.get(node)
     return entry.discovery if entry is not None else node.default_entry.discovery
 
@@ -89,7 +91,7 @@ def _should_skip_probe(resource: Primitive, node: Node) -> bool:
         return True
     if node.is_remote and (resource.is_fence_device or resource.is_remote_connection):
         return True
-    if node.is_guest and guest_of(resource) is not None:
+    if node.is_guest and find_guest_connection(resource) is not None:
         return True
     if resource.launcher is not None and not resource.is_remote_connection:
         return True
@@ -97,28 +99,28 @@ def _should_skip_probe(resource: Primitive, node: Node) -> bool:
         entry = resource.scores.get(node)
         if entry is None or entry.discovery is not ResourceDiscovery.EXCLUSIVE:
             return True
-    return _discovery(resource, node) is ResourceDiscovery.NEVER
+    return _get_discovery(resource, node) is ResourceDiscovery.NEVER
 
 
-def _guest_is_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
+def _check_guest_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     """Return whether a guest node is down or about to stop, and if so, order starts after it has stopped."""
     launcher = node.launcher
     assert launcher is not None
-    start = operation_key(resource.top.id, "start")
+    start = format_operation_key(resource.top.id, "start")
     if launcher.role is Role.STOPPED:
         if launcher.assigned is not None and launcher.assigned not in launcher.known_on:
-            plan.order(launcher, operation_key(launcher.id, "monitor"), resource.top, start, ORDERED)
+            plan.order(launcher, format_operation_key(launcher.id, "monitor"), resource.top, start, ORDERED)
         return True
     leaves = launcher.role > Role.STOPPED and launcher.assigned is not None
     leaves = leaves and launcher.assigned not in launcher.active_on
     if node.needs_reset or node.unclean or launcher.failed or launcher.next_role is Role.STOPPED or leaves:
-        plan.order(launcher, operation_key(launcher.id, "stop"), resource.top, start, ORDERED)
+        plan.order(launcher, format_operation_key(launcher.id, "stop"), resource.top, start, ORDERED)
         return True
     return False
 
 
 def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
-    if _should_skip_probe(resource, node) or (node.is_guest and _guest_is_down(plan, resource, node)):
+    if _should_skip_probe(resource, node) or (node.is_guest and _check_guest_down(plan, resource, node)):
         return False
     probe = plan.get(resource, "monitor", node, optional=False)
     probe.flags &= ~OPTIONAL  # Probe even if the resource is unmanaged.
@@ -131,8 +133,8 @@ def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     flags = ORDERED
     if not probe.runnable and not top.is_active():
         flags |= UNRUNNABLE_FIRST_BLOCKS
-    plan.order(resource, probe, top, operation_key(top.id, "start"), flags)
-    plan.order(resource, probe, top, operation_key(resource.id, "reload-agent"), ORDERED)
+    plan.order(resource, probe, top, format_operation_key(top.id, "start"), flags)
+    plan.order(resource, probe, top, format_operation_key(resource.id, "reload-agent"), ORDERED)
     return True
 
 
@@ -146,10 +148,10 @@ def _probe_clone(plan: ActionPlan, clone: Clone, node: Node) -> bool:
     if clone.unique:
         made = [_probe(plan, child, node) for child in clone.children]
         return any(made)
-    return bool(clone.children) and _probe(plan, _instance_to_probe(clone, node), node)
+    return bool(clone.children) and _probe(plan, _choose_instance(clone, node), node)
 
 
-def _instance_to_probe(clone: Clone, node: Node) -> Resource:
+def _choose_instance(clone: Clone, node: Node) -> Resource:
     for child in clone.children:
         if any(node in part.known_on for part in child.walk()):
             return child

@@ -29,7 +29,7 @@ class ConnectionState(Enum):
     """The connection is cleanly stopped or about to be stopped."""
 
 
-def connection_state(node: Node) -> ConnectionState:
+def get_connection_state(node: Node) -> ConnectionState:
     """Return the state of a remote node's connection. The node must have a connection resource."""
     connection = node.connection
     assert connection is not None
@@ -56,7 +56,7 @@ def is_failed_remote(node: Node) -> bool:
     """Return whether `node` is a remote node (not a guest node) with an unrecoverable connection."""
     if not node.is_remote or node.is_guest or node.connection is None:
         return False
-    return connection_state(node) is ConnectionState.FAILED
+    return get_connection_state(node) is ConnectionState.FAILED
 
 
 _TASKS_BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_to"})

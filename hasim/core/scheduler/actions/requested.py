@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.action import connect
-from hasim.core.scheduler.actions.fencing import compute_fencing_delay, priority_fencing_delay
+from hasim.core.scheduler.actions.fencing import compute_fencing_delay, get_priority_fencing_delay
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind
 
@@ -32,8 +32,8 @@ def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # Only fencing requests have no resource.
-        fence = plan.fence_action(node, optional=True, reason=request.reason)
-        if request.priority_delay and priority_fencing_delay(plan.cluster):
+        fence = plan.get_fence_action(node, optional=True, reason=request.reason)
+        if request.priority_delay and get_priority_fencing_delay(plan.cluster):
             fence.meta["priority-fencing-delay"] = str(compute_fencing_delay(plan.cluster, node))
         return
     if kind is RequestedActionKind.RECURRING:
@@ -58,7 +58,7 @@ def _clear_after_fencing(plan: ActionPlan, resource: Resource, cleared: Action) 
         return
     remote = plan.cluster.node(resource.id)
     if remote is not None and plan.cluster.options.fencing_enabled:
-        connect(plan.fence_action(remote, optional=True), cleared, FIRST_IMPLIES_THEN)
+        connect(plan.get_fence_action(remote, optional=True), cleared, FIRST_IMPLIES_THEN)
 
 
 def clear_failcount(plan: ActionPlan, resource: Resource, node: Node) -> Action:

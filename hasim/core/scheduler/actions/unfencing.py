@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
 
 
-def unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
+def get_unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
     """Return the action that unfences a node."""
-    return plan.fence_action(node, optional=optional, reason=reason, operation="on")
+    return plan.get_fence_action(node, optional=optional, reason=reason, operation="on")
 
 
 def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, action: Action, flags: int) -> None:
@@ -30,7 +30,7 @@ def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, ac
     concerned = resource.is_fence_device and plan.cluster.unfencing_used
     if not concerned and resource.requires is not Requires.UNFENCING:
         return
-    unfence = unfence_action(plan, node, optional=True)
+    unfence = get_unfence_action(plan, node, optional=True)
     connect(unfence, action, flags)
     if node.attributes.get("#node-unfenced", "0") in ("", "0"):
         trigger_unfencing(plan, node, Reason(ReasonKind.REQUIRED_BY, resource.id, action.task))
@@ -39,4 +39,4 @@ def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, ac
 def trigger_unfencing(plan: ActionPlan, node: Node, reason: Reason) -> None:
     """Schedule the unfencing of a node, unless it is offline, unclean, or shutting down."""
     if node.online and not node.unclean and not node.shutting_down:
-        unfence_action(plan, node, optional=False, reason=reason)
+        get_unfence_action(plan, node, optional=False, reason=reason)

@@ -14,7 +14,7 @@ _EXCLUDED_ATTRIBUTES = frozenset({"id", "crm_feature_set", "op-digest", "on_node
 _QUOTES = {'"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"}
 
 
-def parameter_digest(
+def compute_parameter_digest(
     attributes: Mapping[str, str],
     *,
     recurring: bool = False,
@@ -26,14 +26,14 @@ def parameter_digest(
     Meta-attributes are excluded, except the timeout of a recurring operation. `only` selects the parameters for the
     restart digest, and `without` excludes the private parameters for the secure digest.
 
-    >>> parameter_digest({})
+    >>> compute_parameter_digest({})
     'f2317cad3d54cec5d7d7aa7d0bf35cf8'
     """
-    return _digest(tuple(attributes.items()), recurring, None if only is None else tuple(only), tuple(without))
+    return _compute_digest(tuple(attributes.items()), recurring, None if only is None else tuple(only), tuple(without))
 
 
 @lru_cache(maxsize=4096)
-def _digest(
+def _compute_digest(
     attributes: tuple[tuple[str, str], ...], recurring: bool, only: tuple[str, ...] | None, without: tuple[str, ...]
 ) -> str:
     """Compute a digest. Results are cached, because every scheduler run checks every recorded operation."""

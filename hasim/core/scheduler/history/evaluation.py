@@ -16,10 +16,10 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
-from hasim.core.scheduler.configured_operations import on_fail, role_after_failure
+from hasim.core.scheduler.configured_operations import get_on_fail, get_role_after_failure
 from hasim.core.scheduler.diagnostics import FailureDiagnostic, FailureEffect
 from hasim.core.scheduler.history.migrations import unpack_failed_migration, unpack_successful_migration
-from hasim.core.scheduler.history.parameter_changes import definition_changed
+from hasim.core.scheduler.history.parameter_changes import has_definition_changed
 from hasim.core.scheduler.history.result_codes import (
     RECORDED_TASKS,
     ExecutionStatus,
@@ -86,7 +86,7 @@ def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
         _update_role(state, result, result.expected)
         record_failure(state, operation)
         victim = state.resource if state.resource.unique else state.resource.top
-        ban(victim, state.node, CauseKind.FAILURE, id=operation.id, through=_through(state, victim))
+        ban(victim, state.node, CauseKind.FAILURE, id=operation.id, through=_get_cause_name(state, victim))
     elif result.status == ExecutionStatus.PENDING:
         _handle_pending(state, operation)
     elif result.status == ExecutionStatus.DONE:
@@ -112,7 +112,7 @@ def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
         elif resource.reconnect_interval and operation.id.endswith("_last_failure_0"):
             kind = ReasonKind.RECONNECT
     if not expired and operation.id.endswith("_last_failure_0") and operation.operation in ("start", "monitor"):
-        if definition_changed(resource, node, operation):
+        if has_definition_changed(resource, node, operation):
             kind = ReasonKind.PARAMETERS
     if kind is not None and (resource, node) not in state.cluster.clearing:
         state.cluster.clearing.add((resource, node))
@@ -285,14 +285,14 @@ def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
         unpack_successful_migration(resource, state.node, result.operation)
         clears = False
     else:
-        clears = task == "monitor" and _same_key(state.last_failure, result.operation)
+        clears = task == "monitor" and _has_same_key(state.last_failure, result.operation)
         if resource.role < Role.STARTED:
             _set_active(resource)
     if clears:
         _clear(state)
 
 
-def _same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
+def _has_same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
     return left is not None and (left.operation_key or left.id) == (right.operation_key or right.id)
 
 
@@ -312,8 +312,8 @@ def _handle_failure(state: HistoryState, result: RecordedResult) -> None:
         if node.connection.managed:
             node.connection.failed = node.connection.stop_if_failed = True
     top = resource if resource.unique else resource.top
-    response = on_fail(resource, operation.operation, operation.interval_ms)
-    through = _through(state, top)
+    response = get_on_fail(resource, operation.operation, operation.interval_ms)
+    through = _get_cause_name(state, top)
     if result.status == ExecutionStatus.NOT_INSTALLED:
         if response is OnFail.IGNORE:
             state.worst_on_fail = OnFail.BAN
@@ -337,7 +337,7 @@ def _handle_failure(state: HistoryState, result: RecordedResult) -> None:
         _report(state, operation, FailureEffect.BANNED_EVERYWHERE)
 
 
-def _through(state: HistoryState, victim: Resource) -> str:
+def _get_cause_name(state: HistoryState, victim: Resource) -> str:
     return "" if victim is state.resource else state.resource.name
 
 
@@ -362,7 +362,7 @@ def _fail(state: HistoryState, result: RecordedResult, response: OnFail) -> None
         resource.role = Role.STOPPED
     elif resource.role < Role.STARTED:
         _set_active(resource)
-    then = role_after_failure(resource, operation.operation, response)
+    then = get_role_after_failure(resource, operation.operation, response)
     if then is not Role.STARTED and resource.next_role < then:
         resource.next_role = then
     if then is Role.STOPPED:
@@ -372,7 +372,7 @@ def _fail(state: HistoryState, result: RecordedResult, response: OnFail) -> None
             table,
             CauseKind.FAILURE,
             id=operation.id,
-            through=_through(state, table),
+            through=_get_cause_name(state, table),
             detail=CauseDetail.of("on-fail", response="stop"),
         )
 

@@ -26,7 +26,7 @@ def unpack_successful_migration(resource: Primitive, node: Node, done: HistoryEn
     source, target = _get_source_and_target(done)
     if source != node.name or not target:
         return
-    left_since = _moved_after(cluster, resource, source, done, same_node=True)
+    left_since = _has_moved_after(cluster, resource, source, done, same_node=True)
     arrival = _find(cluster, resource, target, "migrate_from", source)
     if arrival is not None and left_since:
         return
@@ -76,7 +76,7 @@ def unpack_failed_migration(resource: Primitive, node: Node, failed: HistoryEntr
             cluster, resource, target, failed, arrival
         ):
             _add_if_online(resource, cluster.node(target))
-        elif not _moved_after(cluster, resource, source, failed, same_node=True):
+        elif not _has_moved_after(cluster, resource, source, failed, same_node=True):
             resource.dangling_sources.insert(0, node)
     else:
         leaving = _find(cluster, resource, source, "migrate_to", target, rc=0)
@@ -96,7 +96,7 @@ def _get_source_and_target(operation: HistoryEntry) -> tuple[str, str]:
     return operation.other.get("migrate_source", ""), operation.other.get("migrate_target", "")
 
 
-def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
+def _list_operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
     """Return all recorded operations of `resource` on a node, even if the node's history has not been read yet."""
     for state in cluster.node_states:
         lists = state.find("lrm", "lrm_resources") if state.get("uname") == node else None
@@ -111,7 +111,7 @@ def _find(
 ) -> HistoryEntry | None:
     """Return the history entry for `task` on `node` with the migration peer `other_end`, or None if ambiguous."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
-    operations = _operations(cluster, resource, node)
+    operations = _list_operations(cluster, resource, node)
     matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]
     if len(matches) != 1 or (rc is not None and (matches[0].rc, matches[0].status) != (rc, 0)):
         return None
@@ -120,18 +120,20 @@ def _find(
 
 def _has_known_result(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
     """Return whether an operation of `resource` with a known result is recorded on `node`."""
-    return any(operation.rc != _UNKNOWN_RC for operation in _operations(cluster, resource, node))
+    return any(operation.rc != _UNKNOWN_RC for operation in _list_operations(cluster, resource, node))
 
 
-def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool) -> bool:
+def _has_moved_after(
+    cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool
+) -> bool:
     """Return whether the resource was started, stopped or migrated on `node` after `event`."""
     return any(
         operation.operation in _STATE_CHANGING_TASKS and compare_age(operation, event, same_node=same_node) > 0
-        for operation in _operations(cluster, resource, node)
+        for operation in _list_operations(cluster, resource, node)
     )
 
 
-def _found_stopped_after(
+def _was_stopped_after(
     cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool
 ) -> bool:
     """Return whether a monitor found the resource stopped on `node` after `event`."""
@@ -139,7 +141,7 @@ def _found_stopped_after(
         operation.operation == "monitor"
         and (operation.rc, operation.status) == (7, 0)
         and compare_age(operation, event, same_node=same_node) > 0
-        for operation in _operations(cluster, resource, node)
+        for operation in _list_operations(cluster, resource, node)
     )
 
 
@@ -156,6 +158,6 @@ def _has_newer_state(
     event = own or other
     assert event is not None
     same_node = own is not None
-    return _moved_after(cluster, resource, node, event, same_node=same_node) or _found_stopped_after(
+    return _has_moved_after(cluster, resource, node, event, same_node=same_node) or _was_stopped_after(
         cluster, resource, node, event, same_node=same_node
     )

@@ -13,9 +13,9 @@ from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
-from hasim.core.scheduler.configured_operations import find_operation, operation_options
-from hasim.core.scheduler.history.digest import parameter_digest
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.configured_operations import find_operation, read_operation_options
+from hasim.core.scheduler.history.digest import compute_parameter_digest
+from hasim.core.scheduler.resource_attributes import get_parameters
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -25,21 +25,21 @@ DEFAULT_TIMEOUT_MS = 20_000
 """The default operation timeout, in milliseconds."""
 
 
-def operation_parameters(resource: Primitive, node: Node, name: str, interval: int) -> dict[str, str]:
+def merge_operation_parameters(resource: Primitive, node: Node, name: str, interval: int) -> dict[str, str]:
     """Return the current parameters for an operation on `node`, merged from the resource and the operation.
 
     The parameters of a recurring operation include its timeout. `interval` is in milliseconds.
     """
-    values = dict(parameters(resource, node))
+    values = dict(get_parameters(resource, node))
     element = find_operation(resource, name, interval)
     if element is not None and element.first("instance_attributes") is not None:
         context = resource.cluster.rules.for_agent(resource.agent, (name, interval), node.attributes)
         unpack_nvpairs(element, "instance_attributes", context, into=values)
     if interval > 0:
-        timeout = parse_duration(operation_options(resource, name, interval).get("timeout"))
+        timeout = parse_duration(read_operation_options(resource, name, interval).get("timeout"))
         values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
     if is_addressed_by_host(resource):
-        host = container_host(resource)
+        host = get_container_host(resource)
         if host is not None:
             values["addr"] = host.name
     return values
@@ -47,10 +47,10 @@ def operation_parameters(resource: Primitive, node: Node, name: str, interval: i
 
 def is_addressed_by_host(resource: Primitive) -> bool:
     """Return whether a connection uses the address of its container's host because the container has no address."""
-    return resource.is_remote_connection and parameters(resource).get("addr") == "#uname"
+    return resource.is_remote_connection and get_parameters(resource).get("addr") == "#uname"
 
 
-def container_host(connection: Primitive) -> Node | None:
+def get_container_host(connection: Primitive) -> Node | None:
     """Return the assigned node of a connection's container, falling back to its current node."""
     container = connection.replica.container if connection.replica is not None else None
     if container is None:
@@ -58,19 +58,19 @@ def container_host(connection: Primitive) -> Node | None:
     return container.assigned or container.current_node
 
 
-def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+def has_definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Return whether a digest recorded for `operation` differs from the digest of the current parameters."""
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if (restart_digest is None and digest is None) or is_addressed_by_host(resource):
         return False
-    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
     if restart_digest is not None:
         listed = operation.other.get("op-force-restart")
         only = listed.split() if listed is not None else None
-        if parameter_digest(values, recurring=recurring, only=only) != restart_digest:
+        if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
             return True
-    return digest is not None and parameter_digest(values, recurring=recurring) != digest
+    return digest is not None and compute_parameter_digest(values, recurring=recurring) != digest
 
 
 _NODE_ALL, _NODE_SECURE = "#digests-all", "#digests-secure"
@@ -90,7 +90,7 @@ class DeviceDigests:
     """Whether the node was unfenced with different parameters."""
 
 
-def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
+def compute_device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     """Return the unfencing device digests for a node, and whether they have changed since it was unfenced.
 
     A device is unchanged if either of its two digests matches (`pe__compare_fencing_digest` in
@@ -104,11 +104,11 @@ def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     known_public = node.attributes.get(_NODE_SECURE) or ""
     devices = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.meta.get("provides") == "unfencing"]
     for device in reversed(devices):
-        values = parameters(device, node)
+        values = get_parameters(device, node)
         hidden = [name for name in values if name in _PRIVATE_PARAMETERS or (old and name.startswith("pcmk_"))]
         head = f"{device.id}:{device.type}:"
-        everything.append(f"{head}{parameter_digest(values)}")
-        public.append(f"{head}{parameter_digest(values, without=hidden)}")
+        everything.append(f"{head}{compute_parameter_digest(values)}")
+        public.append(f"{head}{compute_parameter_digest(values, without=hidden)}")
         if known is not None and everything[-1] not in known and public[-1] not in known_public:
             changed = True
     return DeviceDigests(

@@ -14,14 +14,14 @@ from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKin
 from hasim.core.scores import CauseDetail, CauseKind
 
 
-def lock_time(history: Element) -> int:
+def read_lock_time(history: Element) -> int:
     """Return the Unix time of the shutdown lock in an ``lrm_resource`` element, or 0 if there is no lock."""
     return parse_integer(history.get("shutdown-lock")) or 0
 
 
 def read_lock(cluster: WorkingSet, resource: Primitive, node: Node, history: Element) -> None:
     """Apply the shutdown lock recorded in a history, or delete the lock if it is older than shutdown-lock-limit."""
-    since = lock_time(history)
+    since = read_lock_time(history)
     if not since:
         return
     limit = cluster.options.shutdown_lock_limit

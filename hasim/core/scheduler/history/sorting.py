@@ -68,7 +68,7 @@ def _compare_by_time(left: HistoryEntry, right: HistoryEntry) -> int:
 
 def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     """Compare by transition number for the same controller. Otherwise, treat the pending operation as newer."""
-    first, second = _transition(left), _transition(right)
+    first, second = _parse_transition(left), _parse_transition(right)
     if first is None or second is None:
         return 0
     if first[1] != second[1] or first[0] == second[0]:
@@ -78,7 +78,7 @@ def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     return -1
 
 
-def _transition(operation: HistoryEntry) -> tuple[int, str] | None:
+def _parse_transition(operation: HistoryEntry) -> tuple[int, str] | None:
     """Return the number of the transition and the id of the controller that ran the operation."""
     parts = operation.transition_magic.partition(";")[2].split(":")
     if len(parts) < 4:

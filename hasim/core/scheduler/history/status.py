@@ -19,7 +19,7 @@ from hasim.core.scheduler.ban_scores import ban_everywhere
 from hasim.core.scheduler.history.end_state import finalize_state
 from hasim.core.scheduler.history.evaluation import HistoryState, unpack_operation
 from hasim.core.scheduler.history.result_codes import UNREADABLE
-from hasim.core.scheduler.history.shutdown_lock import lock_time, read_lock
+from hasim.core.scheduler.history.shutdown_lock import read_lock, read_lock_time
 from hasim.core.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
 from hasim.core.scheduler.remote import add_remote_node, link_connection
 from hasim.core.scheduler.unclean_nodes import request_stop
@@ -29,7 +29,7 @@ from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKin
 from hasim.core.scores import CauseKind
 
 
-def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
+def find_instance(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
     """Return the primitive `base_id` of the clone instance that the history on `node` belongs to.
 
     Prefer an instance that is already on the node, then the first inactive instance. Otherwise, create a new instance
@@ -42,7 +42,7 @@ def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: st
             chosen = None
     if chosen is None:
         instance = builder.add_instance(clone, len(clone.children), removed=True)
-        chosen = _member(instance, base_id)
+        chosen = _find_member(instance, base_id)
     return chosen
 
 
@@ -52,12 +52,12 @@ def _find_known_or_inactive(clone: Clone, node: Node, base_id: str) -> Primitive
     for instance in clone.children:
         places = _list_occupied_nodes(instance)
         if places and places[0] is node:
-            member = _member(instance, base_id)
+            member = _find_member(instance, base_id)
             if member is not None and not member.active_on:
                 return member
             duplicate = duplicate or member is not None
         elif not places and not duplicate and spare is None and not instance.blocked:
-            spare = _member(instance, base_id)
+            spare = _find_member(instance, base_id)
             if spare is not None and spare.pending_node not in (None, node):
                 spare = None
     return None if duplicate else spare
@@ -73,7 +73,7 @@ def _list_occupied_nodes(instance: Resource) -> list[Node]:
     return nodes
 
 
-def _member(instance: Resource, base_id: str) -> Primitive | None:
+def _find_member(instance: Resource, base_id: str) -> Primitive | None:
     for leaf in instance.leaves():
         if base_id in (leaf.configured_id, leaf.id):
             return leaf
@@ -105,7 +105,7 @@ def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node],
     """Unpack the histories that are ready, which may make others ready. Return whether any were unpacked."""
     progress = False
     for state in cluster.node_states:
-        node = state_node(cluster, state)
+        node = find_state_node(cluster, state)
         if node is not None and node not in read and (everything or _is_readable(cluster, node)):
             read.add(node)
             progress = True
@@ -141,14 +141,14 @@ def _find_launcher(cluster: WorkingSet, element: Element) -> None:
         link_connection(cluster, resource)
 
 
-def state_node(cluster: WorkingSet, state: Element) -> Node | None:
+def find_state_node(cluster: WorkingSet, state: Element) -> Node | None:
     """Return the node for a ``node_state`` element, matched by ID or else by name."""
     return cluster.node(state.id) or cluster.node(state.get("uname") or "")
 
 
 def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
-    operations, by_age = _entries(element)
-    locked = cluster.options.shutdown_lock and lock_time(element) > 0
+    operations, by_age = _read_entries(element)
+    locked = cluster.options.shutdown_lock and read_lock_time(element) > 0
     if not element.id or not (operations or locked):
         return
     history = ResourceHistory(node, element, list(operations), list(by_age))
@@ -169,7 +169,7 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
 
 
 @cache_by_identity(2000)
-def _entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
+def _read_entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
     """Return a history's operations in document order and in chronological order. Results are cached."""
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
     return tuple(operations), tuple(sort_by_age(operations))
@@ -199,7 +199,7 @@ def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) 
         bundle = clone.bundle
         if bundle is not None:
             return next((replica.child for replica in bundle.replicas if replica.node is node), None)
-        return instance_for(builder, clone, node, base)
+        return find_instance(builder, clone, node, base)
     return resource
 
 

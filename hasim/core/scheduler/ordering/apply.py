@@ -14,7 +14,7 @@ from hasim.core.scheduler.actions.action import (
     OrderingEdge,
     PendingOrdering,
     connect,
-    operation_key,
+    format_operation_key,
     split_key,
 )
 from hasim.core.scheduler.actions.flags import (
@@ -65,12 +65,12 @@ def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
         connect(relation.first_action, relation.then_action, relation.flags)
 
 
-def _actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
+def _find_actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
     actions = plan.find(resource, key)
     if actions or key.startswith(f"{resource.id}_"):
         return actions
     _, task, interval = split_key(key)
-    return plan.find(resource, operation_key(resource.id, task, interval))
+    return plan.find(resource, format_operation_key(resource.id, task, interval))
 
 
 def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
@@ -79,7 +79,7 @@ def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Act
     assert resource is not None
     if relation.first_action is not None:
         return [relation.first_action]
-    actions = _actions(plan, resource, relation.first_key)
+    actions = _find_actions(plan, resource, relation.first_key)
     if actions or resource is relation.then_resource:
         return actions
     _, task, interval = split_key(relation.first_key)
@@ -96,7 +96,9 @@ def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrderi
     flags = relation.flags
     if first is not None and first.flags & ABORTS_MIGRATION and first.resource is resource:
         flags &= ~FIRST_IMPLIES_THEN
-    thens = [relation.then_action] if relation.then_action is not None else _actions(plan, resource, relation.then_key)
+    thens = (
+        [relation.then_action] if relation.then_action is not None else _find_actions(plan, resource, relation.then_key)
+    )
     for then in thens:
         if first is not None:
             connect(first, then, flags)
@@ -116,13 +118,13 @@ def _order_probes(plan: ActionPlan) -> None:
         _order_probes_like_stop(plan, relation)
 
 
-def _probes(plan: ActionPlan, resource: Resource) -> list[Action]:
-    return plan.find(resource, operation_key(resource.id, "monitor"))
+def _list_probes(plan: ActionPlan, resource: Resource) -> list[Action]:
+    return plan.find(resource, format_operation_key(resource.id, "monitor"))
 
 
 def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
     """Order a resource's probes before the stops of the resources that its start would restart."""
-    for probe in _probes(plan, resource):
+    for probe in _list_probes(plan, resource):
         visited: set[int] = set()
         for edge in reversed(probe.after):
             _block_inactive_instances(plan, probe, edge)
@@ -153,7 +155,7 @@ def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visit
     visited.add(after.id)
     resource = after.resource
     if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _INVERSE_TASKS:
-        for down in plan.find(resource, operation_key(resource.id, _INVERSE_TASKS[after.task])):
+        for down in plan.find(resource, format_operation_key(resource.id, _INVERSE_TASKS[after.task])):
             if not down.flags & PSEUDO:
                 connect(probe, down, ORDERED)
     for edge in reversed(after.after):
@@ -184,15 +186,15 @@ def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None
     first, then = relation.first_resource, relation.then_resource
     if first is None or first is then or not _is_stop(relation):
         return
-    if then is not None and first.launcher is then and _then_task(relation) == "stop":
+    if then is not None and first.launcher is then and _get_then_task(relation) == "stop":
         return
     flags = relation.flags
     if flags not in (IF_REQUIRED_ON_SAME_NODE, IF_ON_SAME_NODE_OR_TARGET):
         flags = ORDERED | (flags & (IF_ON_SAME_NODE | IF_FIRST_UNMIGRATABLE))
     thens = [relation.then_action] if relation.then_action is not None else []
     if not thens and then is not None:
-        thens = _actions(plan, then, relation.then_key)
-    for probe in _probes(plan, first):
+        thens = _find_actions(plan, then, relation.then_key)
+    for probe in _list_probes(plan, first):
         for action in thens:
             if action is not None and _may_wait_for(probe, action):
                 connect(probe, action, flags)
@@ -210,10 +212,10 @@ def _is_stop(relation: PendingOrdering) -> bool:
     if relation.first_action is not None:
         return relation.first_action.task == "stop"
     assert relation.first_resource is not None
-    return relation.first_key == operation_key(relation.first_resource.id, "stop")
+    return relation.first_key == format_operation_key(relation.first_resource.id, "stop")
 
 
-def _then_task(relation: PendingOrdering) -> str:
+def _get_then_task(relation: PendingOrdering) -> str:
     if relation.then_action is not None:
         return relation.then_action.task
     return split_key(relation.then_key)[1]

@@ -15,7 +15,7 @@ from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, operation_key
+from hasim.core.scheduler.actions.action import Action, format_operation_key
 from hasim.core.scheduler.actions.flags import (
     ASYMMETRIC,
     FIRST_IMPLIES_THEN,
@@ -27,7 +27,7 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.core.scheduler.constraint_targets import find_resource, resolve, resource_sets, set_members
+from hasim.core.scheduler.constraint_targets import find_resource, list_resource_sets, list_set_members, resolve
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
@@ -122,7 +122,7 @@ def _is_symmetric(element: Element, kind: OrderKind) -> bool:
     return symmetrical and kind is not OrderKind.SERIALIZE
 
 
-def _flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
+def _get_flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
     if kind is OrderKind.OPTIONAL:
         return ORDERED
     if kind is OrderKind.SERIALIZE:
@@ -146,18 +146,18 @@ class _OrderedPair:
 
 
 def _order_simple(plan: ActionPlan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
-    flags = _flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
-    minimum = _minimum_instances(element, step.first)
+    flags = _get_flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    minimum = _get_min_instances(element, step.first)
     if minimum:
         _order_minimum(plan, element.id, step, flags, minimum)
     else:
         plan.order_tasks(step.first, step.first_task, step.then, step.then_task, flags)
     if symmetric and step.first_task in INVERSE and step.then_task in INVERSE:
         first, then = INVERSE[step.first_task], INVERSE[step.then_task]
-        plan.order_tasks(step.then, then, step.first, first, _flags(kind, first, OrderSymmetry.INVERSE))
+        plan.order_tasks(step.then, then, step.first, first, _get_flags(kind, first, OrderSymmetry.INVERSE))
 
 
-def _minimum_instances(element: Element, first: Resource) -> int:
+def _get_min_instances(element: Element, first: Resource) -> int:
     """Return how many instances of `first` must be active before the other resource can start, or 0 for all."""
     if not isinstance(first, Clone):
         return 0
@@ -168,12 +168,12 @@ def _minimum_instances(element: Element, first: Resource) -> int:
 
 
 def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
-    counter = plan.pseudo(f"clone-one-or-more:{id}")
+    counter = plan.get_pseudo(f"clone-one-or-more:{id}")
     counter.required_runnable = minimum
     for child in step.first.children:
-        task = operation_key(child.id, step.first_task)
+        task = format_operation_key(child.id, step.first_task)
         plan.order(child, task, None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
-    then = operation_key(step.then.id, step.then_task)
+    then = format_operation_key(step.then.id, step.then_task)
     plan.order(None, counter, step.then, then, flags | UNRUNNABLE_FIRST_BLOCKS)
 
 
@@ -199,17 +199,17 @@ def _expand_side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
     """Return one side of a simple ordering as a resource set, which is empty if `name` is unknown."""
     resource = find_resource(plan.cluster, name)
     if resource is not None:
-        return _ResourceSet(name, [_outermost(resource)], task)
+        return _ResourceSet(name, [_get_outermost(resource)], task)
     return _ResourceSet(name, resolve(plan.cluster, name), task, sequential=False, expanded=True)
 
 
-def _outermost(resource: Resource) -> Resource:
+def _get_outermost(resource: Resource) -> Resource:
     """Return the clone that contains `resource`, or `resource` itself if it is not cloned."""
     return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
 
 
 def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
-    members = set_members(plan.cluster, element)
+    members = list_set_members(plan.cluster, element)
     require_all = parse_boolean(element.get("require-all"))
     task = element.get("action") or ""
     sequential = element.get("sequential")
@@ -225,18 +225,18 @@ def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
 
 def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
     previous: _ResourceSet | None = None
-    for child in resource_sets(plan.cluster, element):
+    for child in list_resource_sets(plan.cluster, element):
         current = _read_set(plan, child)
         if not current.members:
             continue
         own = current.kind or kind
-        _order_inside(plan, current, own, symmetric=_set_symmetric(child, element, own))
+        _order_inside(plan, current, own, symmetric=_is_set_symmetric(child, element, own))
         if previous is not None:
             _order_two_sets(plan, previous, current, kind, symmetric=symmetric)
         previous = current
 
 
-def _set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
+def _is_set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
     text = element.get("symmetrical", constraint.get("symmetrical"))
     symmetrical = parse_boolean(text)
     return (symmetrical is not False) and kind is not OrderKind.SERIALIZE
@@ -247,7 +247,7 @@ def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, s
     task = current.task or "start"
     if len(members) < 2:
         return
-    flags = _flags(kind, task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    flags = _get_flags(kind, task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
     if kind is OrderKind.SERIALIZE:
         for index, first in enumerate(members):
             for then in members[index + 1 :]:
@@ -259,7 +259,7 @@ def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, s
         plan.order_tasks(first, task, then, task, flags)
     if symmetric and task in INVERSE:
         task = INVERSE[task]
-        flags = _flags(kind, task, OrderSymmetry.INVERSE)
+        flags = _get_flags(kind, task, OrderSymmetry.INVERSE)
         for first, then in pairwise(members):
             plan.order_tasks(then, task, first, task, flags)
 
@@ -272,7 +272,7 @@ def _order_two_sets(
         _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
 
 
-def _set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
+def _get_set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
     task = resource_set.task or "start"
     return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
 
@@ -280,12 +280,14 @@ def _set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
 def _order_set_pair(
     plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry
 ) -> None:
-    first_task, then_task = _set_task(first, mode), _set_task(then, mode)
-    flags = _flags(kind, first_task, mode)
+    first_task, then_task = _get_set_task(first, mode), _get_set_task(then, mode)
+    flags = _get_flags(kind, first_task, mode)
     if not (first.require_all or first_task in ("stop", "demote")):
         counter = _count_any(plan, first, first_task)
         for member in then.members:
-            plan.order(None, counter, member, operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
+            plan.order(
+                None, counter, member, format_operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS
+            )
         return
     inverse = mode is OrderSymmetry.INVERSE
     firsts = _get_boundary_members(first, last=not inverse)
@@ -303,8 +305,10 @@ def _get_boundary_members(resource_set: _ResourceSet, *, last: bool) -> Sequence
 
 
 def _count_any(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
-    counter = plan.pseudo(f"one-or-more:{first.id}")
+    counter = plan.get_pseudo(f"one-or-more:{first.id}")
     counter.required_runnable = 1
     for member in first.members:
-        plan.order(member, operation_key(member.id, task), None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
+        plan.order(
+            member, format_operation_key(member.id, task), None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED
+        )
     return counter

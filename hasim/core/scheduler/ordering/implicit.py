@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import operation_key
+from hasim.core.scheduler.actions.action import format_operation_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_SAME_NODE_THEN,
     FIRST_IMPLIES_THEN,
@@ -28,8 +28,8 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST_GRAPHED,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.core.scheduler.actions.unfencing import unfence_action
-from hasim.core.scheduler.placement.launchers import machine_of
+from hasim.core.scheduler.actions.unfencing import get_unfence_action
+from hasim.core.scheduler.placement.launchers import find_machine
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -64,19 +64,19 @@ def _order_primitive(plan: ActionPlan, resource: Primitive) -> None:
     launcher = resource.launcher
     if launcher is not None and resource.is_remote_connection:
         plan.order_tasks(launcher, "monitor", resource, "stop", ORDERED)
-    if launcher is not None and machine_of(resource) is None:
+    if launcher is not None and find_machine(resource) is None:
         plan.order_tasks(launcher, "start", resource, "start", FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS)
         plan.order_tasks(resource, "stop", launcher, "stop", THEN_IMPLIES_FIRST)
 
 
-def _allowed_by_name(resource: Resource) -> list[Node]:
+def _sort_allowed_nodes(resource: Resource) -> list[Node]:
     return [entry.node for entry in sorted(resource.scores.values(), key=lambda entry: entry.node.name)]
 
 
 def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
-    for node in _allowed_by_name(resource):
-        unfence = unfence_action(plan, node, optional=True)
-        stop, start = operation_key(resource.id, "stop"), operation_key(resource.id, "start")
+    for node in _sort_allowed_nodes(resource):
+        unfence = get_unfence_action(plan, node, optional=True)
+        stop, start = format_operation_key(resource.id, "stop"), format_operation_key(resource.id, "start")
         plan.order(resource, stop, None, unfence, ORDERED | IF_ON_SAME_NODE)
         plan.order(None, unfence, resource, start, FIRST_IMPLIES_SAME_NODE_THEN | IF_ON_SAME_NODE)
 
@@ -84,15 +84,15 @@ def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
 def _order_utilization(plan: ActionPlan, resource: Primitive) -> None:
     """Order stops on a node before starts there, so that the capacity is free in time."""
     for node in resource.active_on:
-        stop = operation_key(resource.id, "stop")
-        plan.order(resource, stop, None, _load_stopped(plan, node), IF_ON_SAME_NODE_OR_TARGET)
-    for node in _allowed_by_name(resource):
-        load_stopped = _load_stopped(plan, node)
+        stop = format_operation_key(resource.id, "stop")
+        plan.order(resource, stop, None, _get_load_stopped(plan, node), IF_ON_SAME_NODE_OR_TARGET)
+    for node in _sort_allowed_nodes(resource):
+        load_stopped = _get_load_stopped(plan, node)
         for task in ("start", "migrate_to"):
-            plan.order(None, load_stopped, resource, operation_key(resource.id, task), IF_ON_SAME_NODE_OR_TARGET)
+            plan.order(None, load_stopped, resource, format_operation_key(resource.id, task), IF_ON_SAME_NODE_OR_TARGET)
 
 
-def _load_stopped(plan: ActionPlan, node: Node) -> Action:
+def _get_load_stopped(plan: ActionPlan, node: Node) -> Action:
     key = f"load_stopped_{node.name}"
     action = plan.get(None, key, node, optional=False, key=key)
     action.flags |= PSEUDO | RUNNABLE

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from hasim.core.resource import Bundle, Clone, Primitive, Resource
 
 
-def single_node(resource: Resource, *, current: bool) -> Node | None:
+def get_single_node(resource: Resource, *, current: bool) -> Node | None:
     """Return a resource's active node (if `current`) or assigned node, or None unless there is exactly one."""
     nodes = resource.current_nodes if current else resource.assigned_nodes
     return nodes[0] if len(nodes) == 1 else None
@@ -26,11 +26,11 @@ def single_node(resource: Resource, *, current: bool) -> Node | None:
 
 def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
     """Return the first instance of `clone` on the node of `resource`, falling back to its best allowed node."""
-    node = single_node(resource, current=current)
+    node = get_single_node(resource, current=current)
     if node is not None:
-        return next((instance for place, instance in _placed(clone, current=current) if place is node), None)
+        return next((instance for place, instance in _list_placed(clone, current=current) if place is node), None)
     first_on: dict[Node, Resource] = {}
-    for place, instance in _placed(clone, current=current):
+    for place, instance in _list_placed(clone, current=current):
         first_on.setdefault(place, instance)
     if not first_on:
         return None
@@ -38,10 +38,10 @@ def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, curren
     return next((first_on[node] for node in nodes if node in first_on), None)
 
 
-def _placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
+def _list_placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
     """Return the instances that are on exactly one node and not blocked, in list order."""
     for instance in clone.instances:
-        node = single_node(instance, current=current)
+        node = get_single_node(instance, current=current)
         if node is not None and not instance.is_blocked:
             yield node, instance
 

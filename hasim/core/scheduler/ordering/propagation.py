@@ -16,7 +16,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action, OrderingEdge, connect
-from hasim.core.scheduler.actions.collective_flags import action_flags, task_of_instance
+from hasim.core.scheduler.actions.collective_flags import get_action_flags, get_instance_task
 from hasim.core.scheduler.actions.flags import (
     ASYMMETRIC,
     FIRST_ELSE_THEN,
@@ -272,7 +272,7 @@ def _apply_group(
     changed = _apply_primitive(updater, first, then, flags, wanted, step)
     resource = then.resource
     for member in resource.children if resource is not None else ():
-        action = updater.plan.newest(member, then.task, node)
+        action = updater.plan.find_newest(member, then.task, node)
         if action is not None:
             changed |= apply(updater, first, action, node, flags, wanted, step, member)
     return changed
@@ -288,8 +288,8 @@ def _apply_clone(
         return _apply_interleaved(updater, first, then, node, wanted, step)
     changed = _apply_primitive(updater, first, then, flags, wanted, step)
     for instance in resource.instances:
-        action = updater.plan.newest(instance, then.task, node)
-        if action is None or not action_flags(updater.plan, action, node) & RUNNABLE:
+        action = updater.plan.find_newest(instance, then.task, node)
+        if action is None or not get_action_flags(updater.plan, action, node) & RUNNABLE:
             continue
         result = apply(updater, first, action, node, flags, wanted, step, instance)
         changed |= result
@@ -325,22 +325,22 @@ def _apply_interleaved(
                 changed |= THEN if updater.unassign(then_instance) else 0
             continue
         inside = first.task not in ("stop", "stopped")
-        first_action = _instance_action(updater, first_instance, task_of_instance(first), node, inside=inside)
+        first_action = _find_instance_action(updater, first_instance, get_instance_task(first), node, inside=inside)
         inside = then.task in ("promote", "promoted", "demote", "demoted")
-        then_action = _instance_action(updater, then_instance, then.task, node, inside=inside)
+        then_action = _find_instance_action(updater, then_instance, then.task, node, inside=inside)
         if first_action is None or then_action is None:
             continue
         if connect(first_action, then_action, step):
             changed |= FIRST | THEN
-        flags = action_flags(updater.plan, first_action, node)
+        flags = get_action_flags(updater.plan, first_action, node)
         changed |= apply(updater, first_action, then_action, node, flags, wanted, step, then_instance)
     return changed
 
 
-def _instance_action(
+def _find_instance_action(
     updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
 ) -> Action | None:
     """Return an instance's latest action for `task`. With `inside`, use a container's bundled resource instead."""
     if inside and isinstance(instance, Primitive) and instance.in_container is not instance:
-        return updater.plan.newest(instance.in_container, task)
-    return updater.plan.newest(instance, task, node)
+        return updater.plan.find_newest(instance.in_container, task)
+    return updater.plan.find_newest(instance, task, node)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, operation_key
+from hasim.core.scheduler.actions.action import Action, format_operation_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     GUEST_ALLOWED,
@@ -18,7 +18,7 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.core.scheduler.actions.remote_connection import ConnectionState, connection_state
+from hasim.core.scheduler.actions.remote_connection import ConnectionState, get_connection_state
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
@@ -36,14 +36,14 @@ def order_remote_actions(plan: ActionPlan) -> None:
         if resource is None:
             continue
         if isinstance(resource, Primitive) and resource.is_remote_connection and action.task == "clear_failcount":
-            plan.order(resource, action, resource, operation_key(resource.id, "start"), ORDERED)
+            plan.order(resource, action, resource, format_operation_key(resource.id, "start"), ORDERED)
             continue
         if node is None or not node.is_remote or action.flags & PSEUDO or node.connection is None:
             continue
         if action.task == "start":
             for stop in reversed(resource.actions):
                 if stop.task == "stop" and stop.node is not None and stop.node is not node:
-                    key = operation_key(node.connection.id, "start")
+                    key = format_operation_key(node.connection.id, "start")
                     plan.order(node.connection, key, resource, stop, ORDERED)
         if node.is_guest:
             _order_on_guest(plan, action, node.connection)
@@ -51,13 +51,13 @@ def order_remote_actions(plan: ActionPlan) -> None:
             _order_on_remote(plan, action, node.connection)
 
 
-def _after_start(plan: ActionPlan, first: Primitive, then: Action, flags: int = 0) -> None:
+def _order_after_start(plan: ActionPlan, first: Primitive, then: Action, flags: int = 0) -> None:
     flags |= GUEST_ALLOWED | UNRUNNABLE_FIRST_BLOCKS
-    plan.order(first, operation_key(first.id, "start"), then.resource, then, flags)
+    plan.order(first, format_operation_key(first.id, "start"), then.resource, then, flags)
 
 
-def _before_stop(plan: ActionPlan, first: Action, then: Primitive, flags: int = 0) -> None:
-    plan.order(first.resource, first, then, operation_key(then.id, "stop"), flags | GUEST_ALLOWED)
+def _order_before_stop(plan: ActionPlan, first: Action, then: Primitive, flags: int = 0) -> None:
+    plan.order(first.resource, first, then, format_operation_key(then.id, "stop"), flags | GUEST_ALLOWED)
 
 
 def _is_recurring(action: Action) -> bool:
@@ -71,29 +71,29 @@ def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> 
     if launcher.failed:
         plan.mark_for_fencing(node, Reason(ReasonKind.LAUNCHER_FAILED))
     if action.task in ("start", "promote"):
-        _after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
-        _after_start(plan, connection, action)
+        _order_after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
+        _order_after_start(plan, connection, action)
     elif action.task in _STOPPING_TASKS or action.task == "demote":
         if not launcher.failed:  # Otherwise, the launcher's stop implies these actions.
-            _before_stop(plan, action, connection)
+            _order_before_stop(plan, action, connection)
     elif not _is_recurring(action):
-        _after_start(plan, connection, action)
+        _order_after_start(plan, connection, action)
     elif action.task != "cancel":
-        _after_start(plan, connection, action, FIRST_IMPLIES_THEN)
+        _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN)
 
 
 def _order_on_remote(plan: ActionPlan, action: Action, connection: Primitive) -> None:
     assert action.node is not None
-    state = connection_state(action.node)
+    state = get_connection_state(action.node)
     if action.task in ("start", "promote"):
-        _after_start(plan, connection, action, FIRST_IMPLIES_THEN if state is ConnectionState.FAILED else 0)
+        _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN if state is ConnectionState.FAILED else 0)
     elif action.task in _STOPPING_TASKS:
         _order_end(plan, action, connection, state)
     elif action.task == "demote":
         if state in (ConnectionState.RESTING, ConnectionState.UNKNOWN):
-            _after_start(plan, connection, action)
+            _order_after_start(plan, connection, action)
     elif _is_recurring(action):
-        _after_start(plan, connection, action, FIRST_IMPLIES_THEN)
+        _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN)
     else:
         _order_one_off(plan, action, connection, state)
 
@@ -101,13 +101,13 @@ def _order_on_remote(plan: ActionPlan, action: Action, connection: Primitive) ->
 def _order_end(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
     assert action.node is not None
     if state is ConnectionState.ALIVE:
-        _before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
+        _order_before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
     elif state is ConnectionState.FAILED:
         plan.mark_for_fencing(action.node, Reason(ReasonKind.CONNECTION_OF_ACTIVE))
     elif connection.next_role is Role.STOPPED:
-        _before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
+        _order_before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
     else:
-        _after_start(plan, connection, action)
+        _order_after_start(plan, connection, action)
 
 
 def _order_one_off(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
@@ -116,6 +116,6 @@ def _order_one_off(plan: ActionPlan, action: Action, connection: Primitive, stat
     if action.task == "monitor" and state is ConnectionState.FAILED:
         plan.mark_for_fencing(action.node, Reason(ReasonKind.CONNECTION_OF_UNKNOWN))
     if connection.current_node is not None and state is ConnectionState.STOPPED:
-        _before_stop(plan, action, connection, UNRUNNABLE_FIRST_BLOCKS)
+        _order_before_stop(plan, action, connection, UNRUNNABLE_FIRST_BLOCKS)
     else:
-        _after_start(plan, connection, action)
+        _order_after_start(plan, connection, action)

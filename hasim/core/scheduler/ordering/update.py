@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from hasim.cib.score import INFINITY
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, connect, notify_key, operation_key
-from hasim.core.scheduler.actions.collective_flags import COMPLETION, flags_for_ordering
+from hasim.core.scheduler.actions.action import Action, connect, format_notify_key, format_operation_key
+from hasim.core.scheduler.actions.collective_flags import COMPLETION, get_ordering_flags
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import ActionPlan, set_reason
 from hasim.core.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
@@ -77,8 +77,8 @@ class ActionUpdater:
         ):
             first = self._get_completion_action(first)
         if first is edge.action:
-            first_flags = flags_for_ordering(self.plan, first, then_node)
-            then_flags = flags_for_ordering(self.plan, then, first_node)
+            first_flags = get_ordering_flags(self.plan, first, then_node)
+            then_flags = get_ordering_flags(self.plan, then, first_node)
             return propagate(self, first, then, first_flags, then_flags, edge)
         changed = THEN if connect(first, then, edge.flags) else 0
         edge.flags = NONE
@@ -90,9 +90,9 @@ class ActionUpdater:
         if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
             return action
         done = COMPLETION.get(action.task, action.task)
-        key = operation_key(resource.id, done)
+        key = format_operation_key(resource.id, done)
         if isinstance(resource, (Clone, Bundle)) and resource.notify:  # A bundle has no such action.
-            key = notify_key(resource.id, "confirmed-post", done)
+            key = format_notify_key(resource.id, "confirmed-post", done)
         actions = self.plan.find(resource, key)
         return actions[0] if actions else action
 
@@ -103,7 +103,7 @@ class ActionUpdater:
             return
         top = resource.bundle or resource.top
         for child in top.children:
-            same = self.plan.newest(child, action.task)
+            same = self.plan.find_newest(child, action.task)
             if same is None or same.flags & RUNNABLE:
                 return
         for colocation in top.with_this:
@@ -126,7 +126,7 @@ class ActionUpdater:
         for child in dependent.children:
             self._block_dependent(action, child, task)
 
-    def compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
+    def find_compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
         """Return the instance of the clone `other` on the same node as `instance`, if there is one."""
         return find_interleave_partner(instance, other, current=current)
 

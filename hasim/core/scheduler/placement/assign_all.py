@@ -101,11 +101,11 @@ def _sort_by_scores(cluster: WorkingSet) -> None:
         if left.priority != right.priority:
             return right.priority - left.priority
         places = left.current_node, right.current_node
-        by_current = _score(tables[right], places[1]) - _score(tables[left], places[0])
+        by_current = _get_score(tables[right], places[1]) - _get_score(tables[left], places[0])
         if by_current:
             return by_current
         for node in nodes:
-            difference = _score(tables[right], node) - _score(tables[left], node)
+            difference = _get_score(tables[right], node) - _get_score(tables[left], node)
             if difference:
                 return difference
         return 0
@@ -117,6 +117,6 @@ def _get_preferences(resource: Resource) -> ScoreTable:
     return add_colocated_scores(resource, None, None, 1.0, ScoreMergeOptions(resource, follow_primaries=True))
 
 
-def _score(table: ScoreTable, node: Node | None) -> int:
+def _get_score(table: ScoreTable, node: Node | None) -> int:
     entry = table.get(node) if node is not None else None
     return -INFINITY if entry is None else entry.score

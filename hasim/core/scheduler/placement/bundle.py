@@ -14,7 +14,7 @@ from hasim.core.resource import Bundle, Clone, Replica
 from hasim.core.scheduler.placement.clone import InstanceAssigner
 from hasim.core.scheduler.placement.instance_order import InstanceOrder
 from hasim.core.scheduler.placement.node_assignment import assign, record_tables
-from hasim.core.scheduler.placement.node_criteria import threshold_reached
+from hasim.core.scheduler.placement.node_criteria import is_threshold_reached
 from hasim.core.scheduler.unpack.colocation import add_colocation
 from hasim.core.scores import CauseDetail, CauseKind
 
@@ -60,7 +60,7 @@ def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -
     for node, entry in child.scores.items():
         if node is not replica.node:
             entry.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
-        elif not threshold_reached(child, node):
+        elif not is_threshold_reached(child, node):
             entry.put(
                 INFINITY,
                 cluster.cause(

@@ -16,7 +16,7 @@ from hasim.core.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.core.scheduler.placement.instance_order import InstanceOrder
 from hasim.core.scheduler.placement.node_assignment import assign, record_tables, unassign
 from hasim.core.scheduler.placement.promotable import add_promotion_scores, choose_promoted
-from hasim.core.scheduler.unpack.colocation import this_with, with_this
+from hasim.core.scheduler.unpack.colocation import list_this_with, list_with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreTable
 
 SCORE_LABEL = "pcmk__clone_assign"
@@ -29,9 +29,9 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
     resource.assigning = True
     if resource.promotable:
         add_promotion_scores(resource)
-    for colocation in this_with(resource):
+    for colocation in list_this_with(resource):
         assign(colocation.primary, prefer, stop_if_fail)
-    for colocation in with_this(resource):
+    for colocation in list_with_this(resource):
         add_dependent_scores(colocation, resource)
     record_tables(resource, SCORE_LABEL)
     resource.children.sort(key=cmp_to_key(InstanceOrder().compare))

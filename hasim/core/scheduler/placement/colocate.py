@@ -19,7 +19,7 @@ from hasim.core.scheduler.placement.node_order import sort_by_preference
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause
 
 
-def compatible_instance(
+def find_compatible_instance(
     resource: Resource, clone: Resource, role: Role = Role.UNKNOWN, attribute: str = "#uname"
 ) -> Resource | None:
     """Return the instance of `clone` on the node of `resource`, or on a node with the same `attribute` value.
@@ -99,7 +99,7 @@ def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocat
     return _compute_promotion_delta(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
 
 
-def _cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
+def _build_cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
     detail = CauseDetail.of("apart") if colocation.score < 0 and dependent.cluster.explain else None
     return dependent.cluster.cause(CauseKind.COLOCATION, score, colocation.id, primary.id, detail=detail)
 
@@ -138,7 +138,7 @@ def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocat
     if node is None:
         if score < 0:
             return
-        cause = _cause(dependent, primary, colocation, -score)
+        cause = _build_cause(dependent, primary, colocation, -score)
         for entry in table.values():
             entry.add(-score, cause)
     else:
@@ -146,9 +146,9 @@ def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocat
         for other, entry in table.items():
             if get_colocation_value(other, attribute, dependent) == place_of_primary:
                 if score < INFINITY:
-                    entry.add(score, _cause(dependent, primary, colocation, score))
+                    entry.add(score, _build_cause(dependent, primary, colocation, score))
             elif score >= INFINITY:
-                entry.ban(_cause(dependent, primary, colocation, -INFINITY))
+                entry.ban(_build_cause(dependent, primary, colocation, -INFINITY))
     if colocation.mandatory or table.has_usable_node():
         dependent.scores = table
     else:
@@ -185,7 +185,7 @@ def _colocate_with_bundle(dependent: Resource, bundle: Bundle, colocation: Coloc
     if not bundle.assignment_final:
         return 0
     if isinstance(colocation.dependent, (Clone, Bundle)):
-        container = compatible_instance(dependent, bundle)
+        container = find_compatible_instance(dependent, bundle)
         if container is not None:
             return apply_colocation(dependent, container, colocation)
         if colocation.score >= INFINITY:
@@ -200,7 +200,7 @@ def _colocate_with_bundle(dependent: Resource, bundle: Bundle, colocation: Coloc
     }
     for node, entry in dependent.scores.items():
         if node not in hosts:
-            entry.ban(_cause(dependent, bundle, colocation, -INFINITY))
+            entry.ban(_build_cause(dependent, bundle, colocation, -INFINITY))
     return 0
 
 
@@ -224,7 +224,7 @@ def _colocate_with_clone(dependent: Resource, clone: Clone, colocation: Colocati
         if colocation.dependent_role is Role.PROMOTED:
             return _promote_with(dependent, clone, colocation)
     if _interleaves(colocation.dependent, clone):
-        instance = compatible_instance(dependent, clone)
+        instance = find_compatible_instance(dependent, clone)
         if instance is not None:
             return apply_colocation(dependent, instance, colocation)
         if colocation.score >= INFINITY:
@@ -241,13 +241,13 @@ def _interleaves(dependent: Resource, clone: Clone) -> bool:
 
 
 def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
-    places = {single_node(instance) for instance in clone.children if not instance.is_blocked}
+    places = {get_single_node(instance) for instance in clone.children if not instance.is_blocked}
     for node, entry in dependent.scores.items():
         if node not in places:
-            entry.ban(_cause(dependent, clone, colocation, -INFINITY))
+            entry.ban(_build_cause(dependent, clone, colocation, -INFINITY))
 
 
-def single_node(instance: Resource) -> Node | None:
+def get_single_node(instance: Resource) -> Node | None:
     """Return the node that `instance` is assigned to, or None unless there is exactly one."""
     places = instance.assigned_nodes
     return places[0] if len(places) == 1 else None
@@ -258,7 +258,7 @@ def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colo
     score, attribute = colocation.score, colocation.node_attribute
     scores_there: dict[Node, int] = {}
     for instance in clone.children:
-        node = single_node(instance)
+        node = get_single_node(instance)
         if node is None or instance.effective_next_role is not colocation.primary_role:
             continue
         first = next(instance.leaves())
@@ -266,16 +266,16 @@ def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colo
         if score < INFINITY:
             for other, entry in dependent.scores.items():
                 if get_colocation_value(other, attribute, dependent) == get_colocation_value(node, attribute, instance):
-                    entry.add(score, _cause(dependent, instance, colocation, score))
+                    entry.add(score, _build_cause(dependent, instance, colocation, score))
     both_promoted = colocation.dependent_role is Role.PROMOTED and colocation.primary_role is Role.PROMOTED
     if score >= INFINITY and not both_promoted:
         for node, entry in dependent.scores.items():
             delta = scores_there.get(node, -INFINITY)
-            entry.add(delta, _cause(dependent, clone, colocation, delta))
+            entry.add(delta, _build_cause(dependent, clone, colocation, delta))
 
 
 def _promote_with(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
-    instance = compatible_instance(dependent, clone, colocation.primary_role, colocation.node_attribute)
+    instance = find_compatible_instance(dependent, clone, colocation.primary_role, colocation.node_attribute)
     if instance is not None:
         return colocation.score
     return -INFINITY if colocation.score >= INFINITY else 0

@@ -19,7 +19,7 @@ from hasim.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node, NodeKind
 from hasim.core.resource import Clone, Group, Resource
-from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
+from hasim.core.scheduler.unpack.colocation import has_influence, list_this_with, list_with_this
 from hasim.core.scheduler.unpack.location import apply_to_table
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
 
@@ -95,7 +95,7 @@ def _merge_scores(
         _add_matching(result, source, colocation, factor, options)
     if result.has_usable_node():
         further = options if options.active else replace(options, active=True)
-        for related in this_with(source) if options.follow_primaries else with_this(source):
+        for related in list_this_with(source) if options.follow_primaries else list_with_this(source):
             other = related.primary if options.follow_primaries else related.dependent
             if options.follow_primaries or has_influence(related):
                 onward = factor * related.score / INFINITY
@@ -113,20 +113,22 @@ def _add_matching(
     table: ScoreTable, source: Resource, colocation: Colocation, factor: float, options: ScoreMergeOptions
 ) -> None:
     """Add to each entry the best score of `source` on a node with the same value of the colocation's node attribute."""
-    scores = _scores_of(source, colocation)
+    scores = _get_scores(source, colocation)
     attribute = colocation.node_attribute
     cluster = source.cluster
     for node, entry in table.items():
         if attribute == "#uname" and not cluster.has_remote_nodes:
             source_entry = scores.get(node) if node.available else None
         else:
-            source_entry = best_entry(source, scores, get_colocation_value(node, attribute, options.target), attribute)
+            source_entry = find_best_entry(
+                source, scores, get_colocation_value(node, attribute, options.target), attribute
+            )
         best = -INFINITY if source_entry is None else source_entry.score
         if factor < 0 and best < 0 and _should_ignore_anti_colocation(colocation, best):
             continue
         if entry.score == _FLOOR_SENTINEL:
             continue
-        delta = _weighted(factor, best)
+        delta = _apply_weight(factor, best)
         score = arithmetic.add(delta, entry.score)
         if not (options.nonnegative and score < 0 and entry.score >= 0):
             cause = (
@@ -151,7 +153,7 @@ def _build_cause(
     return ScoreCause(CauseKind.DEPENDENT, delta, colocation.id, source.id, detail=detail, because=because)
 
 
-def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
+def _get_scores(source: Resource, colocation: Colocation) -> ScoreTable:
     """Return the score table of `source`. For a non-first group member, apply the group's location constraints."""
     group = source.parent
     if not colocation.explicit or source is not colocation.dependent or not isinstance(group, Group):
@@ -164,7 +166,7 @@ def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
     return table
 
 
-def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
+def find_best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
     """Return the best entry of `source` among the available nodes whose `attribute` equals `value`, or None."""
     usable = (
         entry
@@ -177,7 +179,7 @@ def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribut
 def get_colocation_value(node: Node, attribute: str, resource: Resource) -> str | None:
     """Return the lowercase node attribute value that colocations of `resource` compare, or None if it is not set."""
     if node.kind is NodeKind.GUEST and _uses_host_attributes(node, resource):
-        value = host_attribute(node, attribute, assigned=True)
+        value = get_host_attribute(node, attribute, assigned=True)
     else:
         value = node.attributes.get(attribute)
     return None if value is None else value.lower()
@@ -195,7 +197,7 @@ def _uses_host_attributes(node: Node, resource: Resource) -> bool:
     return resource.meta.get("container-attribute-target", "").lower() == "host"
 
 
-def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
+def get_host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
     """Return an attribute of a guest node's host, using the assigned host if `assigned` and else the current host."""
     launcher = guest.launcher
     if launcher is None:
@@ -219,7 +221,7 @@ def _should_ignore_anti_colocation(colocation: Colocation, best: int) -> bool:
     )
 
 
-def _weighted(factor: float, score: int) -> int:
+def _apply_weight(factor: float, score: int) -> int:
     """Return `factor` times `score`, rounded half away from zero. A nonzero product never rounds to 0."""
     exact = factor * score
     rounded = math.floor(abs(exact) + 0.5) * (1 if exact > 0 else -1)

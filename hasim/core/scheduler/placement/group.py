@@ -16,7 +16,7 @@ def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool
     """Assign a group's members in order, and return the node of the first assigned member."""
     if resource.assignment_final or resource.assigning or not resource.children:
         resource.assignment_final = resource.assignment_final or not resource.children
-        return _node(resource) if resource.assignment_final else None
+        return _get_node(resource) if resource.assignment_final else None
     resource.assigning = True
     first = resource.children[0]
     resource.role = first.current_role
@@ -30,5 +30,5 @@ def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool
     return node if resource.colocated else None
 
 
-def _node(group: Group) -> Node | None:
+def _get_node(group: Group) -> Node | None:
     return next((member.assigned for member in group.children if member.assigned is not None), None)

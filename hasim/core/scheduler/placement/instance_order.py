@@ -9,7 +9,7 @@ from hasim.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores
-from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
+from hasim.core.scheduler.unpack.colocation import has_influence, list_this_with, list_with_this
 from hasim.core.scores import ScoreEntry, ScoreTable
 
 
@@ -24,8 +24,8 @@ class InstanceOrder:
         places = len(left.current_nodes), len(right.current_nodes)
         if all(places) and places[0] != places[1]:
             return places[0] - places[1]
-        left_node, left_good = _allowed_node(left)
-        right_node, right_good = _allowed_node(right)
+        left_node, left_good = _get_allowed_node(left)
+        right_node, right_good = _get_allowed_node(right)
         if left_good is not right_good:
             return -1 if left_good else 1
         if left.priority != right.priority:
@@ -44,24 +44,24 @@ class InstanceOrder:
             return left_entry.count - right_entry.count
         if left.is_failed is not right.is_failed:
             return -1 if right.is_failed else 1
-        wishes = self._colocation_score(right, right_node) - self._colocation_score(left, left_node)
-        return wishes or _number(left) - _number(right)
+        wishes = self._get_colocation_score(right, right_node) - self._get_colocation_score(left, left_node)
+        return wishes or _get_number(left) - _get_number(right)
 
-    def _colocation_score(self, instance: Resource, node: Node) -> int:
+    def _get_colocation_score(self, instance: Resource, node: Node) -> int:
         """Return the colocation score of `instance` on `node`, its current node."""
         known = self._wishes.get(instance)
         if known is None:
-            known = self._wishes[instance] = _colocated_score(instance, node)
+            known = self._wishes[instance] = _compute_colocation_score(instance, node)
         return known
 
 
-def _number(instance: Resource) -> int:
+def _get_number(instance: Resource) -> int:
     if isinstance(instance, Primitive) and instance.replica is not None:
         return instance.replica.number
     return instance.instance or 0
 
 
-def _allowed_node(instance: Resource) -> tuple[Node | None, bool]:
+def _get_allowed_node(instance: Resource) -> tuple[Node | None, bool]:
     """Return the instance's current node if it is allowed (else None), and False if the instance must leave it."""
     node = instance.current_node
     if node is None:
@@ -75,13 +75,13 @@ def _limit(instance: Resource, node: Node) -> ScoreEntry | None:
     return instance.parent.scores.get(node)
 
 
-def _colocated_score(instance: Resource, node: Node) -> int:
+def _compute_colocation_score(instance: Resource, node: Node) -> int:
     table = ScoreTable({node: node.default_entry.copy()})
-    for colocation in this_with(instance):
+    for colocation in list_this_with(instance):
         table = add_colocated_scores(
             colocation.primary, table, colocation, colocation.score / INFINITY, ScoreMergeOptions(instance)
         )
-    for colocation in with_this(instance):
+    for colocation in list_with_this(instance):
         if has_influence(colocation, instance):
             table = add_colocated_scores(
                 colocation.dependent,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from hasim.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.resource import Primitive, Replica
-from hasim.core.scheduler.remote import guest_of
+from hasim.core.scheduler.remote import find_guest_connection
 from hasim.core.scheduler.unpack.colocation import add_colocation
 from hasim.core.scores import CauseDetail, CauseKind
 
@@ -18,7 +18,7 @@ _CONNECTION_COLOCATION_SCORE = 10_000
 """The score that colocates a connection with its container. It is finite, as the container may be on a remote node."""
 
 
-def machine_of(resource: Primitive) -> Primitive | None:
+def find_machine(resource: Primitive) -> Primitive | None:
     """Return the connection to the node that a resource's ``container`` meta-attribute restricts it to, or None.
 
     ``container`` names a remote node or the launcher of a guest node. The result is None for a connection, which runs
@@ -27,7 +27,7 @@ def machine_of(resource: Primitive) -> Primitive | None:
     launcher = resource.launcher
     if launcher is None or resource.is_remote_connection:
         return None
-    return launcher if launcher.is_remote_connection else guest_of(launcher)
+    return launcher if launcher.is_remote_connection else find_guest_connection(launcher)
 
 
 def bind_to_machine(resource: Primitive) -> None:
@@ -36,7 +36,7 @@ def bind_to_machine(resource: Primitive) -> None:
     if launcher is not None:
         if resource.is_remote_connection and not resource.may_nest:
             _avoid_remote_nodes(launcher)
-        machine = machine_of(resource)
+        machine = find_machine(resource)
         if machine is not None:
             cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, resource=machine.id)
             resource.scores.ban_others(lambda node: node.connection is machine, cause)

@@ -79,7 +79,7 @@ def record_table(resource: Resource, function: str) -> None:
     if resource.removed:
         return
     records = resource.cluster.records
-    for entry in resource.scores.in_order():
+    for entry in resource.scores.sort_by_node():
         records.append(ScoreRecord(function, resource.id, entry.node.name, entry.score, entry.causes))
 
 

@@ -44,24 +44,24 @@ def _check_threshold(leaf: Primitive, node: Node) -> None:
     threshold = leaf.migration_threshold
     if threshold == 0 or leaf.failure_ignored or (leaf, node) in leaf.cluster.clearing:
         return
-    if threshold_reached(leaf, node):
+    if is_threshold_reached(leaf, node):
         victim = leaf if leaf.unique else leaf.top
         detail = _explain_threshold(leaf, node) if leaf.cluster.explain else None
         ban(victim, node, CauseKind.THRESHOLD, through="" if victim is leaf else leaf.name, detail=detail)
 
 
 def _explain_threshold(leaf: Primitive, node: Node) -> CauseDetail:
-    count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
+    count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
     return CauseDetail.of("threshold", count=count, threshold=threshold)
 
 
-def threshold_reached(leaf: Primitive, node: Node) -> bool:
+def is_threshold_reached(leaf: Primitive, node: Node) -> bool:
     """Return whether the fail count of `leaf` on `node` has reached its migration-threshold."""
-    count = failures(leaf, node)
+    count = count_failures(leaf, node)
     return count > 0 and 0 < leaf.migration_threshold <= count
 
 
-def failures(leaf: Primitive, node: Node) -> int:
+def count_failures(leaf: Primitive, node: Node) -> int:
     """Return the fail count of `leaf` on `node`, plus those of the resources that it launches."""
     if not leaf.launched or leaf.bundle is not None:
         return get_fail_count(leaf, node).count

@@ -24,14 +24,14 @@ def sort_by_preference(
     """
     strategy = cluster.options.placement_strategy
     if strategy == "minimal":
-        return sorted(entries, key=lambda entry: (-usable_score(entry), entry.node.name))
+        return sorted(entries, key=lambda entry: (-get_usable_score(entry), entry.node.name))
     if strategy == "balanced":
 
         def compare(left: ScoreEntry, right: ScoreEntry) -> int:
             return _compare_balanced(left, right, current)
 
         return sorted(entries, key=cmp_to_key(compare))
-    return sorted(entries, key=lambda entry: (-usable_score(entry), *_order(entry, current)))
+    return sorted(entries, key=lambda entry: (-get_usable_score(entry), *_order(entry, current)))
 
 
 def find_tied_nodes(
@@ -40,7 +40,7 @@ def find_tied_nodes(
     """Return the nodes that tie with the best node on every criterion except the name."""
     strategy, tied = cluster.options.placement_strategy, []
     for entry in entries:
-        same = entry is not best and usable_score(entry) == usable_score(best)
+        same = entry is not best and get_usable_score(entry) == get_usable_score(best)
         if same and strategy == "balanced":
             same = compare_capacity(entry.node.capacity, best.node.capacity) == 0
         if same and (strategy == "minimal" or _order(entry, current)[:2] == _order(best, current)[:2]):
@@ -48,7 +48,7 @@ def find_tied_nodes(
     return tied
 
 
-def usable_score(entry: ScoreEntry) -> int:
+def get_usable_score(entry: ScoreEntry) -> int:
     """Return the score, or -INFINITY if the node is not available."""
     return entry.score if entry.node.available else -INFINITY
 
@@ -59,7 +59,7 @@ def _order(entry: ScoreEntry, current: Node | None) -> tuple[int, bool, str]:
 
 
 def _compare_balanced(left: ScoreEntry, right: ScoreEntry, current: Node | None) -> int:
-    by_score = usable_score(right) - usable_score(left)
+    by_score = get_usable_score(right) - get_usable_score(left)
     if by_score:
         return by_score
     by_capacity = compare_capacity(left.node.capacity, right.node.capacity)

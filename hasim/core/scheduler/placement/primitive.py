@@ -17,7 +17,7 @@ from hasim.core.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.core.scheduler.placement.node_assignment import assign, place, record_table
 from hasim.core.scheduler.placement.node_order import find_tied_nodes, sort_by_preference
 from hasim.core.scheduler.placement.utilization import reserve_capacity
-from hasim.core.scheduler.unpack.colocation import this_with, with_this
+from hasim.core.scheduler.unpack.colocation import list_this_with, list_with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreEntry
 
 SCORE_LABEL = "pcmk__primitive_assign"
@@ -77,7 +77,7 @@ def _update_remote_node(connection: Primitive) -> None:
 
 def _apply_colocations(resource: Primitive) -> None:
     """Apply the colocations of a resource, the mandatory ones first."""
-    dependencies, dependents = this_with(resource), with_this(resource)
+    dependencies, dependents = list_this_with(resource), list_with_this(resource)
     if not dependencies and not dependents:
         return
     for mandatory in (True, False):

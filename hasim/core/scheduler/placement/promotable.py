@@ -16,10 +16,10 @@ from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
-from hasim.core.scheduler.placement.colocate import apply_colocation, single_node
-from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores, host_attribute
+from hasim.core.scheduler.placement.colocate import apply_colocation, get_single_node
+from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores, get_host_attribute
 from hasim.core.scheduler.placement.instance_order import InstanceOrder
-from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
+from hasim.core.scheduler.unpack.colocation import has_influence, list_this_with, list_with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreRecord
 
 _INSTANCE_SUFFIX = re.compile(r":[0-9]+$")
@@ -29,30 +29,30 @@ def add_promotion_scores(clone: Clone) -> None:
     """Add each instance's positive promotion scores to its node scores."""
     for instance in clone.children:
         for node, entry in instance.scores.items():
-            score, _ = promotion_score(instance, node) if node.available else (0, True)
+            score, _ = get_promotion_score(instance, node) if node.available else (0, True)
             if score > 0:
                 entry.add(score, clone.cluster.cause(CauseKind.PROMOTION, score))
                 instance.priority = max(instance.priority, score)
 
 
-def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
+def get_promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
     """Return the promotion score of an instance or member on `node`, and whether it defaulted to 0."""
     if not isinstance(resource, Primitive):
-        parts = [promotion_score(child, node) for child in resource.children]
+        parts = [get_promotion_score(child, node) for child in resource.children]
         return sum(score for score, _ in parts), all(default for _, default in parts)
     if not _applies(resource, node):
         return 0, True
     name = resource.attribute_name
-    value = _attribute(resource, node, f"master-{name}")
+    value = _get_attribute(resource, node, f"master-{name}")
     if value is None and not resource.unique:
-        value = _attribute(resource, node, f"master-{_INSTANCE_SUFFIX.sub('', name)}")
+        value = _get_attribute(resource, node, f"master-{_INSTANCE_SUFFIX.sub('', name)}")
     return (0, True) if value is None else (parse_score(value), False)
 
 
-def _attribute(resource: Primitive, node: Node, name: str) -> str | None:
+def _get_attribute(resource: Primitive, node: Node, name: str) -> str | None:
     """Return a node attribute, using a guest node's host if the resource has ``container-attribute-target=host``."""
     if node.is_guest and resource.meta.get("container-attribute-target", "").lower() == "host":
-        return host_attribute(node, name, assigned=resource.assignment_final)
+        return get_host_attribute(node, name, assigned=resource.assignment_final)
     return node.attributes.get(name)
 
 
@@ -99,7 +99,7 @@ class _PromotionChooser:
             for part in instance.walk():
                 if part.role is Role.STARTED:
                     part.role = Role.UNPROMOTED
-            node = single_node(instance)
+            node = get_single_node(instance)
             if node is not None:
                 self._rate_on(instance, node)
 
@@ -107,7 +107,7 @@ class _PromotionChooser:
         rating = ScoreEntry(node)
         coming = instance.effective_next_role
         if coming in (Role.UNKNOWN, Role.STARTED):
-            score, default = promotion_score(instance, node)
+            score, default = get_promotion_score(instance, node)
             score = -1 if default else score
             rating.put(
                 score,
@@ -119,15 +119,15 @@ class _PromotionChooser:
             rating.put(instance.priority, self.cluster.cause(CauseKind.PROMOTION, instance.priority))
         self._add_locations(instance, rating)
         instance.priority = rating.score
-        for colocation in this_with(instance):
+        for colocation in list_this_with(instance):
             delta = apply_colocation(instance, colocation.primary, colocation)
-            rating.add(delta, self._cause(colocation.id, colocation.primary, delta) if delta else None)
+            rating.add(delta, self._build_cause(colocation.id, colocation.primary, delta) if delta else None)
         instance.priority = rating.score
         if coming is Role.PROMOTED:
             rating.put(INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, INFINITY))
         self.scores[instance] = rating
 
-    def _cause(self, id: str, primary: Resource, delta: int) -> ScoreCause | None:
+    def _build_cause(self, id: str, primary: Resource, delta: int) -> ScoreCause | None:
         return self.cluster.cause(CauseKind.COLOCATION, delta, id, primary.id)
 
     def _add_locations(self, instance: Resource, rating: ScoreEntry) -> None:
@@ -149,7 +149,7 @@ class _PromotionChooser:
             if rating.score >= 0 and entry is not None:
                 entry.score = arithmetic.add(entry.score, rating.score)
                 entry.causes += rating.causes
-        for colocation in with_this(clone):
+        for colocation in list_with_this(clone):
             if colocation.primary_role is Role.PROMOTED and has_influence(colocation):
                 how = ScoreMergeOptions(clone, active=True, nonnegative=True)
                 clone.scores = add_colocated_scores(
@@ -174,7 +174,7 @@ class _PromotionChooser:
                 )
 
     def _set_final(self, instance: Resource) -> None:
-        node = single_node(instance)
+        node = get_single_node(instance)
         rating = self.scores.get(instance)
         if not instance.managed and instance.effective_next_role is Role.PROMOTED and node is not None:
             final = ScoreEntry(node)
@@ -187,12 +187,12 @@ class _PromotionChooser:
             if entry is not None:
                 rating.score, rating.causes = entry.score, entry.causes
 
-    def _score(self, instance: Resource) -> int:
+    def _get_score(self, instance: Resource) -> int:
         rating = self.scores.get(instance)
         return -INFINITY if rating is None else rating.score
 
     def _compare(self, order: InstanceOrder, left: Resource, right: Resource) -> int:
-        by_score = self._score(right) - self._score(left)
+        by_score = self._get_score(right) - self._get_score(left)
         return by_score or right.current_role - left.current_role or order.compare(left, right)
 
     def choose(self) -> None:
@@ -200,7 +200,7 @@ class _PromotionChooser:
         promoted = 0
         for instance in self.clone.children:
             self._record(instance)
-            wanted = self._score(instance) >= 0 and (promoted < self.clone.promoted_max or not self.clone.managed)
+            wanted = self._get_score(instance) >= 0 and (promoted < self.clone.promoted_max or not self.clone.managed)
             entry = self._find_promotion_entry(instance) if wanted else None
             if entry is None or (self.cluster.frozen_without_quorum and instance.current_role is not Role.PROMOTED):
                 _leave_unpromoted(instance)
@@ -224,7 +224,7 @@ class _PromotionChooser:
         """Return the clone's entry for the node where `resource` can be promoted, or None."""
         if not all(self._find_promotion_entry(child) for child in resource.children):
             return None
-        node = single_node(resource)
+        node = get_single_node(resource)
         if node is None:
             return None
         if not resource.managed:

@@ -14,7 +14,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.placement.colocate import ColocationEffect, get_colocation_effect
 from hasim.core.scheduler.placement.node_order import compare_capacity
-from hasim.core.scheduler.unpack.colocation import this_with, with_this
+from hasim.core.scheduler.unpack.colocation import list_this_with, list_with_this
 from hasim.core.scores import CauseDetail, CauseKind
 
 
@@ -27,7 +27,7 @@ def reserve_capacity(resource: Primitive) -> Node | None:
     cluster = resource.cluster
     if cluster.options.placement_strategy == "default":
         return None
-    needed = _sum_of(_collect_colocated(resource, {}))
+    needed = _sum_utilization(_collect_colocated(resource, {}))
     usable = [entry for entry in resource.scores.values() if entry.node.available and entry.score >= 0]
     freest: Node | None = None
     capable = 0
@@ -39,7 +39,7 @@ def reserve_capacity(resource: Primitive) -> Node | None:
         needed = dict(resource.utilization)
     for entry in resource.scores.values():
         if entry.node.available and not _has_capacity(entry.node, needed):
-            detail = _shortage(entry.node, needed) if cluster.explain else None
+            detail = _describe_shortage(entry.node, needed) if cluster.explain else None
             entry.ban(cluster.cause(CauseKind.CAPACITY, -INFINITY, detail=detail))
     return None if capable else freest
 
@@ -48,7 +48,7 @@ def _has_capacity(node: Node, needed: Mapping[str, int]) -> bool:
     return all(node.capacity.get(name, 0) >= amount for name, amount in needed.items())
 
 
-def _shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
+def _describe_shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
     short = (name for name, amount in needed.items() if node.capacity.get(name, 0) < amount)
     shortage = ", ".join(f"{name} {node.capacity.get(name, 0)} < {needed[name]}" for name in short)
     return CauseDetail.of("shortage", found=shortage)
@@ -60,12 +60,12 @@ def _collect_colocated(resource: Resource, colocated: dict[Resource, None]) -> d
         return colocated
     colocated[resource] = None
     if isinstance(resource, Group):
-        for member in _counted_members(resource):
+        for member in _list_counted_members(resource):
             _collect_colocated(member, colocated)
-    for colocation in this_with(resource):
+    for colocation in list_this_with(resource):
         if _is_mandatory_colocation(colocation, resource, colocation.primary):
             _collect_colocated(colocation.primary, colocated)
-    for colocation in with_this(resource):
+    for colocation in list_with_this(resource):
         any_instance_will_do = isinstance(resource, Clone) and not isinstance(colocation.dependent, Clone)
         if not any_instance_will_do and _is_mandatory_colocation(colocation, colocation.dependent, resource):
             _collect_colocated(colocation.dependent, colocated)
@@ -78,13 +78,13 @@ def _is_mandatory_colocation(colocation: Colocation, dependent: Resource, primar
     return get_colocation_effect(dependent, primary, colocation, preview=True) is ColocationEffect.LOCATION
 
 
-def _counted_members(group: Group) -> list[Resource]:
+def _list_counted_members(group: Group) -> list[Resource]:
     """Return the group members whose utilization counts. In a non-colocated group, only the first member counts."""
     together = group.colocated or isinstance(group.parent, Clone)
     return group.children if together else group.children[:1]
 
 
-def _sum_of(resources: dict[Resource, None]) -> dict[str, int]:
+def _sum_utilization(resources: dict[Resource, None]) -> dict[str, int]:
     total: dict[str, int] = {}
     for resource in resources:
         if not resource.assignment_final:
@@ -98,7 +98,7 @@ def _add_utilization(resource: Resource, together: dict[Resource, None], total: 
             for name, amount in resource.utilization.items():
                 total[name] = total.get(name, 0) + amount
         case Group():
-            for member in _counted_members(resource):
+            for member in _list_counted_members(resource):
                 if not member.assignment_final and member not in together:
                     _add_utilization(member, together, total)
         case Bundle():

@@ -14,11 +14,11 @@ from hasim.core.resource import Bundle, Primitive, Replica, Resource
 from hasim.core.scheduler.remote import add_remote_node
 from hasim.core.scheduler.unpack.bundle_config import (
     BundleConfig,
-    address_element,
-    clone_element,
-    container_element,
+    build_address,
+    build_clone,
+    build_container,
+    build_replica_connection,
     read_bundle,
-    replica_connection_element,
 )
 from hasim.core.scores import CauseDetail, CauseKind, ResourceDiscovery, ScoreEntry, ScoreTable
 
@@ -43,7 +43,7 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
     bundle.interleave = is_true(bundle.meta.get("interleave"))
     bundle.notify = is_true(bundle.meta.get("notify"))
     if config.primitive is not None:
-        clone = builder.clone(clone_element(config, config.primitive), bundle)
+        clone = builder.make_clone(build_clone(config, config.primitive), bundle)
         if clone is None:
             builder.cluster.by_id.pop(bundle.id, None)
             return None
@@ -61,12 +61,12 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
 
 
 def _add_replica(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, number: int, address: str) -> None:
-    container = _make(builder, bundle, container_element(config, number, address))
+    container = _make(builder, bundle, build_container(config, number, address))
     replica = Replica(bundle, number, container, address=address)
     container.replica = replica
     bundle.replicas.append(replica)
     if address:
-        replica.ip = _make(builder, bundle, address_element(config, number, address))
+        replica.ip = _make(builder, bundle, build_address(config, number, address))
         replica.ip.replica = replica
     if bundle.inner is None:
         return
@@ -94,7 +94,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     name = f"{bundle.id}-{replica.number}"
     if name in cluster.by_id:
         name = f"{bundle.id}-remote-{replica.number}"
-    node = _guest_node(cluster, name)
+    node = _get_guest_node(cluster, name)
     replica.node = node
     child.exclusive_discovery = True
     entry = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
@@ -110,7 +110,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     banned = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
     banned.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
     clone.scores[node] = banned
-    connection = _make(builder, bundle, replica_connection_element(config, name, replica.container.id, replica.address))
+    connection = _make(builder, bundle, build_replica_connection(config, name, replica.container.id, replica.address))
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=CauseDetail.of("remote-node"))
     connection.scores.ban_others(lambda allowed: not allowed.is_remote, cause)
     connection.replica, replica.connection = replica, connection
@@ -119,7 +119,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     node.attributes["#kind"] = node.kind.value
 
 
-def _guest_node(cluster: WorkingSet, name: str) -> Node:
+def _get_guest_node(cluster: WorkingSet, name: str) -> Node:
     """Return a container's guest node, creating it if necessary. All other resources are banned from it."""
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)

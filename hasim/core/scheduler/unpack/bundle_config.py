@@ -15,7 +15,7 @@ from ipaddress import ip_address
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
 from hasim.cib.value_parsing import is_true, parse_integer
-from hasim.core.scheduler.remote import connection_element
+from hasim.core.scheduler.remote import build_connection
 
 AGENTS = ("docker", "podman", "rkt")
 """The container types, which are also the names of their resource agents."""
@@ -66,10 +66,10 @@ class BundleConfig:
             return [""] * self.replicas
         addresses = [self.first_address]
         while len(addresses) < self.replicas:
-            addresses.append(_next_address(addresses[-1]))
+            addresses.append(_increment_address(addresses[-1]))
         return addresses
 
-    def host_options(self) -> str:
+    def build_host_options(self) -> str:
         """Return options that add the names and addresses of all replicas to the hosts file of a container."""
         if not (self.first_address and self.add_hosts):
             return ""
@@ -82,11 +82,11 @@ def read_bundle(element: Element) -> BundleConfig | None:
     container = next(iter(element.all(*AGENTS)), None)
     if container is None:
         return None
-    promoted_max = _number(container, 0, "promoted-max", "masters")
-    replicas = max(_number(container, promoted_max or 1, "replicas"), 1)
+    promoted_max = _read_number(container, 0, "promoted-max", "masters")
+    replicas = max(_read_number(container, promoted_max or 1, "replicas"), 1)
     if replicas > MAX_REPLICAS:
         raise CibError(f"bundle {element.id}: replicas is {replicas}, more than {MAX_REPLICAS}")
-    per_host = max(_number(container, 1, "replicas-per-host"), 1)
+    per_host = max(_read_number(container, 1, "replicas-per-host"), 1)
     config = BundleConfig(
         name=element.id,
         agent=container.tag,
@@ -122,7 +122,7 @@ def read_bundle(element: Element) -> BundleConfig | None:
     return config
 
 
-def _number(element: Element, default: int, *names: str) -> int:
+def _read_number(element: Element, default: int, *names: str) -> int:
     """Return the first of the named attributes that is set, as a nonnegative integer."""
     for name in names:
         text = element.get(name)
@@ -145,7 +145,7 @@ def _read_network(config: BundleConfig, network: Element) -> None:
             config.ports.append((port, inner or port))
 
 
-def _next_address(address: str) -> str:
+def _increment_address(address: str) -> str:
     """Return the next IP address. A last octet of 254 wraps to 1 in the next /24 network."""
     try:
         parsed = ip_address(address)
@@ -156,7 +156,7 @@ def _next_address(address: str) -> str:
     return str(parsed + 1)
 
 
-def clone_element(config: BundleConfig, primitive: Element) -> Element:
+def build_clone(config: BundleConfig, primitive: Element) -> Element:
     """Return the configuration of the clone of the bundled primitive."""
     name = f"{config.name}-{'master' if config.promoted_max else 'clone'}"
     meta = {
@@ -167,18 +167,18 @@ def clone_element(config: BundleConfig, primitive: Element) -> Element:
     }
     if config.promoted_max:
         meta |= {"promotable": "true", "promoted-max": str(config.promoted_max)}
-    return Element("clone", {"id": name}, (_pairs("meta_attributes", f"{name}-meta", meta), primitive))
+    return Element("clone", {"id": name}, (_build_nvset("meta_attributes", f"{name}-meta", meta), primitive))
 
 
-def container_element(config: BundleConfig, number: int, address: str) -> Element:
+def build_container(config: BundleConfig, number: int, address: str) -> Element:
     """Return the configuration of the container of one replica."""
-    mounts = [_source(config, mount, number) for mount in config.mounts if mount.per_replica]
+    mounts = [_get_mount_source(config, mount, number) for mount in config.mounts if mount.per_replica]
     values = {
         "image": config.image,
         "allow_pull": "true",
         "force_kill": "false",
         "reuse": "false",
-        "run_opts": _run_options(config, number, address),
+        "run_opts": _build_run_options(config, number, address),
         "mount_points": ",".join(mounts),
         "monitor_cmd": "/bin/true",
     }
@@ -188,14 +188,14 @@ def container_element(config: BundleConfig, number: int, address: str) -> Elemen
     if command is not None:
         values["run_cmd"] = command
     name = f"{config.name}-{config.agent}-{number}"
-    return _primitive(name, config.agent, f"{config.name}-attributes-{number}", values)
+    return _build_primitive(name, config.agent, f"{config.name}-attributes-{number}", values)
 
 
-def _source(config: BundleConfig, mount: _Mount, number: int) -> str:
+def _get_mount_source(config: BundleConfig, mount: _Mount, number: int) -> str:
     return f"{mount.source}/{config.name}-{number}" if mount.per_replica else mount.source
 
 
-def _run_options(config: BundleConfig, number: int, address: str) -> str:
+def _build_run_options(config: BundleConfig, number: int, address: str) -> str:
     """Return a container's command-line options. Whitespace is significant, because it affects the digest."""
     text = " --restart=no" if config.agent == "docker" else ""
     if config.first_address:
@@ -206,7 +206,7 @@ def _run_options(config: BundleConfig, number: int, address: str) -> str:
     text += f" -e PCMK_remote_port={config.control_port or _REMOTE_PORT}"
     for mount in config.mounts:
         options = f":{mount.options}" if mount.options else ""
-        text += f" -v {_source(config, mount, number)}:{mount.target}{options}"
+        text += f" -v {_get_mount_source(config, mount, number)}:{mount.target}{options}"
     for outer, inner in config.ports:
         if address:
             text += f" -p {address}:{outer}:{inner}"
@@ -214,31 +214,31 @@ def _run_options(config: BundleConfig, number: int, address: str) -> str:
             text += f" -p {outer}:{inner}"
     if config.options is not None:
         text += f" {config.options}"
-    return f"{text} {config.host_options()}"
+    return f"{text} {config.build_host_options()}"
 
 
-def address_element(config: BundleConfig, number: int, address: str) -> Element:
+def build_address(config: BundleConfig, number: int, address: str) -> Element:
     """Return the configuration of the IP address of one replica."""
     values = {"ip": address}
     if config.interface:
         values["nic"] = config.interface
     values["cidr_netmask"] = config.netmask
     name = f"{config.name}-ip-{address.replace(':', '.')}"
-    return _primitive(name, "IPaddr2", f"{config.name}-attributes-{number}", values)
+    return _build_primitive(name, "IPaddr2", f"{config.name}-attributes-{number}", values)
 
 
-def replica_connection_element(config: BundleConfig, name: str, container: str, address: str) -> Element:
+def build_replica_connection(config: BundleConfig, name: str, container: str, address: str) -> Element:
     """Return the configuration of the connection to the guest node `name` inside the container of one replica."""
     parameters = {"addr": address or _HOST_NAME, "port": config.control_port or _REMOTE_PORT}
-    return connection_element(name, container, {}, parameters)
+    return build_connection(name, container, {}, parameters)
 
 
-def _primitive(name: str, agent: str, set_id: str, values: dict[str, str]) -> Element:
+def _build_primitive(name: str, agent: str, set_id: str, values: dict[str, str]) -> Element:
     op = Element("op", {"id": f"{name}-monitor-60s", "name": "monitor", "interval": "60s"})
-    children = (_pairs("instance_attributes", set_id, values), Element("operations", {}, (op,)))
+    children = (_build_nvset("instance_attributes", set_id, values), Element("operations", {}, (op,)))
     return Element("primitive", {"id": name, "class": "ocf", "provider": "heartbeat", "type": agent}, children)
 
 
-def _pairs(tag: str, id: str, values: dict[str, str]) -> Element:
+def _build_nvset(tag: str, id: str, values: dict[str, str]) -> Element:
     pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
     return Element(tag, {"id": id}, tuple(pairs))

@@ -24,7 +24,7 @@ from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext
 from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.core.constraints import Ticket
-from hasim.core.scheduler.history.status import state_node, unpack_histories
+from hasim.core.scheduler.history.status import find_state_node, unpack_histories
 from hasim.core.scheduler.unpack.node_state import unpack_node_state
 from hasim.core.scheduler.unpack.nodes import unpack_nodes
 from hasim.core.scheduler.unpack.options import read_options
@@ -77,7 +77,7 @@ def unpack_cluster(
     _unpack_tickets(cluster)
     cluster.node_states = cib.status.all("node_state")
     for state in cluster.node_states:
-        node = state_node(cluster, state)
+        node = find_state_node(cluster, state)
         if node is None:
             continue
         if node.is_remote:  # A remote node's state is derived from the history of its connection.

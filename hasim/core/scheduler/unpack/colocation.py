@@ -16,9 +16,9 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import (
     find_resource,
     is_collective_name,
+    list_resource_sets,
+    list_set_members,
     resolve,
-    resource_sets,
-    set_members,
 )
 from hasim.core.scheduler.working_set import WorkingSet
 
@@ -30,7 +30,7 @@ GROUP_COLOCATION_ID = "#group-members"
 def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
     """Unpack one ``rsc_colocation`` element."""
     score = parse_score(element.get("score"))
-    sets = list(resource_sets(cluster, element))
+    sets = list(list_resource_sets(cluster, element))
     if sets:
         _unpack_sets(cluster, element, score, sets)
         return
@@ -43,12 +43,12 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
         return
     dependent, primary = (find_resource(cluster, name) for name in names)
     if dependent is not None and primary is not None:
-        roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
+        roles = _parse_role(element.get("rsc-role")), _parse_role(element.get("with-rsc-role"))
         attribute = element.get("node-attribute") or DEFAULT_ATTRIBUTE
         _configure(cluster, element, score, dependent, primary, roles, attribute)
 
 
-def _role(text: str | None) -> Role:
+def _parse_role(text: str | None) -> Role:
     """Parse a colocation role. Started is returned as UNKNOWN, which matches any role."""
     role = Role.parse(text)
     return Role.UNKNOWN if role is Role.STARTED else role
@@ -56,7 +56,7 @@ def _role(text: str | None) -> Role:
 
 def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names: tuple[str, str]) -> None:
     """Unpack a colocation with a template or tag on one side, applying it to each referenced resource."""
-    roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
+    roles = _parse_role(element.get("rsc-role")), _parse_role(element.get("with-rsc-role"))
     for dependent in resolve(cluster, names[0]):
         for primary in resolve(cluster, names[1]):
             _configure(cluster, element, score, dependent, primary, roles)
@@ -65,9 +65,9 @@ def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names:
 def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
     previous: Element | None = None
     for resource_set in sets:
-        _within_set(cluster, element, score, resource_set)
+        _colocate_within_set(cluster, element, score, resource_set)
         if previous is not None:
-            _between_sets(cluster, element, score, previous, resource_set)
+            _colocate_sets(cluster, element, score, previous, resource_set)
         previous = resource_set
 
 
@@ -75,13 +75,13 @@ def _is_sequential(resource_set: Element) -> bool:
     return parse_boolean(resource_set.get("sequential")) is not False
 
 
-def _within_set(cluster: WorkingSet, element: Element, score: int, resource_set: Element) -> None:
+def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, resource_set: Element) -> None:
     own_score = resource_set.get("score")
     score = score if own_score is None else parse_score(own_score)
     if score == 0 or not _is_sequential(resource_set):
         return
-    members = set_members(cluster, resource_set)
-    role = _role(resource_set.get("role"))
+    members = list_set_members(cluster, resource_set)
+    role = _parse_role(resource_set.get("role"))
     grouped = resource_set.get("ordering") in (None, "group")
     for index, later in enumerate(members):
         if score < 0:
@@ -93,13 +93,13 @@ def _within_set(cluster: WorkingSet, element: Element, score: int, resource_set:
             _configure(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
 
 
-def _between_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
-    dependents, primaries = set_members(cluster, first), set_members(cluster, second)
+def _colocate_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
+    dependents, primaries = list_set_members(cluster, first), list_set_members(cluster, second)
     if _is_sequential(first):
         dependents = dependents[:1]
     if _is_sequential(second):
         primaries = primaries[-1:]
-    roles = _role(first.get("role")), _role(second.get("role"))
+    roles = _parse_role(first.get("role")), _parse_role(second.get("role"))
     for dependent in dependents:
         for primary in primaries:
             _configure(cluster, element, score, dependent, primary, roles)
@@ -166,14 +166,14 @@ def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) 
     colocations.append(new)
 
 
-def this_with(resource: Resource) -> list[Colocation]:
+def list_this_with(resource: Resource) -> list[Colocation]:
     """Return the colocations in which `resource` is the dependent, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
     _collect(resource, resource, colocations, by_primary=True)
     return colocations
 
 
-def with_this(resource: Resource) -> list[Colocation]:
+def list_with_this(resource: Resource) -> list[Colocation]:
     """Return the colocations in which `resource` is the primary, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
     _collect(resource, resource, colocations, by_primary=False)

@@ -15,8 +15,8 @@ from hasim.cib.score import INFINITY, add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.upgrade import upgrade_location
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ResourceDiscovery, ScoreTable
@@ -42,7 +42,7 @@ class _Target:
 def unpack_location(cluster: WorkingSet, element: Element) -> None:
     """Unpack one ``rsc_location`` element."""
     for single in upgrade_location(element):
-        for target in _targets(cluster, single):
+        for target in _iter_targets(cluster, single):
             location = _read(cluster, single, target)
             if location is not None:
                 add_location(cluster, location)
@@ -56,7 +56,7 @@ def add_location(cluster: WorkingSet, location: Location) -> None:
     cluster.locations.append(location)
 
 
-def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
+def _iter_targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     name, pattern = element.get("rsc"), element.get("rsc-pattern")
     if name is not None:
         for resource in resolve(cluster, name):
@@ -64,8 +64,8 @@ def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     elif pattern is not None:
         yield from match_pattern(cluster, pattern)
     else:
-        for resource_set in resource_sets(cluster, element):
-            for resource in set_members(cluster, resource_set):
+        for resource_set in list_resource_sets(cluster, element):
+            for resource in list_set_members(cluster, resource_set):
                 yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
 
 
@@ -98,18 +98,18 @@ def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | 
         if rule is None:
             return None
         role = role or rule.get("role")
-        entries = list(_scored_nodes(cluster, rule, target))
+        entries = list(_score_nodes(cluster, rule, target))
     discovery = _DISCOVERY.get((element.get("resource-discovery") or "").lower(), ResourceDiscovery.ALWAYS)
-    return Location(element.id, target.resource, entries, _filter(role), discovery)
+    return Location(element.id, target.resource, entries, _parse_role(role), discovery)
 
 
-def _filter(text: str | None) -> Role:
+def _parse_role(text: str | None) -> Role:
     """Parse a location constraint's role. Any role other than Stopped or Promoted becomes UNKNOWN (any role)."""
     role = Role.parse(text)
     return role if role in (Role.STOPPED, Role.PROMOTED) else Role.UNKNOWN
 
 
-def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
+def _score_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
     attribute = rule.get("score-attribute") if rule.get("score") is None else None
     if attribute is not None:
         attribute = expand_groups(attribute, target.groups)
@@ -119,12 +119,12 @@ def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterat
     for node in cluster.nodes:
         on_node = context.for_node(node.attributes)
         if uses_parameters:
-            on_node = _with_parameters(on_node, target.resource, node.name)
+            on_node = _add_parameters(on_node, target.resource, node.name)
         if not evaluate_rule(rule, on_node):
             continue
         if attribute is not None:
             text = node.attributes.get(attribute)
-            score = _attribute_score(text, always=cluster.policy.scores_without_value)
+            score = _read_attribute_score(text, always=cluster.policy.scores_without_value)
         if score is not None and cluster.policy.or_rules_add_to_node and rule.get("boolean-op") == "or":
             yield NodeScore(node, add(node.default_entry.score, score), rule.id)
         elif score is not None:
@@ -136,14 +136,14 @@ def _uses_parameters(rule: Element) -> bool:
     return any(element.get("value-source") == "param" for element in rule.walk())
 
 
-def _with_parameters(context: RuleContext, resource: Resource, node_name: str) -> RuleContext:
+def _add_parameters(context: RuleContext, resource: Resource, node_name: str) -> RuleContext:
     first = next(resource.leaves(), None)
     if not isinstance(first, Primitive):
         return context
-    return replace(context, parameters=parameters(first, resource.cluster.node(node_name)))
+    return replace(context, parameters=get_parameters(first, resource.cluster.node(node_name)))
 
 
-def _attribute_score(text: str | None, *, always: bool) -> int | None:
+def _read_attribute_score(text: str | None, *, always: bool) -> int | None:
     """Parse a score attribute, or return None. With `always`, use -INFINITY if it is missing and 0 if it is invalid."""
     if always:
         return -INFINITY if text is None else parse_score(text)

@@ -46,25 +46,25 @@ class _Membership:
         self.node = node
         self.member = _parse_since(state.get("in_ccm"), cluster.now)
         """The Unix time at which the node became a member, 0 if it is not a member, or -1 if it was never seen."""
-        self.peer = _peer(state.get("crmd"))
+        self.peer = _parse_peer_state(state.get("crmd"))
         """Like `member`, but for the controller's process group."""
         self.join = state.get("join") or cluster.policy.default_join
         self.expected = state.get("expected") or "down"
 
     def decide(self) -> None:
         if self.cluster.options.fencing_enabled:
-            self._with_fencing()
+            self._decide_with_fencing()
         else:
-            self._without_fencing()
+            self._decide_without_fencing()
 
-    def _without_fencing(self) -> None:
+    def _decide_without_fencing(self) -> None:
         node = self.node
         if self.member > 0 and self.peer > 0 and self.join == "member":
             node.online = True
         elif self.member > 0 and self.peer <= 0 and self.expected == "member" and not node.shutting_down:
             mark_unclean(self.cluster, node, Reason(ReasonKind.UNEXPECTEDLY_DOWN))
 
-    def _with_fencing(self) -> None:
+    def _decide_with_fencing(self) -> None:
         node = self.node
         node.online = self.member > 0
         if node.shutting_down:
@@ -77,7 +77,7 @@ class _Membership:
             if self.member > 0 or self.peer > 0 or self.join not in ("", "down"):
                 self._fence(ReasonKind.REQUESTED)
         elif self.expected == "down":
-            self._expected_down()
+            self._handle_expected_down()
         elif self.member <= 0:
             self._fence(ReasonKind.LEFT, priority_delay=True)
         elif self.peer <= 0:
@@ -89,13 +89,13 @@ class _Membership:
         else:
             self._fence(ReasonKind.UNKNOWN_STATE)
 
-    def _expected_down(self) -> None:
-        if self._pending_too_long():
+    def _handle_expected_down(self) -> None:
+        if self._is_pending_too_long():
             self._fence(ReasonKind.PENDING)
         elif self.member > 0 or self.peer > 0:
             self.node.pending = self.node.standby = True
 
-    def _pending_too_long(self) -> bool:
+    def _is_pending_too_long(self) -> bool:
         timeout = self.cluster.options.node_pending_timeout
         if timeout <= 0 or self.member <= 0 or self.peer > 0:
             return False
@@ -116,7 +116,7 @@ def _parse_since(text: str | None, now: int) -> int:
     return parse_integer(text) or 0
 
 
-def _peer(text: str | None) -> int:
+def _parse_peer_state(text: str | None) -> int:
     if text is None or text == "offline":
         return 0
     return 1 if text == "online" else parse_integer(text) or 0

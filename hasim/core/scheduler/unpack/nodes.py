@@ -50,10 +50,10 @@ def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, 
         node.permanent = values
         for name, value in values.items():
             node.attributes.setdefault(name, value)
-    _name_site(cluster.options.values, node)
+    _set_site_name(cluster.options.values, node)
 
 
-def _name_site(options: Mapping[str, str], node: Node) -> None:
+def _set_site_name(options: Mapping[str, str], node: Node) -> None:
     name = options.get("cluster-name")
     if name:
         node.attributes["#cluster-name"] = name

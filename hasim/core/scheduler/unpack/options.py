@@ -26,55 +26,55 @@ def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
     """Return the cluster options of a CIB, using the defaults for missing or invalid values."""
     values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
-    return _options(tuple(values.items()), bool(had_quorum))
+    return _parse_options(tuple(values.items()), bool(had_quorum))
 
 
 @lru_cache(maxsize=64)
-def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
+def _parse_options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
     """Parse the cluster options. Results are cached, because the options rarely change between scheduler runs."""
     values = dict(pairs)
 
-    def text(name: str) -> str | None:
+    def get_text(name: str) -> str | None:
         return values.get(name, values.get(_LEGACY_NAMES.get(name, name)))
 
-    def flag(name: str, default: bool) -> bool:
-        value = parse_boolean(text(name))
+    def get_flag(name: str, default: bool) -> bool:
+        value = parse_boolean(get_text(name))
         return default if value is None else value
 
-    def choice(name: str, choices: tuple[str, ...]) -> str:
-        value = (text(name) or "").lower()
+    def get_choice(name: str, choices: tuple[str, ...]) -> str:
+        value = (get_text(name) or "").lower()
         return value if value in choices else choices[0]
 
-    fencing = flag("fencing-enabled", True)
+    fencing = get_flag("fencing-enabled", True)
     colours = _get_health_scores(values)
     return ClusterOptions(
         values=values,
-        symmetric=flag("symmetric-cluster", True),
+        symmetric=get_flag("symmetric-cluster", True),
         fencing_enabled=fencing,
-        have_watchdog=flag("have-watchdog", False),
-        startup_fencing=fencing and flag("startup-fencing", True),
-        no_quorum_policy=_quorum_policy(text("no-quorum-policy"), fencing and had_quorum),
-        maintenance_mode=flag("maintenance-mode", False),
-        stop_all_resources=flag("stop-all-resources", False),
-        stop_removed_resources=flag("stop-removed-resources", True),
-        placement_strategy=choice("placement-strategy", _PLACEMENTS),
-        shutdown_lock=flag("shutdown-lock", False),
-        shutdown_lock_limit=to_seconds(parse_duration(text("shutdown-lock-limit"))),
-        node_pending_timeout=to_seconds(parse_duration(text("node-pending-timeout"))),
-        health_strategy=choice("node-health-strategy", _HEALTH_STRATEGIES),
-        health_base=parse_score(text("node-health-base")),
+        have_watchdog=get_flag("have-watchdog", False),
+        startup_fencing=fencing and get_flag("startup-fencing", True),
+        no_quorum_policy=_read_quorum_policy(get_text("no-quorum-policy"), fencing and had_quorum),
+        maintenance_mode=get_flag("maintenance-mode", False),
+        stop_all_resources=get_flag("stop-all-resources", False),
+        stop_removed_resources=get_flag("stop-removed-resources", True),
+        placement_strategy=get_choice("placement-strategy", _PLACEMENTS),
+        shutdown_lock=get_flag("shutdown-lock", False),
+        shutdown_lock_limit=to_seconds(parse_duration(get_text("shutdown-lock-limit"))),
+        node_pending_timeout=to_seconds(parse_duration(get_text("node-pending-timeout"))),
+        health_strategy=get_choice("node-health-strategy", _HEALTH_STRATEGIES),
+        health_base=parse_score(get_text("node-health-base")),
         health_green=colours["green"],
         health_yellow=colours["yellow"],
         health_red=colours["red"],
-        start_failure_is_fatal=flag("start-failure-is-fatal", True),
-        enable_startup_probes=flag("enable-startup-probes", True),
-        concurrent_fencing=flag("concurrent-fencing", True),
-        fence_remote_without_quorum=flag("fence-remote-without-quorum", False),
-        fencing_action=text("fencing-action") or values.get("stonith-action") or "reboot",
+        start_failure_is_fatal=get_flag("start-failure-is-fatal", True),
+        enable_startup_probes=get_flag("enable-startup-probes", True),
+        concurrent_fencing=get_flag("concurrent-fencing", True),
+        fence_remote_without_quorum=get_flag("fence-remote-without-quorum", False),
+        fencing_action=get_text("fencing-action") or values.get("stonith-action") or "reboot",
     )
 
 
-def _quorum_policy(text: str | None, may_fence: bool) -> str:
+def _read_quorum_policy(text: str | None, may_fence: bool) -> str:
     """Return the effective no-quorum-policy. ``fence`` becomes ``stop`` without fencing or before the first quorum."""
     policy = _QUORUM_POLICIES.get((text or "").lower(), "stop")
     return "stop" if policy == "fence" and not may_fence else policy

@@ -18,14 +18,14 @@ from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive, Requires, Role
 from hasim.core.scheduler.remote import add_remote_nodes, is_connection, link_connection
-from hasim.core.scheduler.resource_attributes import meta_attributes, parameters, rule_context
+from hasim.core.scheduler.resource_attributes import build_rule_context, get_parameters, read_meta_attributes
 from hasim.core.scheduler.unpack.bundle import make_bundle
 from hasim.core.scheduler.unpack.upgrade import upgrade_resource
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ResourceDiscovery
 
 
-def with_template(element: Element, template: Element) -> Element:
+def expand_template(element: Element, template: Element) -> Element:
     """Return `element` merged with the `template` that it references.
 
     The result is a copy of the template with the resource's id, and with the resource's own children after those of the
@@ -35,11 +35,11 @@ def with_template(element: Element, template: Element) -> Element:
     theirs, own = template.first("operations"), element.first("operations")
     if theirs is not None and own is None:
         kept = list(template.children)
-    children = [_merged(theirs, child) if theirs and child is own else child for child in element.children]
+    children = [_merge(theirs, child) if theirs and child is own else child for child in element.children]
     return Element(element.tag, {**template.attributes, "id": element.id}, (*kept, *children))
 
 
-def _merged(theirs: Element, own: Element) -> Element:
+def _merge(theirs: Element, own: Element) -> Element:
     taken = {_get_name_and_role(operation) for operation in own.all("op")}
     return own.with_children(
         (*own.children, *(inherited for inherited in theirs.all("op") if _get_name_and_role(inherited) not in taken))
@@ -114,30 +114,30 @@ class ResourceBuilder:
         self, element: Element, parent: Resource | None = None, instance: int | None = None, *, removed: bool = False
     ) -> Resource | None:
         """Create a resource and its children from `element`. Return None if the configuration is invalid."""
-        upgraded = self._newest(element)
+        upgraded = self._upgrade(element)
         if upgraded is None or not upgraded.id:
             return None
         match upgraded.tag:
             case "primitive":
-                return self._primitive(upgraded, parent, instance, removed)
+                return self._make_primitive(upgraded, parent, instance, removed)
             case "group":
-                return self._group(upgraded, parent, instance, removed)
+                return self._make_group(upgraded, parent, instance, removed)
             case "clone":
-                return self.clone(upgraded) if parent is None else None
+                return self.make_clone(upgraded) if parent is None else None
             case "bundle":
                 return make_bundle(self, upgraded) if parent is None else None
         return None
 
-    def _newest(self, element: Element) -> Element | None:
+    def _upgrade(self, element: Element) -> Element | None:
         return upgrade_resource(element, keep_removed=self.cluster.policy.keeps_removed_kinds)
 
-    def _primitive(
+    def _make_primitive(
         self, element: Element, parent: Resource | None, instance: int | None, removed: bool
     ) -> Primitive | None:
         expanded = self.expand(element)
         if expanded is None or _cannot_be_promoted(expanded, parent):
             return None
-        primitive = Primitive(self.cluster, _full_id(expanded, instance), expanded, parent, instance=instance)
+        primitive = Primitive(self.cluster, _format_id(expanded, instance), expanded, parent, instance=instance)
         primitive.agent_class = expanded.get("class") or ""
         primitive.provider = expanded.get("provider") or ""
         primitive.type = expanded.get("type") or ""
@@ -148,7 +148,7 @@ class ResourceBuilder:
         if primitive.is_remote_connection:
             self._read_connection_options(primitive)
         if expanded.first("utilization") is not None:
-            utilization = unpack_nvpairs(expanded, "utilization", rule_context(primitive))
+            utilization = unpack_nvpairs(expanded, "utilization", build_rule_context(primitive))
             primitive.utilization = {name: parse_integer(value) or 0 for name, value in utilization.items()}
         if primitive.is_fence_device:
             self.cluster.has_fence_device = True
@@ -156,7 +156,7 @@ class ResourceBuilder:
 
     def _read_connection_options(self, connection: Primitive) -> None:
         """Unpack a connection's migration options and its reconnect_interval, which is also its failure-timeout."""
-        interval = parameters(connection).get("reconnect_interval")
+        interval = get_parameters(connection).get("reconnect_interval")
         if interval is not None:
             connection.reconnect_interval = parse_duration(interval)
             connection.failure_timeout = to_seconds(connection.reconnect_interval)
@@ -178,7 +178,7 @@ class ResourceBuilder:
         users = self.cluster.templates[name]
         if element.id not in users:
             users.append(element.id)
-        return with_template(element, template)
+        return expand_template(element, template)
 
     def _read_operations(self, primitive: Primitive) -> None:
         resolve = self.cluster.rules.references.resolve
@@ -194,8 +194,8 @@ class ResourceBuilder:
                     else:
                         primitive.operation_by_key[key] = resolved
 
-    def _group(self, element: Element, parent: Resource | None, instance: int | None, removed: bool) -> Group:
-        group = Group(self.cluster, _full_id(element, instance), element, parent, instance=instance, removed=removed)
+    def _make_group(self, element: Element, parent: Resource | None, instance: int | None, removed: bool) -> Group:
+        group = Group(self.cluster, _format_id(element, instance), element, parent, instance=instance, removed=removed)
         self.set_up(group)
         group.ordered = parse_boolean(group.meta.get("ordered")) is not False
         group.colocated = parse_boolean(group.meta.get("collocated")) is not False
@@ -203,14 +203,14 @@ class ResourceBuilder:
         group.children = [member for member in members if member is not None]
         return group
 
-    def clone(self, element: Element, parent: Resource | None = None) -> Clone | None:
+    def make_clone(self, element: Element, parent: Resource | None = None) -> Clone | None:
         """Create a clone from `element`. Return None if the configuration is invalid."""
         child = next(iter(element.all("group", "primitive")), None)
-        if child is None or not child.id or self._newest(child) is None:
+        if child is None or not child.id or self._upgrade(child) is None:
             return None
         clone = Clone(self.cluster, element.id, element, parent)
         self.set_up(clone)
-        classes = [expanded.get("class") or "" for expanded in self._primitives_of(child)]
+        classes = [expanded.get("class") or "" for expanded in self._list_primitives(child)]
         if not classes:
             self.cluster.by_id.pop(clone.id, None)
             return None
@@ -222,7 +222,7 @@ class ResourceBuilder:
             self.add_instance(clone, number, removed=clone.clone_max == 0)
         return clone
 
-    def _primitives_of(self, child: Element) -> list[Element]:
+    def _list_primitives(self, child: Element) -> list[Element]:
         members = [child] if child.tag == "primitive" else child.all("primitive")
         return [expanded for member in members if (expanded := self.expand(member)) is not None]
 
@@ -232,8 +232,8 @@ class ResourceBuilder:
         meta.setdefault("resource-stickiness", "1")
         clone.is_promotable = is_true(meta.get("promotable"))
         if clone.is_promotable:
-            clone.promoted_max = _count(meta, "promoted-max", "master-max")
-            clone.promoted_node_max = _count(meta, "promoted-node-max", "master-node-max")
+            clone.promoted_max = _read_count(meta, "promoted-max", "master-max")
+            clone.promoted_node_max = _read_count(meta, "promoted-node-max", "master-node-max")
         known = max(len(self.cluster.nodes), 1)
         clone.clone_max = _parse_nonnegative_int(meta.get("clone-max"), known)
         if clone.clone_max > MAX_CLONE_INSTANCES:
@@ -265,10 +265,10 @@ class ResourceBuilder:
         cluster = self.cluster
         if isinstance(resource.parent, Clone):
             instances = resource.parent.children  # All instances have the same meta-attributes.
-            resource.meta = dict(instances[0].meta) if instances else meta_attributes(resource)
+            resource.meta = dict(instances[0].meta) if instances else read_meta_attributes(resource)
             resource.meta["clone-max"] = str(resource.parent.clone_max)
         else:
-            resource.meta = meta_attributes(resource)
+            resource.meta = read_meta_attributes(resource)
         _read_options(resource)
         top = resource.top
         if top is not resource:
@@ -285,7 +285,7 @@ def _cannot_be_promoted(primitive: Element, parent: Resource | None) -> bool:
     return parent is not None and parent.top.promotable and primitive.get("class") != "ocf"
 
 
-def _full_id(element: Element, instance: int | None) -> str:
+def _format_id(element: Element, instance: int | None) -> str:
     return element.id if instance is None else f"{element.id}:{instance}"
 
 
@@ -294,7 +294,7 @@ def _parse_nonnegative_int(text: str | None, default: int) -> int:
     return default if text is None else max(parse_integer(text) or 0, 0)
 
 
-def _count(meta: dict[str, str], name: str, legacy: str) -> int:
+def _read_count(meta: dict[str, str], name: str, legacy: str) -> int:
     return _parse_nonnegative_int(meta.get(name, meta.get(legacy)), 1)
 
 
@@ -310,7 +310,7 @@ def _read_options(resource: Resource) -> None:
     resource.priority = parse_score(meta.get("priority"))
     resource.stickiness = parse_score(meta.get("resource-stickiness") or _get_default_stickiness(resource.cluster))
     if "migration-threshold" in meta:
-        resource.migration_threshold = _threshold(
+        resource.migration_threshold = _parse_threshold(
             meta["migration-threshold"], resource.cluster.policy.invalid_threshold
         )
     if "failure-timeout" in meta:
@@ -321,11 +321,11 @@ def _read_options(resource: Resource) -> None:
     resource.allow_migrate = is_true(meta.get("allow-migrate"))
     _read_management(resource)
     if "target-role" in meta:
-        resource.target_role = resource.next_role = _target_role(resource)
-    resource.requires = _requires(resource)
+        resource.target_role = resource.next_role = _read_target_role(resource)
+    resource.requires = _read_requires(resource)
 
 
-def _threshold(text: str, invalid: int) -> int:
+def _parse_threshold(text: str, invalid: int) -> int:
     """Parse a migration threshold. Return `invalid` if the text is not a valid score."""
     score = parse_score(text, invalid)
     return score if score >= 0 else INFINITY
@@ -341,7 +341,7 @@ def _read_management(resource: Resource) -> None:
         resource.maintenance = True
 
 
-def _target_role(resource: Resource) -> Role:
+def _read_target_role(resource: Resource) -> Role:
     """Return the target-role if it is Stopped, or Unpromoted in a promotable clone. Otherwise, return UNKNOWN."""
     role = Role.parse(resource.meta.get("target-role"))
     if role is Role.UNPROMOTED:
@@ -350,16 +350,16 @@ def _target_role(resource: Resource) -> Role:
     return role if role is Role.STOPPED else Role.UNKNOWN
 
 
-def _requires(resource: Resource) -> Requires:
+def _read_requires(resource: Resource) -> Requires:
     options = resource.cluster.options
     fence_device = isinstance(resource, Primitive) and resource.is_fence_device
-    wanted = _REQUIRES.get(resource.meta.get("requires", "").lower()) or _default_requires(resource, fence_device)
+    wanted = _REQUIRES.get(resource.meta.get("requires", "").lower()) or _get_default_requires(resource, fence_device)
     if wanted is Requires.UNFENCING and (fence_device or not options.fencing_enabled):
         return Requires.QUORUM
     return wanted
 
 
-def _default_requires(resource: Resource, fence_device: bool) -> Requires:
+def _get_default_requires(resource: Resource, fence_device: bool) -> Requires:
     if fence_device or (isinstance(resource, Primitive) and resource.is_remote_connection):
         return Requires.QUORUM
     if resource.cluster.unfencing_used:

@@ -10,7 +10,7 @@ from hasim.core.constraints import Ticket, TicketConstraint
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
-from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import request_fencing
 from hasim.core.scheduler.working_set import WorkingSet
@@ -23,10 +23,10 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
     if not name:
         return
     cluster.tickets.setdefault(name, Ticket(name))
-    sets = list(resource_sets(cluster, element))
+    sets = list(list_resource_sets(cluster, element))
     role = element.get("rsc-role")
     for resource_set in sets:
-        for resource in set_members(cluster, resource_set):
+        for resource in list_set_members(cluster, resource_set):
             _constrain(cluster, element, resource, resource_set.get("role"))
     if not sets:
         for resource in resolve(cluster, element.get("rsc") or ""):
@@ -37,17 +37,17 @@ def _constrain(cluster: WorkingSet, element: Element, resource: Resource, role_t
     role = Role.parse(role_text)
     if role is Role.STARTED:
         role = Role.UNKNOWN
-    policy = _loss_policy(cluster, element.get("loss-policy"), role)
+    policy = _read_loss_policy(cluster, element.get("loss-policy"), role)
     constraint = TicketConstraint(element.id, resource, element.get("ticket") or "", policy, role)
     resource.tickets.append(constraint)
     cluster.ticket_constraints.append(constraint)
     ticket = cluster.tickets[constraint.ticket]
     if not ticket.granted or ticket.standby:
         for leaf in resource.leaves():
-            _without_ticket(cluster, leaf, constraint, ticket)
+            _apply_loss_policy(cluster, leaf, constraint, ticket)
 
 
-def _loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
+def _read_loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
     policy = text or ""
     if policy == "fence" and not cluster.options.fencing_enabled:
         return "stop"
@@ -56,7 +56,7 @@ def _loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
     return "demote" if role is Role.PROMOTED else "stop"
 
 
-def _without_ticket(cluster: WorkingSet, leaf: Primitive, constraint: TicketConstraint, ticket: Ticket) -> None:
+def _apply_loss_policy(cluster: WorkingSet, leaf: Primitive, constraint: TicketConstraint, ticket: Ticket) -> None:
     policy, role = constraint.loss_policy, constraint.role
     if ticket.granted or not leaf.active_on:
         if role is not Role.PROMOTED or policy == "stop":

@@ -5,13 +5,13 @@ from __future__ import annotations
 from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.core.scheduler.configured_operations import find_operation, operation_options
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.configured_operations import find_operation, read_operation_options
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.history.sorting import compare_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Node, Primitive
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.tools.common.hash_order import sort_in_hash_order
 from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 
@@ -37,7 +37,7 @@ def show_digests(run: Invocation) -> int:
         digests.append(("nonreloadable", "non-reloadable", _filter_nonreloadable(everything, operation)))
     elements = []
     for kind, words, values in digests:
-        digest = parameter_digest(values, recurring=interval > 0)
+        digest = compute_parameter_digest(values, recurring=interval > 0)
         run.out(f"{digest} ({words} parameters)")
         elements.append(Element("digest", {"type": kind, "hash": digest}, (Element("parameters", values),)))
     attributes = {"resource": resource.id, "node": node.name, "task": task, "interval": f"{interval}ms"}
@@ -85,7 +85,7 @@ def _collect_parameters(
     The parameters of a recurring operation include its timeout.
     """
     values = dict(given)
-    resource_parameters = parameters(resource, node)
+    resource_parameters = get_parameters(resource, node)
     more: dict[str, str] = {}
     element = find_operation(resource, task, interval)
     if element is not None:
@@ -94,7 +94,7 @@ def _collect_parameters(
     for table in (resource_parameters, more):
         for name, value in sort_in_hash_order(table.items(), lambda pair: pair[0]):
             values.setdefault(name, value)
-    configured = parse_duration(operation_options(resource, task, interval).get("timeout"))
+    configured = parse_duration(read_operation_options(resource, task, interval).get("timeout"))
     timeout = values.get("CRM_meta_timeout", str(configured if configured > 0 else DEFAULT_TIMEOUT_MS))
     kept = {name: text for name, text in values.items() if not name.startswith("CRM_meta_") and name not in _MASKED}
     return kept | ({"CRM_meta_timeout": timeout} if interval > 0 else {})

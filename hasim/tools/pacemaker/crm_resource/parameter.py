@@ -6,7 +6,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Primitive, Resource
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.tools.pacemaker.crm_resource.invocation import Invocation, ToolError
 
 _INVALID = 78
@@ -48,7 +48,7 @@ def _get_value(run: Invocation, resource: Resource, name: str) -> str | None:
     if leaf is None:
         return None
     if isinstance(resource, Primitive):
-        return parameters(resource).get(name)
+        return get_parameters(resource).get(name)
     pairs = find_pairs(resource.element, tag, name)
     return pairs[0].value if pairs else None
 

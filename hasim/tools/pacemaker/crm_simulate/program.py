@@ -17,7 +17,7 @@ from hasim.cib.value_parsing import parse_integer
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.decision import Decision, decide
-from hasim.core.scheduler.summary_text import summary_lines
+from hasim.core.scheduler.summary_text import format_summary
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
@@ -240,7 +240,7 @@ class _Simulation:
         self._print_scores(decision)
         self._save("save-graph", render_transition_xml(decision.graph))
         self._save("save-dotfile", render_transition_dot(decision, all_actions=self.options.has("all-actions")))
-        self._print_list("Transition Summary", summary_lines(decision.summary))
+        self._print_list("Transition Summary", format_summary(decision.summary))
         self.content.append(build_actions_element(decision.summary, self.context))
         if self.options.simulates:
             return self._execute(decision)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from hasim.cib import INFINITY
 from hasim.cib.score import parse_score
 from hasim.core.scheduler.model import Node, NodeKind, Primitive, WorkingSet
-from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.tools.pacemaker.status_format.display_options import DisplayOptions
 from hasim.tools.pacemaker.status_format.list_entry import ListEntry
 
@@ -168,7 +168,7 @@ def compute_expected_score(name: str, node: Node) -> int | None:
     """Return a ping attribute's value when all hosts respond, or None if no ping resource on the node sets it."""
     for resource in _iter_primitives(node):
         if resource.type.lower() in ("ping", "pingd"):
-            values = parameters(resource, node)
+            values = get_parameters(resource, node)
             if values.get("name", "pingd") == name:
                 hosts = values.get("host_list", "").split()
                 return len(hosts) * parse_leading_int(values.get("multiplier", "1"))
