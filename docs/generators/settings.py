@@ -71,7 +71,7 @@ def _describe_limits(key: ConfKey) -> str:
     if key.part is not KeySupport.REFUSED:
         return ""
     notes = []
-    if values := [f"`{value}`" for value in sorted(key.idle) if value]:
+    if values := [f"`{value}`" for value in sorted(key.allowed) if value]:
         notes.append(f"Accepted values: {', '.join(values)}.")
     if key.dialects != frozenset(Dialect):
         notes.append(f"Applies to dialects: {', '.join(each.value for each in Dialect if each in key.dialects)}.")

@@ -97,12 +97,12 @@ def simulate(course: IncidentTimeline) -> dict[str, float]:
     session = Session("tutorial")
     for data in course.begin:
         session.apply(data)
-    begun = session.world.time
+    started_at = session.world.time
     steps = [session.apply(course.trigger), session.apply(SETTLE)]
     times: dict[str, float] = {}
     for record in (record for step in steps for record in step.records):
         for label in format_label(record):
-            times.setdefault(label, (record.time - begun) / 1000)
+            times.setdefault(label, (record.time - started_at) / 1000)
     return times
 
 

@@ -283,7 +283,7 @@ def _find_last_pending_monitor(world: World, since: int) -> int:
         monitor.event
         for stack in world.stacks.values()
         for monitor in (stack.executor.recurring.values() if stack.executor is not None else ())
-        if monitor.ran < since and monitor.request.agent_class != "stonith"
+        if monitor.last_run_at < since and monitor.request.agent_class != "stonith"
     }
     return max((timer.time for timer in world.agenda if timer.number in pending), default=0)
 

@@ -31,9 +31,9 @@ def settle(sim: Simulation) -> bool:
     Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
     attributes, but not expiring failures, rechecks and clients.
     """
-    begun, was_idle = sim.time, False
-    halfway = begun + SETTLE_TIMEOUT_MS // 2
-    while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, begun):
+    started_at, was_idle = sim.time, False
+    halfway = started_at + SETTLE_TIMEOUT_MS // 2
+    while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at):
         if not busy_now:
             # Wake all recurring operations, because one that ran recently may be dormant.
             sim.wake_dormant()
@@ -41,8 +41,8 @@ def settle(sim: Simulation) -> bool:
         if due is None:
             return True
         was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
-        if due > begun + SETTLE_TIMEOUT_MS:
-            sim.run_until(begun + SETTLE_TIMEOUT_MS)
+        if due > started_at + SETTLE_TIMEOUT_MS:
+            sim.run_until(started_at + SETTLE_TIMEOUT_MS)
             # An idle cluster reaches this point if a monitor has a longer interval or slow monitors always overlap.
             return was_idle and not (sim.records and sim.records[-1].time > halfway)
         sim.step()
@@ -62,11 +62,11 @@ def _is_only_monitoring(sim: Simulation) -> bool:
     return not has_jobs and not sim.has_pending(BACKGROUND_EVENTS, ignored=monitors)
 
 
-def _has_pending_monitor(sim: Simulation, begun: int) -> bool:
-    """Return whether a recurring operation has not run since the time ``begun``."""
+def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
+    """Return whether a recurring operation has not run since the time ``started_at``."""
     for node in sim.machines:
         executor, host = sim.stacks[node].executor, find_router_node(sim, node)
         served = host and sim.stacks[host].controller
-        if executor and served and any(monitor.ran < begun for monitor in executor.recurring.values()):
+        if executor and served and any(monitor.last_run_at < started_at for monitor in executor.recurring.values()):
             return True
     return False

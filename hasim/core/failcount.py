@@ -27,7 +27,7 @@ _INSTANCE_SUFFIX = re.compile(r":[0-9]+$")
 
 
 class FailureAttribute(NamedTuple):
-    """The parts of the name of a failure attribute. `operation` and `interval` (in ms) are "" if it has none."""
+    """The parts of the name of a failure attribute. `operation` and `interval` (in ms) may be empty."""
 
     is_count: bool
     resource: str
@@ -121,9 +121,7 @@ def _compile_name_pattern(name: str, unique: bool, with_operation: bool) -> re.P
 def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
-    name = _INSTANCE_SUFFIX.sub(
-        "", resource.id
-    )  # As a result, the histories of unique clone instances are not checked.
+    name = _INSTANCE_SUFFIX.sub("", resource.id)  # The histories of unique clone instances therefore never match.
     entries = [entry] if entry is not None else _list_history(resource, node, name) if blocking else []
     return any(
         _is_failure_of(entry, name, op.get("name") or "", parse_duration(op.get("interval")))
@@ -134,8 +132,8 @@ def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry |
 
 def _list_history(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
     state = next((element for element in resource.cluster.node_states if element.get("uname") == node.name), None)
-    lists = state.find("lrm", "lrm_resources") if state is not None else None
-    for history in lists.all("lrm_resource") if lists is not None else ():
+    lrm_resources = state.find("lrm", "lrm_resources") if state is not None else None
+    for history in lrm_resources.all("lrm_resource") if lrm_resources is not None else ():
         if history.id == name:
             return [HistoryEntry.from_element(element) for element in history.all("lrm_rsc_op")]
     return []

@@ -52,7 +52,7 @@ class Node:
     needs_reset: bool = False
     """Whether this remote or guest node must be recovered before it is used again."""
     unseen: bool = False
-    """Whether this remote node can avoid fencing if its connection is reestablished."""
+    """Whether this remote node's state is unknown, but it need not be fenced if it can be reconnected."""
     remote_was_fenced: bool = False
     """Whether the status section records that this remote node has been fenced."""
     remote_maintenance: bool = False
@@ -71,7 +71,7 @@ class Node:
     capacity: dict[str, int] = field(default_factory=dict)
     """The remaining capacity for each utilization attribute, after subtracting the assigned resources."""
     running: list[Resource] = field(default_factory=list)
-    """Primitives known to be active here, in the order of discovery."""
+    """The primitives that are active on this node, in the order of discovery."""
     connection: Primitive | None = None
     """The resource that connects a remote or guest node."""
 

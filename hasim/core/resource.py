@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.action import Action
     from hasim.core.scheduler.working_set import WorkingSet
 
-_NEED_FENCING = (Requires.FENCING, Requires.UNFENCING)
+_REQUIRES_FENCING = (Requires.FENCING, Requires.UNFENCING)
 
 
 @dataclass(slots=True, eq=False)
@@ -116,7 +116,7 @@ class Resource:
     """Whether this resource's scores are being merged into those of other resources. Used to detect loops."""
 
     launcher: Primitive | None = None
-    """The resource that hosts this one (guest nodes and bundles)."""
+    """The virtual machine or container resource that hosts this resource, or None."""
     launched: list[Resource] = field(default_factory=list)
 
     actions: list[Action] = field(default_factory=list)
@@ -124,7 +124,7 @@ class Resource:
 
     @property
     def configured_id(self) -> str:
-        """The id in the configuration, without an instance number."""
+        """The ID in the configuration, without an instance number."""
         return self.element.id
 
     @property
@@ -134,7 +134,7 @@ class Resource:
 
     @property
     def implied(self) -> bool:
-        """Whether the resource is implicit, like the connection to a guest node. Tools do not list these."""
+        """Whether the resource is implicit, like the connection to a guest node. Tools omit such resources."""
         return is_true(self.meta.get("internal-rsc"))
 
     @property
@@ -170,7 +170,7 @@ class Resource:
     @property
     def needs_fencing(self) -> bool:
         """Whether a node must be fenced before the resource may start elsewhere."""
-        return self.requires in _NEED_FENCING
+        return self.requires in _REQUIRES_FENCING
 
     @property
     def attribute_name(self) -> str:
@@ -178,7 +178,7 @@ class Resource:
         return self.history_name or self.id
 
     def leaves(self) -> Iterator[Primitive]:
-        """Iterate over the primitives in this resource, in list order."""
+        """Iterate over the primitives in this resource, depth first."""
         for child in self.children:
             yield from child.leaves()
 
@@ -236,7 +236,7 @@ class Resource:
 
     @property
     def current_node(self) -> Node | None:
-        """The main node on which the resource is active, or None.
+        """The node reported as the resource's location, or None if it is inactive.
 
         During a partial migration, this is the source node. For a resource that does not require fencing, a node that
         is online and clean is preferred.
@@ -259,11 +259,11 @@ class Primitive(Resource):
     provider: str = ""
     type: str = ""
     operations: list[Element] = field(default_factory=list)
-    """The ``op`` elements in document order, id-refs resolved."""
+    """The ``op`` elements in document order, with ``id-ref`` references resolved."""
     operation_by_key: dict[tuple[str, int], Element] = field(default_factory=dict)
     """The first ``op`` for each name and interval (in milliseconds), including disabled operations."""
     ambiguous: set[tuple[str, int]] = field(default_factory=set)
-    """The names and intervals that several operations share."""
+    """The (name, interval) pairs that several operations share."""
     parameters_on: dict[Node | None, dict[str, str]] = field(default_factory=dict)
     """A cache of the instance attributes by node."""
     utilization: dict[str, int] = field(default_factory=dict)
@@ -278,7 +278,7 @@ class Primitive(Resource):
     stopped_by: str = ""
     """The ID of the failed operation whose ``on-fail`` policy stops the resource."""
     tied_nodes: list[Node] = field(default_factory=list)
-    """The nodes that lost to the newly assigned node only by name order. Recorded if `WorkingSet.explain` is set."""
+    """The nodes that tied with the newly assigned node but sort after it. Recorded if `WorkingSet.explain` is set."""
 
     @property
     def is_container(self) -> bool:
@@ -291,7 +291,7 @@ class Primitive(Resource):
         return self.is_remote_connection and self.replica is not None
 
     @property
-    def in_container(self) -> Primitive:
+    def bundled_or_self(self) -> Primitive:
         """The bundled resource if this is a container that has one, or else this primitive."""
         replica = self.replica
         return replica.child if replica is not None and self.is_container and replica.child is not None else self
@@ -403,9 +403,9 @@ class Bundle(Resource):
     @property
     def current_node(self) -> Node | None:
         """The main node on which the bundle's containers are active, or None."""
-        places = dict.fromkeys(node for replica in self.replicas for node in replica.container.active_on)
+        hosts = dict.fromkeys(node for replica in self.replicas for node in replica.container.active_on)
         if not self.needs_fencing:
-            for node in places:
+            for node in hosts:
                 if node.online and not node.unclean:
                     return node
-        return next(iter(places), None)
+        return next(iter(hosts), None)

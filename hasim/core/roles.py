@@ -25,10 +25,10 @@ class Role(IntEnum):
     @classmethod
     def parse(cls, text: str | None) -> Role:
         """Parse a role name, ignoring case and accepting Master and Slave. Return UNKNOWN for an invalid name."""
-        return _NAMES.get(text.lower(), cls.UNKNOWN) if text else cls.UNKNOWN
+        return _ROLES_BY_NAME.get(text.lower(), cls.UNKNOWN) if text else cls.UNKNOWN
 
 
-_NAMES = {
+_ROLES_BY_NAME = {
     "stopped": Role.STOPPED,
     "started": Role.STARTED,
     "unpromoted": Role.UNPROMOTED,

@@ -43,14 +43,14 @@ class CauseKind(StrEnum):
     TICKET = "ticket"
     SHUTDOWN_LOCK = "shutdown-lock"
     TARGET_ROLE = "target-role"
-    """The resource is to be stopped."""
+    """The resource's target-role requires it to stop."""
     UNMANAGED = "unmanaged"
-    """An unmanaged resource stays where it is."""
+    """The resource is unmanaged and therefore cannot move."""
     MULTIPLE_ACTIVE = "multiple-active"
     REMOVED = "removed"
     """The resource is no longer configured."""
     LAUNCHER = "launcher"
-    """The resource is tied to a guest or remote node, or may not run on any."""
+    """The resource is bound to a guest or remote node, or is banned from all such nodes."""
     PROMOTION = "promotion"
     """The promotion score that the agent set."""
     LIMIT = "limit"
@@ -200,10 +200,10 @@ class ScoreRecord(NamedTuple):
         'pcmk__primitive_assign: web allocation score on node1: -INFINITY'
         """
         if self.function:
-            what = f"{self.function}: {self.resource} allocation score on {self.node}"
+            label = f"{self.function}: {self.resource} allocation score on {self.node}"
         else:
-            what = f"{self.resource} promotion score {f'on {self.node}' if self.node else '(inactive)'}"
-        return f"{what}: {format_score(self.score)}"
+            label = f"{self.resource} promotion score {f'on {self.node}' if self.node else '(inactive)'}"
+        return f"{label}: {format_score(self.score)}"
 
 
 def sum_causes(causes: Iterable[ScoreCause]) -> int:

@@ -56,7 +56,7 @@ class ProcessReady(ProcessTimer):
     """A daemon has notified systemd that it is ready."""
 
 
-class ProcessSignalled(NamedTuple):
+class ProcessSignaled(NamedTuple):
     """A process that handles signals has received one."""
 
     pid: int

@@ -1,6 +1,6 @@
 """The process table, and process start, signals and exit.
 
-Programs are simulated by handlers of the events `ProcessStarted`, `ProcessSignalled` and `ProcessEnded` that
+Programs are simulated by handlers of the events `ProcessStarted`, `ProcessSignaled` and `ProcessEnded` that
 filter by process name. Unhandled signals have their default Linux effect.
 """
 
@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
-from hasim.linux.events import ProcessContinued, ProcessEnded, ProcessSignalled, ProcessStarted, ProcessStopped
+from hasim.linux.events import ProcessContinued, ProcessEnded, ProcessSignaled, ProcessStarted, ProcessStopped
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -96,7 +96,7 @@ class ProcessTable:
 SIGNAL_HANDLING_PROGRAMS = frozenset(
     {"corosync", "pacemakerd", "httpd", "apache2", "pacemaker-remoted", "pacemaker_remoted"}
 )
-"""Programs that handle signals through `ProcessSignalled` events and decide for themselves when to exit."""
+"""Programs that handle signals through `ProcessSignaled` events and decide for themselves when to exit."""
 
 
 def spawn(
@@ -149,7 +149,7 @@ def kill(sim: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     """Send a signal to a process; raise ProcessLookupError for an unknown PID.
 
     KILL ends any process immediately. Servers and the programs in :data:`SIGNAL_HANDLING_PROGRAMS` receive other
-    signals as `ProcessSignalled` events. Signals to a stopped process are delivered when it continues.
+    signals as `ProcessSignaled` events. Signals to a stopped process are delivered when it continues.
     """
     machine = sim.machines[node]
     process = machine.processes.by_pid.get(pid)
@@ -171,7 +171,7 @@ def kill(sim: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     elif signal and process.stopped:
         _change(sim, node, replace(process, pending=(*process.pending, signal)))
     elif signal and (process.name in SIGNAL_HANDLING_PROGRAMS or "server" in process.data):
-        sim.emit(ProcessSignalled(pid=pid, name=process.name, signal=signal), node)
+        sim.emit(ProcessSignaled(pid=pid, name=process.name, signal=signal), node)
     elif signal not in _HARMLESS:
         reap(sim, node, pid, ExitStatus(signal=signal))
 

@@ -116,7 +116,7 @@ def _group_edges(graph: nx.MultiDiGraph[str]) -> list[_Hyperedge]:
     return list(groups.values())
 
 
-def _fit(graph: nx.MultiDiGraph[str], room: tuple[float, float], lang: str) -> GraphDiagram:
+def _fit(graph: nx.MultiDiGraph[str], max_size: tuple[float, float], lang: str) -> GraphDiagram:
     edges = _group_edges(graph)
     unconstrained = _list_unconstrained(graph, edges)
 
@@ -132,10 +132,10 @@ def _fit(graph: nx.MultiDiGraph[str], room: tuple[float, float], lang: str) -> G
             notes.append(
                 translate("constraints.unconstrained", lang, resources=abbreviate_list(unconstrained, 4, lang))
             )
-        return _diagram.arrange_graph(_build_boxes(graph, shown, isolated, lang, compact=compact), notes, room)
+        return _diagram.arrange_graph(_build_boxes(graph, shown, isolated, lang, compact=compact), notes, max_size)
 
     limits = _diagram.generate_limits(min(len(edges), MAX_CONSTRAINTS))
-    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), room)
+    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), max_size)
 
 
 def _build_boxes(

@@ -200,9 +200,9 @@ def _fit_legend(ax: Axes, labels: Sequence[str]) -> tuple[int, int]:
 
 def _draw_legend(ax: Axes, lines: list[Line2D], bands: Sequence[Artist], columns: int, rows: int, lang: str) -> None:
     handles: list[Artist] = list(lines)
-    room, size = columns * rows - len(bands), get_font_size("small")
-    if len(lines) > room:
-        highest = sorted(lines, key=lambda line: -line.get_path().get_extents().y1)[: room - 1]
+    capacity, size = columns * rows - len(bands), get_font_size("small")
+    if len(lines) > capacity:
+        highest = sorted(lines, key=lambda line: -line.get_path().get_extents().y1)[: capacity - 1]
         handles = [*highest, Patch(visible=False, label=translate("plot.more", lang, count=len(lines) - len(highest)))]
     handles += bands
     ax.legend(

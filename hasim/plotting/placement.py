@@ -217,12 +217,12 @@ class _PlacementPainter:
         prefix = "running" if running else "reported" if entry.state in _FILLED else entry.state
         self._add_box(*box, gid=f"{prefix}:{name}@{node}", zorder=2, **self._get_style(entry.state))
         color = self.palette.background if entry.state in _FILLED else None
-        room, middle = width - 0.8, y + ROW / 2
+        free_width, middle = width - 0.8, y + ROW / 2
         if entry.badge:
-            limit = max(0.6 * room, room - measure_text(name, 1) - 0.3)
+            limit = max(0.6 * free_width, free_width - measure_text(name, 1) - 0.3)
             self._add_text(x + width - 0.4, middle, entry.badge, limit, ha="right", color=color)
-            room -= min(limit, measure_text(entry.badge, SMALL_FONT_SCALE)) + 0.25
-        self._add_text(x + 0.4, middle, name, room, 1, color=color)
+            free_width -= min(limit, measure_text(entry.badge, SMALL_FONT_SCALE)) + 0.25
+        self._add_text(x + 0.4, middle, name, free_width, 1, color=color)
         if Selection("resource", (name, node)) in self.highlight or Selection("resource", (name,)) in self.highlight:
             self._outline(*box, f"{name}@{node}")
 

@@ -79,7 +79,7 @@ def _measure_column(labels: list[str]) -> float:
     return min(LABEL_WIDTH, max(measure_text(label, SMALL_FONT_SCALE) for label in labels)) + 1
 
 
-def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGrid:
+def _fit(matrix: ScoreMatrix, max_size: tuple[float, float], lang: str) -> _ScoreGrid:
     def arrange(limit: int) -> _ScoreGrid:
         resources = list(matrix.scores)[:limit]
         values = [_format_score(score) for name in resources for score in matrix.scores[name].values()]
@@ -87,11 +87,11 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
         right = _measure_column(
             [*matrix.nodes, translate("scores.assigned", lang), translate("scores.unassigned", lang)]
         )
-        columns = max(1, min(MAX_NODES, int((room[0] / _diagram.get_min_scale() - left - right - 0.4) / cell)))
+        columns = max(1, min(MAX_NODES, int((max_size[0] / _diagram.get_min_scale() - left - right - 0.4) / cell)))
         assigned = [node for name in resources if (node := matrix.assignments[name])]
         by_priority = list(dict.fromkeys([*assigned, *sorted(matrix.nodes, key=natural_key)]))
         nodes = sorted(by_priority[:columns], key=natural_key)
-        cell = max(cell, min(8, (min(room[0] - 1, 42) - left - right) / max(1, len(nodes))))
+        cell = max(cell, min(8, (min(max_size[0] - 1, 42) - left - right) / max(1, len(nodes))))
         notes = [translate("scores.legend", lang)]
         if matrix.dc:
             notes.append(translate("scores.source", lang, node=matrix.dc))
@@ -100,7 +100,7 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
         body = (left + cell * len(nodes) + right, ROW_HEIGHT * (limit + 1))
         return _ScoreGrid(body, [" ".join(notes)], resources, nodes, left, cell)
 
-    return _diagram.select_diagram(map(arrange, range(min(len(matrix.scores), MAX_RESOURCES), 0, -1)), room)
+    return _diagram.select_diagram(map(arrange, range(min(len(matrix.scores), MAX_RESOURCES), 0, -1)), max_size)
 
 
 def _draw_labels(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid, lang: str) -> None:

@@ -93,7 +93,7 @@ def _sort_actions(graph: nx.DiGraph[int]) -> list[int]:
     return list(nx.topological_sort(graph)) if nx.is_directed_acyclic_graph(graph) else sorted(graph)
 
 
-def _fit(graph: nx.DiGraph[int], room: tuple[float, float], lang: str) -> GraphDiagram:
+def _fit(graph: nx.DiGraph[int], max_size: tuple[float, float], lang: str) -> GraphDiagram:
     def rank(action: int) -> tuple[bool, ...]:
         data = graph.nodes[action]
         routine = data["operation"] in ("monitor", "notify")
@@ -116,10 +116,10 @@ def _fit(graph: nx.DiGraph[int], room: tuple[float, float], lang: str) -> GraphD
             _add_action(boxes, action, {**data, "state": state}, lang, compact=compact)
             boxes.nodes[action]["lane"] = lanes.index(data["node"] or "")
         boxes.add_edges_from(visible.edges)
-        return _diagram.arrange_graph(boxes, notes, room, lanes)
+        return _diagram.arrange_graph(boxes, notes, max_size, lanes)
 
     limits = _diagram.generate_limits(min(len(actions), MAX_BOXES))
-    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), room)
+    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), max_size)
 
 
 def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang: str, *, compact: bool) -> None:

@@ -105,7 +105,7 @@ class PosixRegex:
         self._refers = any(step.back for step in steps)
         self._anywhere = _Automaton(steps, count, anywhere=True)
         self._here = _Automaton(steps, count, anywhere=False)
-        self._ways: dict[tuple[int, tuple[str, str]], tuple[tuple[int, frozenset[int]], ...]] = {}
+        self._transitions: dict[tuple[int, tuple[str, str]], tuple[tuple[int, frozenset[int]], ...]] = {}
 
     def is_found_in(self, text: str) -> bool:
         """Return whether the pattern matches anywhere in the text."""
@@ -189,10 +189,10 @@ class PosixRegex:
     ) -> None:
         """Add the unvisited instructions in the epsilon closure of an instruction."""
         edges = _classify_character(text, place), "" if place == len(text) else "w" if _is_word(text[place]) else "-"
-        ways = self._ways.get((number, edges))
-        if ways is None:
-            ways = self._ways[number, edges] = self._reached(number, edges)
-        for target, changed in ways:
+        transitions = self._transitions.get((number, edges))
+        if transitions is None:
+            transitions = self._transitions[number, edges] = self._reached(number, edges)
+        for target, changed in transitions:
             if target not in threads:
                 threads[target] = tuple(place if n in changed else m for n, m in enumerate(marks)) if changed else marks
 

@@ -207,7 +207,7 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
             rule = "wait_for_all"
         has_policy = not corosync.quorate and sim.stacks[node].cib is not None
         policy = get_cluster_option(sim, node, "no-quorum-policy", "stop") if has_policy else ""
-        device = count_device_votes(corosync) if corosync.cast else 0
+        device = count_device_votes(corosync) if corosync.has_device_vote else 0
         needed = corosync.expected if rule == "wait_for_all" else corosync.quorum
         yield node, VoteCount(corosync.total, corosync.expected, needed, corosync.quorate, device, rule, policy)
 
@@ -291,7 +291,7 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
     if is_new and operation.delay >= 0 and (device := find_device(sim, attempt.peer, attempt.device)):
         left = operation.delay + device.delay(target, operation.id)
     is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY_MS
-    delay = Countdown("delay", left, sim.time + left - operation.begun) if is_delayed else None
+    delay = Countdown("delay", left, sim.time + left - operation.started_at) if is_delayed else None
     return FencingView(attempt.peer, target, "pending", "device", attempt.device, delay)
 
 

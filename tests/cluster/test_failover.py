@@ -146,8 +146,8 @@ def test_deleted_address_fails_vip_and_restarts_httpd() -> None:
 
     world = after(tutorial(), delete)
     assert get_failcounts(world) == {"vip": {"node1": 1}}
-    begun = [r.details["resource"] for r in world.records if r.kind == "operation-begin"]
-    assert begun == ["httpd", "vip", "vip", "httpd"]
+    started_at = [r.details["resource"] for r in world.records if r.kind == "operation-begin"]
+    assert started_at == ["httpd", "vip", "vip", "httpd"]
 
 
 def test_orphaned_workers_are_killed_before_restart() -> None:

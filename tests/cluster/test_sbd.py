@@ -39,12 +39,12 @@ ALL = "/dev/sde;/dev/sdf;/dev/sdg"
 def test_reset_message_on_disk_resets_node() -> None:
     session = create_sbd_cluster(2, DISK)
     assert run_command(session, f"sbd -d {DISK} list") == "0\tnode1\tclear\t\n1\tnode2\tclear\t\n"
-    begun = session.world.time
+    started_at = session.world.time
     run_command(session, f"sbd -d {DISK} message node2 reset")
-    assert session.world.time - begun >= 10_000
+    assert session.world.time - started_at >= 10_000
     [panic] = filter_records(session, "panic")
     assert panic.node == "node2"
-    assert panic.time - begun <= 1100
+    assert panic.time - started_at <= 1100
     assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\treset\tnode1"
     session.settle()
     assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\tclear\t"
@@ -85,10 +85,10 @@ def test_suicide_policy_resets_inquorate_node_despite_disk_access() -> None:
 def test_frozen_or_killed_sbd_triggers_watchdog() -> None:
     session = create_sbd_cluster(3, properties="stonith-watchdog-timeout=10")
     run_command(session, "pkill -STOP sbd", "node3")
-    begun = session.world.time
+    started_at = session.world.time
     session.settle()
     [reset] = filter_records(session, "watchdog")
-    assert reset.time - begun <= 6000
+    assert reset.time - started_at <= 6000
     run_command(session, "pkill -9 sbd", "node2")
     session.settle()
     assert len(filter_records(session, "watchdog")) == 1, "systemd has started it again in time"

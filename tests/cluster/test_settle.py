@@ -9,6 +9,6 @@ def test_settle_during_monitor_does_not_wait_for_ban_expiry() -> None:
     session.run("node1", "crm_resource --ban -r web -N node1 --lifetime PT5M")
     assert session.settle()
     session.run("node1", "crm configure show")  # A monitor is running when this command ends.
-    begun = session.time
+    started_at = session.time
     assert session.settle()
-    assert session.time - begun < 15
+    assert session.time - started_at < 15

@@ -225,7 +225,7 @@ def list_idle_dcs(world: World) -> list[str]:
 def walk(number: int, inputs_wanted: int) -> None:
     """Apply at least `inputs_wanted` random inputs, in runs of a few dozen steps."""
     print(f"--hypothesis-seed={SEED}, share {number}: {inputs_wanted} inputs")
-    begun, turn = Cluster.played, 0
+    started_at, turn = Cluster.played, 0
     chosen = settings(
         max_examples=10,
         stateful_step_count=STEPS,
@@ -235,7 +235,7 @@ def walk(number: int, inputs_wanted: int) -> None:
         suppress_health_check=list(HealthCheck),
         print_blob=True,
     )
-    while Cluster.played - begun < inputs_wanted:
+    while Cluster.played - started_at < inputs_wanted:
         machine = seed(SEED * 1_000_003 + number * 1009 + turn)(type("Cluster", (Cluster,), {}))
         run_state_machine_as_test(machine, settings=chosen)
         turn += 1

@@ -88,7 +88,7 @@ class AgentCall:
         The requested operation and its parameters.
     phase : str
         The phase from the previous `ActionPending`, or an empty string on the first call.
-    begun : int
+    started_at : int
         The simulated time at which the action began, in milliseconds.
     by_hand : bool
         Whether a user, rather than the cluster, ran the agent.
@@ -100,7 +100,7 @@ class AgentCall:
     node: str
     request: OperationRequest
     phase: str = ""
-    begun: int = 0
+    started_at: int = 0
     by_hand: bool = False
     progress: Any = None
 
@@ -130,7 +130,7 @@ class AgentCall:
     @property
     def elapsed(self) -> int:
         """Milliseconds since the action began."""
-        return self.sim.time - self.begun
+        return self.sim.time - self.started_at
 
 
 class ResourceAgent:

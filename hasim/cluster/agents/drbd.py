@@ -90,7 +90,7 @@ class Drbd(ResourceAgent):
         copy = self._get_replica(call)
         consistent, remote, unknown, known = (call.parameters.get("adjust_master_score") or SCORES).split()
         linked = drbd_state.list_connected_peers(call.sim, call.node, self._name(call))
-        if copy.fresh:
+        if copy.up_to_date:
             self._set(call, known if copy.role == PRIMARY or linked else unknown)
         elif copy.disk_state == "Inconsistent":  # no replica has been declared the source of the first synchronization
             self._set(call, None)
@@ -121,7 +121,7 @@ class Drbd(ResourceAgent):
         if copy.role == DOWN:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         taken = drbd_state.has_conflicting_primary(call.sim, call.node, name)
-        if copy.role != PRIMARY and (taken or not copy.fresh):
+        if copy.role != PRIMARY and (taken or not copy.up_to_date):
             return ActionResult(ERROR, after=PROMOTE_MS)
         drbd_state.set_role(call.sim, call.node, name, PRIMARY)
         self._update_score(call)
@@ -150,7 +150,7 @@ class Drbd(ResourceAgent):
             return ActionResult(ERROR, after=PROMOTE_MS)
         linked = drbd_state.list_connected_peers(call.sim, call.node, name)
         outdated = any(drbd_state.load(call.sim.machines[peer], name).role == PRIMARY for peer in linked)
-        gone = replace(copy, role=DOWN, fresh=copy.fresh and not outdated, alone=False)
+        gone = replace(copy, role=DOWN, up_to_date=copy.up_to_date and not outdated, alone=False)
         call.set_machine(drbd_state.save(call.machine, name, gone, call.sim.now))
         return ActionResult(OK, after=START_MS)
 

@@ -87,12 +87,12 @@ def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
         return False
     runs = call.sim.stacks[call.node].executor
     in_flight = runs.in_flight.values() if runs is not None else ()
-    under_way = {
+    in_progress = {
         operation.request.operation
         for operation in in_flight
         if operation.request.resource.partition(":")[0] == primitive.id
     }
-    return not under_way & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
+    return not in_progress & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
 
 
 def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisite, ...]]:

@@ -28,20 +28,20 @@ class ConfKey:
     """The support level of a key and, for a refused key, the values still allowed and the affected dialects."""
 
     part: KeySupport
-    idle: frozenset[str] = frozenset()
+    allowed: frozenset[str] = frozenset()
     dialects: frozenset[Dialect] = frozenset(Dialect)
 
     def is_unsupported(self, value: str, dialect: Dialect) -> bool:
         """Return whether hasim does not model this value of the key."""
-        return self.part is KeySupport.REFUSED and dialect in self.dialects and value not in self.idle
+        return self.part is KeySupport.REFUSED and dialect in self.dialects and value not in self.allowed
 
 
 def _all(part: KeySupport, section: str, words: str) -> dict[str, ConfKey]:
     return {f"{section}.{word}": ConfKey(part) for word in words.split()}
 
 
-def _unless(*idle: str, dialects: frozenset[Dialect] = frozenset(Dialect)) -> ConfKey:
-    return ConfKey(KeySupport.REFUSED, frozenset(idle), dialects)
+def _unless(*allowed: str, dialects: frozenset[Dialect] = frozenset(Dialect)) -> ConfKey:
+    return ConfKey(KeySupport.REFUSED, frozenset(allowed), dialects)
 
 
 _COROSYNC_3_DIALECTS = frozenset(Dialect) - {Dialect.V1_1}

@@ -13,7 +13,7 @@ from hasim.cluster.daemons.daemon_state import CorosyncState, NodeDaemonStates, 
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
-from hasim.linux.events import MachineOff, NetworkChanged, ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted
+from hasim.linux.events import MachineOff, NetworkChanged, ProcessEnded, ProcessReady, ProcessSignaled, ProcessStarted
 from hasim.linux.log import syslog
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
@@ -58,7 +58,7 @@ def _log_start(sim: Simulation, node: str) -> None:
     version = package.partition("-")[0] or ("2.4.5" if sim.dialect.has_corosync_2 else "3.1.7")
     log_corosync(sim, node, "MAIN", f"Corosync Cluster Engine {version} starting up")
     corosync = sim.stacks[node].corosync
-    bound = corosync.bound if corosync else ""
+    bound = corosync.bind_address if corosync else ""
     if corosync and is_loopback(bound) and corosync.conf.transport != "knet":
         bound = LOOPBACK
     log_corosync(sim, node, "TOTEM", f"The network interface [{bound}] is now up.")
@@ -92,11 +92,11 @@ def _rejects_itself(sim: Simulation, corosync: CorosyncState) -> bool:
     packets from an address that is not in the nodelist.
     """
     by_socket = not sim.dialect.has_corosync_2 and corosync.conf.transport != "knet"
-    return by_socket and is_loopback(corosync.bound) and corosync.bound != LOOPBACK
+    return by_socket and is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
 
 
-@on(ProcessSignalled)
-def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
+@on(ProcessSignaled)
+def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are notified immediately."""
     corosync = sim.stacks[event.node].corosync
     if event.data.name != "corosync" or event.data.signal not in (1, 2, 3, 15) or corosync is None:
@@ -157,7 +157,7 @@ def _log_link_changes(sim: Simulation, node: str) -> None:
         return
     others = [name for name in corosync.members if name != node]
     dead = frozenset((name, link) for name in others for link in range(links) if not is_link_up(sim, node, name, link))
-    for name, link in sorted(dead ^ corosync.dead):
+    for name, link in sorted(dead ^ corosync.down_links):
         down = (name, link) in dead
         if sim.dialect.has_corosync_2:
             own = sim.network.links[link].addresses[node]
@@ -166,7 +166,7 @@ def _log_link_changes(sim: Simulation, node: str) -> None:
         elif name in corosync.seen:
             text = f"host: {corosync.seen[name].node_id} link: {link} is {'down' if down else 'up'}"
             log_corosync(sim, node, "KNET", f"link: {text}" if down else f"rx: {text}")
-    update_stack(sim, node, corosync=replace(corosync, dead=dead))
+    update_stack(sim, node, corosync=replace(corosync, down_links=dead))
 
 
 @on(events.LastManStandingDue)

@@ -72,15 +72,19 @@ def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
             continue
-        there = can_reach_qnetd(sim, node)
-        if there != corosync.device:
-            update_stack(sim, node, corosync=replace(corosync, device=there))
-            delay = get_reconnect_delay(corosync.conf.device) if there else get_loss_delay(corosync.conf.device)
-            sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, there=there), node)
-        elif there and not corosync.cast and gives_vote(sim, node, corosync.members, find_partitions(sim)):
+        reachable = can_reach_qnetd(sim, node)
+        if reachable != corosync.device_connected:
+            update_stack(sim, node, corosync=replace(corosync, device_connected=reachable))
+            delay = get_reconnect_delay(corosync.conf.device) if reachable else get_loss_delay(corosync.conf.device)
+            sim.schedule(
+                0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, reachable=reachable), node
+            )
+        elif (
+            reachable and not corosync.has_device_vote and gives_vote(sim, node, corosync.members, find_partitions(sim))
+        ):
             # The partition that held the votes no longer exists.
             delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
-            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, there=True), node)
+            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, reachable=True), node)
 
 
 @on(events.MembershipChanged)
@@ -90,22 +94,22 @@ def connect(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) ->
     if (
         corosync is not None
         and corosync.conf.device is not None
-        and corosync.device != can_reach_qnetd(sim, event.node)
+        and corosync.device_connected != can_reach_qnetd(sim, event.node)
     ):
-        update_stack(sim, event.node, corosync=replace(corosync, device=can_reach_qnetd(sim, event.node)))
+        update_stack(sim, event.node, corosync=replace(corosync, device_connected=can_reach_qnetd(sim, event.node)))
 
 
 @on(events.QnetdStatusDue)
 def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) -> None:
     """Add or remove the arbiter's votes, unless its reachability has changed again in the meantime."""
     corosync = sim.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.there:
+    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.reachable:
         return
-    cast = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
-    if cast == corosync.cast:
+    has_vote = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
+    if has_vote == corosync.has_device_vote:
         return
     ids = [corosync.seen[name].node_id for name in corosync.members]
-    new = recalculate_quorum(replace(corosync, cast=cast), corosync.members, ids)
+    new = recalculate_quorum(replace(corosync, has_device_vote=has_vote), corosync.members, ids)
     update_stack(sim, event.node, corosync=new)
     turned = new.quorate != corosync.quorate
     sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=turned), event.node)

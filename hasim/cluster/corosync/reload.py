@@ -49,9 +49,9 @@ def reload_configuration(sim: Simulation, node: str) -> None:
     expected = max(conf.votes for conf in loaded.values())
     for name in loaded:
         old = _get_corosync(sim, name)
-        cast = gives_vote(sim, name, old.members, find_partitions(sim))
+        has_vote = gives_vote(sim, name, old.members, find_partitions(sim))
         ids = [old.seen[member].node_id for member in old.members]
-        new = recalculate_quorum(replace(old, expected=expected, cast=cast), old.members, ids)
+        new = recalculate_quorum(replace(old, expected=expected, has_device_vote=has_vote), old.members, ids)
         update_stack(sim, name, corosync=new)
         sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)
     update_membership(sim)

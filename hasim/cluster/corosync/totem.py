@@ -42,7 +42,7 @@ def can_communicate(sim: Simulation, node: str, other: str) -> bool:
         return False
     if is_frozen(sim, node, "corosync") or is_frozen(sim, other, "corosync"):
         return False
-    if is_loopback(a.bound) or is_loopback(b.bound):
+    if is_loopback(a.bind_address) or is_loopback(b.bind_address):
         return False
     return (
         _has_working_link(sim, node, other)
@@ -235,7 +235,7 @@ def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> N
             old = adopt_expected_votes(old, leader)
         left = [m for m in old.members if m not in group]
         joined = [m for m in group if m not in old.members]
-        old = replace(old, cast=gives_vote(sim, name, group, find_partitions(sim)))
+        old = replace(old, has_device_vote=gives_vote(sim, name, group, find_partitions(sim)))
         orderly = bool(left) and left == [announced]
         votes = recalculate_quorum(old, group, ids, orderly=orderly)
         new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, sim.time))
@@ -260,10 +260,10 @@ def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[in
 
 
 def _schedule_last_man_standing(sim: Simulation, node: str, corosync: CorosyncState) -> None:
-    sim.cancel(corosync.shrink)
+    sim.cancel(corosync.last_man_standing_timer)
     if can_lower_expected_votes(corosync):
         number = sim.schedule(corosync.conf.last_man_standing_window, events.LastManStandingDue(), node)
-        update_stack(sim, node, corosync=replace(corosync, shrink=number))
+        update_stack(sim, node, corosync=replace(corosync, last_man_standing_timer=number))
 
 
 def _record_membership(

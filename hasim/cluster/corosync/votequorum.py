@@ -28,7 +28,7 @@ def recalculate_quorum(
     votes.
     """
     conf = corosync.conf
-    total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.cast else 0)
+    total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.has_device_vote else 0)
     if not conf.provider or not conf.votes:
         return replace(corosync, members=members, total=total, quorate=False)
     expected = max(corosync.expected or conf.votes, total)
@@ -46,7 +46,7 @@ def recalculate_quorum(
         members=members,
         total=total,
         expected=expected,
-        highest=expected,
+        highest_expected=expected,
         quorum=quorum.threshold,
         two_node=conf.two_node,
         waiting=conf.wait_for_all and not quorum.is_quorate,
@@ -87,7 +87,7 @@ def can_lower_expected_votes(corosync: CorosyncState) -> bool:
 def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
     """Lower the expected votes to those of the current members, after the last_man_standing window."""
     ids = [corosync.seen[name].node_id for name in corosync.members]
-    lowered = replace(corosync, expected=corosync.total, highest=corosync.total, majority=tuple(ids))
+    lowered = replace(corosync, expected=corosync.total, highest_expected=corosync.total, majority=tuple(ids))
     return recalculate_quorum(lowered, corosync.members, ids)
 
 

@@ -88,9 +88,7 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
         operation_history.store_result(sim, node, outcome, host)
         sim.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
-    cancelled = (
-        executor.cancel(sim, node, request.resource) if request.operation in MONITOR_CANCELING_OPERATIONS else []
-    )
+    canceled = executor.cancel(sim, node, request.resource) if request.operation in MONITOR_CANCELING_OPERATIONS else []
     known = request.resource in operation_history.get_history(sim, node)
     text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(sim, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
@@ -102,7 +100,7 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
             OperationStartRecord(sim.time, node, message, resource=request.resource, operation=request.operation)
         )
     if is_frozen(sim, node, "execd"):
-        wait_for_executor(sim, node, request, known=known, cancelled=bool(cancelled))
+        wait_for_executor(sim, node, request, known=known, canceled=bool(canceled))
     elif executor.submit(sim, node, request, known=known) < 0:
         confirm(sim, dc, run.number, action.id, failed=True)
     elif executor.is_postponed(request):

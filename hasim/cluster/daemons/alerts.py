@@ -15,7 +15,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_log import log_pacemaker
 from hasim.cluster.daemons.daemon_state import update_stack
-from hasim.cluster.daemons.executor import CANCELLED, COMPLETE, MISSING, TIMED_OUT, OperationResult
+from hasim.cluster.daemons.executor import CANCELED, COMPLETE, MISSING, TIMED_OUT, OperationResult
 from hasim.cluster.daemons.operation_history import describe_rc
 from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.fencing.state import FenceOperation, FencePhase
@@ -31,7 +31,7 @@ DEFAULT_TIMESTAMP_FORMAT = "%H:%M:%S.%06N"
 """Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
 DEFAULT_ALERT_KINDS = frozenset({"nodes", "fencing", "resources"})
 """The kinds of events that an alert without ``select`` receives."""
-STATUSES = {CANCELLED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
+STATUSES = {CANCELED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,11 +27,11 @@ CANCEL_TIMEOUT_MS = IPC_TIMEOUT_MS + 1000
 TIMED_OUT = "Connection timed out"
 
 
-def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, cancelled: bool) -> None:
+def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, canceled: bool) -> None:
     """Send an operation to a frozen executor. ``cancelled`` is true if recurring operations were canceled first."""
     frozen = executor.get_executor(sim, node)
     request = replace(request, call=frozen.next_call if frozen else 0)  # The call ID to record on failure.
-    _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT_MS if cancelled else 0), request)
+    _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT_MS if canceled else 0), request)
     sim.emit(events.OperationSubmitted(get_controller(sim, node).pid, request, known), node)
 
 

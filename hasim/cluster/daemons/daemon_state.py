@@ -35,36 +35,35 @@ class KnownPeer:
 
 @dataclass(frozen=True, slots=True)
 class CorosyncState:
-    """A running Corosync; ``members`` are machine names in the order of their node ids.
+    """A running Corosync. ``members`` holds machine names, ordered by node ID.
 
-    ``ring`` is (lowest node id, sequence number); ``expected`` and ``highest`` are votequorum's expected and highest
-    expected votes; ``waiting`` means that wait_for_all still prevents quorum. ``majority`` has the node ids of the last
-    membership that had quorum by votes. ``device`` means that the quorum device is connected to its arbiter, ``cast``
-    that this node has the device's votes.
+    ``ring`` is (lowest node ID, sequence number). ``expected``, ``highest_expected``, ``total`` and ``quorum`` are vote
+    counts. ``waiting`` means that wait_for_all still prevents quorum. ``majority`` holds the node IDs of the last
+    membership that had quorum by votes. ``device_connected`` means that the quorum device is connected to its arbiter.
     """
 
     pid: int
     conf: CorosyncConf
     node_id: int
     key: str = ""
-    bound: str = ""
+    bind_address: str = ""
     """The local address that Corosync sends from."""
     ring: tuple[int, int] = (0, 0)
     members: tuple[str, ...] = ()
     seen: Mapping[str, KnownPeer] = field(default_factory=dict)
     expected: int = 0
-    highest: int = 0
+    highest_expected: int = 0
     total: int = 0
     quorum: int = 0
     quorate: bool = False
     waiting: bool = False
     two_node: bool = False
     watchdog: bool = False
-    shrink: int = 0
+    last_man_standing_timer: int = 0
     majority: tuple[int, ...] = ()
-    device: bool = False
-    cast: bool = False
-    dead: frozenset[tuple[str, int]] = frozenset()
+    device_connected: bool = False
+    has_device_vote: bool = False
+    down_links: frozenset[tuple[str, int]] = frozenset()
     """The (node, link number) pairs that are known to be down. Tracked only for nodes with redundant links."""
 
 
@@ -119,13 +118,13 @@ class OperationRequest:
 
 @dataclass(frozen=True, slots=True)
 class InFlightOperation:
-    """An operation in progress since ``begun`` (ms), in ``phase``. ``event`` is the ID of its next event.
+    """An operation in progress since ``started_at`` (ms), in ``phase``. ``event`` is the ID of its next event.
 
     ``progress`` and ``note`` are copied from the agent's latest `ActionPending`, and ``is_volatile`` from its result.
     """
 
     request: OperationRequest
-    begun: int
+    started_at: int
     event: int
     phase: str = ""
     repeat: bool = False
@@ -143,7 +142,7 @@ class RecurringMonitor:
     rc: int = -1
     status: int = 0
     reason: str = ""
-    ran: int = -1
+    last_run_at: int = -1
 
 
 @dataclass(frozen=True, slots=True)
@@ -214,7 +213,7 @@ class ActiveTransition:
 
     ``followers`` maps each action to the indexes of the synapses that depend on it. ``open`` holds the indexes of the
     synapses to check next, and ``pending`` holds the actions in progress. ``last`` means that the DC shuts down after
-    the transition. ``look`` is the time in ms of the next scheduled check.
+    the transition. ``next_check_at`` is the time in ms of the next scheduled check.
     """
 
     number: int
@@ -228,7 +227,7 @@ class ActiveTransition:
     failed: frozenset[int] = frozenset()
     aborted: str = ""
     last: bool = False
-    look: int | None = None
+    next_check_at: int | None = None
 
     def in_flight(self) -> list[GraphAction]:
         """Return the actions that were started and are not confirmed yet."""
@@ -249,16 +248,18 @@ def create_active_transition(number: int, graph: Transition, source: str) -> Act
 class ControllerState:
     """A running controller. ``state`` is its state in Pacemaker's state machine, and ``dc`` is its DC or "".
 
-    ``history`` maps each resource to the lrm_resource element with its operation results on this node. ``expects``
-    holds the nodes known to be expected members: every past DC and, on the DC, all nodes that have joined. ``lost``
-    holds the nodes seen leaving the membership. ``connections`` maps Pacemaker Remote node names to their connections.
-    ``had_quorum`` means that the node has been in a quorate partition. ``waiting_for`` is the role of a frozen daemon
-    that blocks the controller, and ``request_timer`` is the event ID of that request's timeout (0 once it has expired).
+    ``history`` maps each resource to the lrm_resource element with its operation results on this node.
+    ``expected_members`` holds the nodes known to be expected members: every past DC and, on the DC, all nodes that have
+    joined. ``lost`` holds the nodes seen leaving the membership. ``connections`` maps Pacemaker Remote node names to
+    their connections. ``had_quorum`` means that the node has been in a quorate partition. ``waiting_for`` is the role
+    of a frozen daemon that blocks the controller, and ``request_timer`` is the event ID of that request's timeout (0
+    once it has expired).
 
-    The fields from ``run`` onward are used only on the DC. ``transitions`` counts the transitions, and ``due`` is the
-    ID of the pending scheduler event. ``banned`` holds each (resource, node) that has reached the migration threshold.
-    ``fencing`` maps fencing operations to the transition and action that wait for them, and ``fence_failures`` counts
-    failures by target. ``to_clean``, which every controller maintains, holds the nodes fenced while there was no DC.
+    The fields from ``run`` onward are used only on the DC. ``transitions`` counts the transitions, and
+    ``scheduler_timer`` is the ID of the pending scheduler event. ``banned`` holds each (resource, node) that has
+    reached the migration threshold. ``fencing`` maps fencing operations to the transition and action that wait for
+    them, and ``fence_failures`` counts failures by target. ``nodes_to_clean``, which every controller maintains, holds
+    the nodes fenced while there was no DC.
     """
 
     pid: int
@@ -271,7 +272,7 @@ class ControllerState:
     stopping: bool = False
     history: Mapping[str, Element] = field(default_factory=dict)
     updates: int = 10
-    expects: frozenset[str] = frozenset()
+    expected_members: frozenset[str] = frozenset()
     lost: frozenset[str] = frozenset()
     connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
     escalated: bool = False
@@ -286,12 +287,12 @@ class ControllerState:
 
     run: ActiveTransition | None = None
     transitions: int = 0
-    due: int = 0
+    scheduler_timer: int = 0
     recheck: int = 0
     banned: frozenset[tuple[str, str]] = frozenset()
     fencing: Mapping[str, tuple[int, int]] = field(default_factory=dict)
     fence_failures: Mapping[str, int] = field(default_factory=dict)
-    to_clean: frozenset[str] = frozenset()
+    nodes_to_clean: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

@@ -108,7 +108,7 @@ def restart_election(sim: Simulation, event: ScheduledEvent[events.StatusReplace
 
 def _take_over(sim: Simulation, dc: str) -> None:
     members = list_controllers(sim, dc)
-    fresh = any(sim.time - get_controller(sim, name).started < NEW_CONTROLLER_AGE_MS for name in members)
+    is_new = any(sim.time - get_controller(sim, name).started < NEW_CONTROLLER_AGE_MS for name in members)
     for name in members:
         if is_dc(sim, name) and name != dc:
             set_state(sim, name, "S_RELEASE_DC")
@@ -119,23 +119,23 @@ def _take_over(sim: Simulation, dc: str) -> None:
     set_state(sim, dc, "S_INTEGRATION")
     _drop_dc_work(sim, dc)
     sim.record(DcElectionRecord(sim.time, dc, f"{dc} was elected DC", dc=dc))
-    sim.schedule(JOIN_DELAY_MS if fresh else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=True), dc)
+    sim.schedule(JOIN_DELAY_MS if is_new else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=True), dc)
 
 
 def _drop_dc_work(sim: Simulation, node: str) -> None:
     """Discard the transition and timers of a former DC."""
     controller = get_controller(sim, node)
-    sim.cancel(controller.due)
+    sim.cancel(controller.scheduler_timer)
     sim.cancel(controller.recheck)
-    set_controller(sim, node, run=None, due=0, recheck=0)
+    set_controller(sim, node, run=None, scheduler_timer=0, recheck=0)
 
 
 def _integrate(sim: Simulation, dc: str) -> None:
     """Start a join round to integrate nodes under an existing DC."""
     set_state(sim, dc, "S_INTEGRATION")
     abort(sim, dc, "Node join", delay=None)
-    fresh = any(sim.time - get_controller(sim, n).started < NEW_CONTROLLER_AGE_MS for n in list_controllers(sim, dc))
-    sim.schedule(JOIN_DELAY_MS if fresh else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=False), dc)
+    is_new = any(sim.time - get_controller(sim, n).started < NEW_CONTROLLER_AGE_MS for n in list_controllers(sim, dc))
+    sim.schedule(JOIN_DELAY_MS if is_new else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=False), dc)
 
 
 @on(events.JoinRoundEndDue)
@@ -154,9 +154,11 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
         text = f"Finalizing join for {len(members)} nodes (sync'ing CIB from {source})"
         log(sim, dc, "do_dc_join_finalize", text)
         cibstore.synchronize(sim, members, source)
-    set_controller(sim, dc, expects=get_controller(sim, dc).expects | set(members))
+    set_controller(sim, dc, expected_members=get_controller(sim, dc).expected_members | set(members))
     for name in new:
-        set_controller(sim, name, joined=True, dc=dc, expects=get_controller(sim, name).expects | {dc})
+        set_controller(
+            sim, name, joined=True, dc=dc, expected_members=get_controller(sim, name).expected_members | {dc}
+        )
         if name != dc:
             set_state(sim, name, "S_NOT_DC")
             sim.record(JoinRecord(sim.time, name, f"{name} joined the cluster (DC: {dc})", dc=dc))
@@ -237,7 +239,7 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
     for state in others:
         _record_lost_counts(sim, state)
     own = get_controller(sim, dc)
-    unexpected = own.lost - own.expects
+    unexpected = own.lost - own.expected_members
 
     def edit(section: Element) -> Element:
         for node_id, name in ids.items():

@@ -35,7 +35,7 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.packages.executables import AGENTS
 from hasim.util.fast_replace import replace
 
-COMPLETE, CANCELLED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
+COMPLETE, CANCELED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
 """Execution statuses, as stored in the op-status attribute of the history."""
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status if the agent file is not executable."""
@@ -49,7 +49,7 @@ REGISTRATION_CALL_IDS = 3
 
 @dataclass(frozen=True, slots=True)
 class OperationResult:
-    """The result of an operation that began at ``begun`` and took ``exec_ms``.
+    """The result of an operation that began at ``started_at`` and took ``exec_ms``.
 
     ``repeat`` is true for all runs of a recurring operation but the first.
     """
@@ -58,7 +58,7 @@ class OperationResult:
     rc: int
     status: int
     reason: str
-    begun: int
+    started_at: int
     exec_ms: int
     repeat: bool = False
 
@@ -83,7 +83,7 @@ def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool
         sim.cancel(executor.recurring.get(request.name, RecurringMonitor(request)).event)
         delay = _get_start_delay(request)
         number = sim.schedule(delay, events.MonitorDue(request.name), node)
-        waiting = RecurringMonitor(request, number, ran=sim.time + delay)
+        waiting = RecurringMonitor(request, number, last_run_at=sim.time + delay)
         update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: waiting}))
     elif request.resource in executor.in_flight:
         update_stack(sim, node, executor=replace(executor, queue=(*executor.queue, request)))
@@ -181,7 +181,7 @@ def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
         or _repeat_imported_failure(sim, node, request)
         or _call_agent(sim, node, flight)
     )
-    left = flight.begun + request.timeout - sim.time
+    left = flight.started_at + request.timeout - sim.time
     if request.timeout and outcome.after > left:
         number = sim.schedule(left + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
         note = outcome.note if isinstance(outcome, ActionPending) else ""
@@ -204,7 +204,7 @@ def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> Action
         agent = ScriptAgent() if flight.phase in ScriptAgent.phases else find_agent(*names, sim.stub_agents)
     if agent is None:
         return _fail_missing_agent(sim, request.type)
-    return agent.execute(AgentCall(sim, node, request, flight.phase, flight.begun, progress=flight.progress))
+    return agent.execute(AgentCall(sim, node, request, flight.phase, flight.started_at, progress=flight.progress))
 
 
 def _repeat_imported_failure(sim: Simulation, node: str, request: OperationRequest) -> ActionResult | None:
@@ -297,7 +297,9 @@ def _complete_operation(
     request = flight.request
     rest = {key: operation for key, operation in executor.in_flight.items() if key != request.resource}
     update_stack(sim, node, executor=replace(executor, in_flight=rest))
-    result = OperationResult(request, rc, status, reason, flight.begun, sim.time - flight.begun, flight.repeat)
+    result = OperationResult(
+        request, rc, status, reason, flight.started_at, sim.time - flight.started_at, flight.repeat
+    )
     news = _update_recurring(sim, node, flight, result) if request.interval else True
     if news:
         sim.emit(events.OperationCompleted(result), node)
@@ -318,7 +320,7 @@ def _update_recurring(sim: Simulation, node: str, flight: InFlightOperation, res
         number = sim.schedule(request.interval, events.MonitorDue(request.name), node)
     else:
         number = _schedule_recurring(sim, node, request, result.exec_ms)
-    kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.begun)
+    kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.started_at)
     update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
     return not same
 

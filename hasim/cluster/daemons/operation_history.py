@@ -13,7 +13,7 @@ from hasim.cluster.agents.script_metadata import find_reloadable, list_entries
 from hasim.cluster.daemons import events, status_edits
 from hasim.cluster.daemons.cibstore import FEATURE_SETS, update_status
 from hasim.cluster.daemons.daemon_state import OperationRequest, set_controller
-from hasim.cluster.daemons.executor import CANCELLED, OperationResult
+from hasim.cluster.daemons.executor import CANCELED, OperationResult
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.world import Simulation
 from hasim.core.scheduler.history.digest import compute_parameter_digest
@@ -28,7 +28,7 @@ SECRET_PARAMETERS = ("passwd", "password")
 
 def is_failure(result: OperationResult) -> bool:
     """Return whether a result is a failure, meaning a failed execution or an unexpected exit status."""
-    if result.status in (PENDING, CANCELLED):
+    if result.status in (PENDING, CANCELED):
         return False
     return result.status != 0 or result.rc != result.request.target
 
@@ -51,7 +51,7 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
         "rc-code": str(result.rc),
         "op-status": str(result.status),
         "interval": str(request.interval),
-        "last-rc-change": str(sim.start + result.begun // 1000),
+        "last-rc-change": str(sim.start + result.started_at // 1000),
         "exec-time": "0" if repeat else str(result.exec_ms),
         "queue-time": "0",
         **_get_migration_nodes(request),

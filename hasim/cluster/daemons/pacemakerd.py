@@ -16,7 +16,7 @@ from hasim.cluster.daemons.exit_log import format_lost_connection, format_recove
 from hasim.cluster.status.records import KillRecord, PanicRecord, WatchdogRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
-from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted, ProcessTimer
+from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignaled, ProcessStarted, ProcessTimer
 from hasim.linux.power import power_reset
 from hasim.linux.process import KILL, TERM, finish, kill, spawn
 from hasim.util.fast_replace import replace
@@ -115,7 +115,7 @@ def _fail_fast(sim: Simulation, node: str) -> bool:
 
 
 def _get_active_pacemakerd(
-    sim: Simulation, event: ScheduledEvent[ProcessTimer | ProcessSignalled | events.RespawnDue]
+    sim: Simulation, event: ScheduledEvent[ProcessTimer | ProcessSignaled | events.RespawnDue]
 ) -> PacemakerdState | None:
     launcher = sim.stacks[event.node].launcher
     return launcher if launcher and launcher.pid == event.data.pid else None
@@ -382,8 +382,8 @@ def on_corosync_ready(sim: Simulation, event: ScheduledEvent[ProcessReady]) -> N
         sim.schedule(RECONNECT_DELAY_MS, events.PacemakerdReady(launcher.pid), event.node)
 
 
-@on(ProcessSignalled)
-def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
+@on(ProcessSignaled)
+def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     """Shut Pacemaker down on SIGTERM or SIGINT: the controller first, then the other daemons."""
     launcher = _get_active_pacemakerd(sim, event)
     if event.data.name != "pacemakerd" or event.data.signal not in (2, 15) or launcher is None:

@@ -132,12 +132,14 @@ def _get_transition_delay(sim: Simulation, dc: str) -> int:
 
 def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
     controller = get_controller(sim, dc)
-    planned = next((e for e in sim.list_pending(events.SchedulerRunDue) if e.number == controller.due), None)
+    planned = next(
+        (e for e in sim.list_pending(events.SchedulerRunDue) if e.number == controller.scheduler_timer), None
+    )
     when = max(sim.time + delay, planned.time if planned else sim.time)
     if planned and planned.time == when:
         return
-    sim.cancel(controller.due)
-    set_controller(sim, dc, due=sim.schedule(when - sim.time, events.SchedulerRunDue(), dc))
+    sim.cancel(controller.scheduler_timer)
+    set_controller(sim, dc, scheduler_timer=sim.schedule(when - sim.time, events.SchedulerRunDue(), dc))
 
 
 @on(events.SchedulerRunDue)
@@ -146,9 +148,9 @@ def calculate(sim: Simulation, event: ScheduledEvent[events.SchedulerRunDue]) ->
     """Run the scheduler, or wait for the previous transition's in-flight actions to finish."""
     dc = event.node
     controller = sim.stacks[dc].controller
-    if controller is None or controller.due != event.number or not is_dc(sim, dc):
+    if controller is None or controller.scheduler_timer != event.number or not is_dc(sim, dc):
         return
-    set_controller(sim, dc, due=0)
+    set_controller(sim, dc, scheduler_timer=0)
     if _is_joining(sim, dc) or sim.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
@@ -225,7 +227,7 @@ def fire(sim: Simulation, event: ScheduledEvent[events.GraphExecutionDue]) -> No
     run = controller.run
     if not run.aborted or _has_post_notifications(run):
         run = _fire_ready(sim, dc, run)
-    set_controller(sim, dc, run=replace(run, look=None))
+    set_controller(sim, dc, run=replace(run, next_check_at=None))
     if not run.pending:
         _finish_transition(sim, dc, run)
 
@@ -354,13 +356,13 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
     run = controller.run if controller else None
     if run is None or run.number != transition or action not in run.graph.actions:
         return
-    waiting, look = run.open.union(run.followers.get(action, ())), run.look
-    if look is None or look < sim.time:
+    waiting, check_at = run.open.union(run.followers.get(action, ())), run.next_check_at
+    if check_at is None or check_at < sim.time:
         sim.schedule(CONFIRM_DELAY_MS, events.GraphExecutionDue(), dc)
-        look = sim.time + CONFIRM_DELAY_MS
+        check_at = sim.time + CONFIRM_DELAY_MS
     marks = run.failed | {action} if failed else run.failed
     pending, confirmed = run.pending - {action}, run.confirmed | {action}
-    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, look=look)
+    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, next_check_at=check_at)
     set_controller(sim, dc, run=run)
 
 

@@ -268,9 +268,9 @@ def list_executioners(sim: Simulation, operation: FenceOperation) -> list[str]:
 
 
 def _plan_without_topology(sim: Simulation, operation: FenceOperation) -> Steps:
-    ways = {name: list_capable_devices(sim, name, operation.target) for name in list_executioners(sim, operation)}
-    ranked = sorted(ways, key=lambda name: -len(ways[name]))
-    tries = tuple(FenceAttempt(name, device.id, operation.action) for name in ranked for device in ways[name])
+    capable = {name: list_capable_devices(sim, name, operation.target) for name in list_executioners(sim, operation)}
+    ranked = sorted(capable, key=lambda name: -len(capable[name]))
+    tries = tuple(FenceAttempt(name, device.id, operation.action) for name in ranked for device in capable[name])
     return (tries,) if tries else ()
 
 

@@ -243,8 +243,8 @@ def panic(sim: Simulation, event: ScheduledEvent[events.SelfFenceDue]) -> None:
 def _defer_cleanup(sim: Simulation, node: str, target: str) -> None:
     """Store the fencing of the DC in the controllers so that the next DC records it."""
     for name in list_controllers(sim, node):
-        known = get_controller(sim, name).to_clean
-        set_controller(sim, name, to_clean=known | {target})
+        known = get_controller(sim, name).nodes_to_clean
+        set_controller(sim, name, nodes_to_clean=known | {target})
 
 
 @on(events.JoinRoundEndDue)
@@ -253,7 +253,7 @@ def clean_up(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> 
     dc = event.node
     if not is_dc(sim, dc):
         return
-    for target in sorted(get_controller(sim, dc).to_clean):
+    for target in sorted(get_controller(sim, dc).nodes_to_clean):
         if target not in list_controllers(sim, dc):
             mark_node_down(sim, dc, target)
-    set_controller(sim, dc, to_clean=frozenset())
+    set_controller(sim, dc, nodes_to_clean=frozenset())

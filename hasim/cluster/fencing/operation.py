@@ -330,7 +330,7 @@ def _log_attempt(sim: Simulation, operation: FenceOperation, attempt: FenceAttem
 
 
 def _is_out_of_time(sim: Simulation, operation: FenceOperation) -> bool:
-    return sim.time - operation.begun >= compute_total_timeout(sim, operation) * TIMEOUT_FACTOR
+    return sim.time - operation.started_at >= compute_total_timeout(sim, operation) * TIMEOUT_FACTOR
 
 
 def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
@@ -345,10 +345,10 @@ def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
 def _handle_failure(sim: Simulation, operation: FenceOperation, reason: str) -> None:
     """Continue with the next attempt of this step or the next topology level, or fail the operation."""
     first, *rest = operation.steps
-    ways = first[1:]
+    alternatives = first[1:]
     if not _is_out_of_time(sim, operation):
-        if ways:
-            _start_attempt(sim, replace(operation, steps=(ways, *rest), attempt=0))
+        if alternatives:
+            _start_attempt(sim, replace(operation, steps=(alternatives, *rest), attempt=0))
             return
         level, steps = plan_next_level(sim, operation, operation.level) if operation.level else (0, ())
         if steps:

@@ -37,8 +37,8 @@ class FenceOperation:
     """A request to fence ``target``, made on ``origin`` and handled by the fencer on ``owner``.
 
     ``action`` is reboot, off, or on. ``client`` is the requesting program and its PID (``pacemaker-controld.70``).
-    ``timeout`` and ``delay`` are in ms, and a delay of -1 disables all delays. ``begun`` and ``completed`` are in ms
-    of simulated time. ``delegate`` is the node that used the device, or "". ``reason`` is Pacemaker's failure
+    ``timeout`` and ``delay`` are in ms, and a delay of -1 disables all delays. ``started_at`` and ``completed`` are in
+    ms of simulated time. ``delegate`` is the node that used the device, or "". ``reason`` is Pacemaker's failure
     message, and ``errno`` is the exit status of a tool that waited for the operation. ``steps`` holds the remaining
     steps, each a list of alternatives of which one must succeed. ``level`` is their topology level (0 without a
     topology), and ``attempt`` counts the attempts of the current alternative.
@@ -50,7 +50,7 @@ class FenceOperation:
     client: str
     origin: str
     timeout: int
-    begun: int
+    started_at: int
     owner: str
     delay: int = 0
     phase: FencePhase = FencePhase.QUERYING
@@ -86,7 +86,7 @@ class FencerState:
             key=lambda operation: operation.completed,
             reverse=True,
         )
-        return sorted(pending, key=lambda operation: operation.begun, reverse=True) + ended
+        return sorted(pending, key=lambda operation: operation.started_at, reverse=True) + ended
 
 
 def list_fencers(sim: Simulation, node: str) -> list[str]:

@@ -79,8 +79,8 @@ def drop_unresponsive(sim: Simulation, host: str, node: str) -> None:
     """
     pending = list(_list_healthy_monitors(sim, host, node))
     close(sim, host, node)
-    for request, begun in pending:
-        outcome = OperationResult(request, 1, NOT_CONNECTED, DROPPED, begun, 0, repeat=True)
+    for request, started_at in pending:
+        outcome = OperationResult(request, 1, NOT_CONNECTED, DROPPED, started_at, 0, repeat=True)
         text = (
             f"Result of monitor operation for {request.resource} on {node}: Internal communication failure ({DROPPED})"
         )

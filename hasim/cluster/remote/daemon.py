@@ -9,7 +9,7 @@ from hasim.cluster.remote.router_node import find_router_node, is_linked
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
-from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
+from hasim.linux.events import ProcessEnded, ProcessSignaled, ProcessStarted
 from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
@@ -66,14 +66,14 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
             KillRecord(sim.time, event.node, f"{event.data.name} on {event.node} was killed", process=event.data.name)
         )
     client = stack.remoted.client
-    heard = client and is_linked(sim, client, event.node)
+    reachable = client and is_linked(sim, client, event.node)
     update_stack(sim, event.node, remoted=None, executor=None)
-    if heard:
+    if reachable:
         sim.emit(events.RemoteConnectionClosed(remote=event.node), client)
 
 
-@on(ProcessSignalled)
-def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
+@on(ProcessSignaled)
+def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     """Handle SIGTERM by asking the cluster to stop local resources, or exit immediately if disconnected.
 
     Pacemaker 2.1.5 sends the request but, unlike earlier and later releases, does not wait for the reply.

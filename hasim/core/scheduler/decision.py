@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
 from hasim.cib.document import Cib
+from hasim.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action
@@ -110,17 +111,17 @@ def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all scheduling phases on a freshly unpacked working set, modifying it in place."""
     plan = ActionPlan(cluster, sanitized=sanitized)
     create_requested_actions(plan, list(cluster.requested_actions))
-    known = len(cluster.requested_actions)
+    already_created = len(cluster.requested_actions)
     prepare(cluster)
     for entry in cluster.constraint_log:
         if isinstance(entry, RequestedAction):
             create_requested_actions(plan, [entry])
         elif isinstance(entry, Colocation):
-            if entry.score <= -1_000_000:
+            if entry.score <= -INFINITY:
                 order_anti_colocated(plan, entry)
         else:
             order_configured(plan, entry.element)
-    create_requested_actions(plan, cluster.requested_actions[known:])
+    create_requested_actions(plan, cluster.requested_actions[already_created:])
     for resource in cluster.resources:
         order_internally(plan, resource)
     handle_changes(plan)

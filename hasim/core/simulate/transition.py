@@ -11,6 +11,7 @@ from collections.abc import Container, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
+from hasim.cib.score import INFINITY
 from hasim.core.scheduler.actions.action import split_key
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
@@ -116,9 +117,9 @@ class _TransitionSimulator:
         return self.aborted or not waiting
 
     def _is_ready(self, synapse: Synapse, inputs: set[int], confirmed: set[int], failed: set[int]) -> bool:
-        if self.aborted and synapse.priority < 1_000_000 and any(a.kind != "pseudo_event" for a in synapse.actions):
+        if self.aborted and synapse.priority < INFINITY and any(a.kind != "pseudo_event" for a in synapse.actions):
             return False
-        if synapse.priority >= 1_000_000:
+        if synapse.priority >= INFINITY:
             return inputs <= confirmed | failed
         return inputs <= confirmed
 

@@ -16,7 +16,7 @@ SITE_UP: Final = TaskGoal(
 NO_FAILURES: Final = TaskGoal(Message("all fail counts are cleared"), lambda s: not predicates.get_view(s).failcounts)
 
 
-def fails_over_both_ways(session: Session) -> bool:
+def fails_over_and_back(session: Session) -> bool:
     """Return whether the site fails over in both directions after three httpd crashes."""
     first = predicates.get_site_node(session)
     if not first:
@@ -56,7 +56,7 @@ NO_FAILOVER: Final = TaskExercise(
         NO_FAILURES,
         TaskGoal(
             Message("the website can fail over from either node"),
-            fails_over_both_ways,
+            fails_over_and_back,
         ),
     ),
     misconceptions=(

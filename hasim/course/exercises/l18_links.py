@@ -36,7 +36,7 @@ def alerts_on_loss(session: Session, lost: str) -> bool:
     return any(lost in line for line in new.splitlines())
 
 
-TOLD: Final = TaskExercise(
+MISSING_ALERT: Final = TaskExercise(
     name="links/told",
     title=Message("Exercise 1: A missing alert"),
     text=Message(
@@ -126,4 +126,4 @@ ONE_LEFT: Final = QuizExercise(
     ),
 )
 
-EXERCISES: Final = (TOLD, ONE_LEFT)
+EXERCISES: Final = (MISSING_ALERT, ONE_LEFT)

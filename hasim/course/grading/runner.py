@@ -72,19 +72,19 @@ class SessionGrader:
     ) -> Iterator[dict[Path, SessionGrade]]:
         """Yield each learner's grades by file, for the given exercises (all if `tasks` is empty)."""
         pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
-        cancelled = Event()
+        canceled = Event()
         try:
-            yield from pool.map(lambda submission: self._grade_files(submission.files, tasks, cancelled), submissions)
+            yield from pool.map(lambda submission: self._grade_files(submission.files, tasks, canceled), submissions)
         finally:
-            cancelled.set()
+            canceled.set()
             pool.shutdown(cancel_futures=True)
 
-    def _grade_files(self, paths: Sequence[Path], tasks: Collection[str], cancelled: Event) -> dict[Path, SessionGrade]:
+    def _grade_files(self, paths: Sequence[Path], tasks: Collection[str], canceled: Event) -> dict[Path, SessionGrade]:
         """Grade one learner's files, giving up after `MAX_TIMEOUTS` so that the class does not wait for them."""
         grades: dict[Path, SessionGrade] = {}
         timed_out = _create_timeout_grade(self._options).remark
         for path in paths:
-            if cancelled.is_set() or not _should_grade(read_exercise_name(path), tasks):
+            if canceled.is_set() or not _should_grade(read_exercise_name(path), tasks):
                 continue
             if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
                 grades[path] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))

@@ -165,7 +165,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
     """Render the statement behind a score, which expands to show it highlighted within the configuration."""
     if not statement:
         return ""
-    said = escape(translate("panel.why.from", lang, line=statement))
+    summary = escape(translate("panel.why.from", lang, line=statement))
     rows = "\n".join(
         f'<mark style="background:{THEME.warning_surface};color:{THEME.text}">{_highlight(text, word)}</mark>'
         if here
@@ -173,7 +173,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
         for text, here in origins.get_context(statement)
     )
     context = f'<pre style="{LINE};white-space:pre-wrap;margin:2px 0 4px 1em">{rows}</pre>'
-    return f'<details class="hasim-config-source" style="{ORIGIN}"><summary>{said}</summary>{context}</details>'
+    return f'<details class="hasim-config-source" style="{ORIGIN}"><summary>{summary}</summary>{context}</details>'
 
 
 def _highlight(statement: str, word: str) -> str:

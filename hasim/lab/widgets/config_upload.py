@@ -102,11 +102,11 @@ class ConfigUpload:
         intro = widgets.HTML(
             f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("import.intro", lang))}</div>'
         )
-        self._told = widgets.HTML()
+        self._notes = widgets.HTML()
         self._ask = self._create_forecast_form()
         self._answer = widgets.HTML()
         self.widget = widgets.VBox(
-            [intro, self._text, widgets.HBox([self._upload, go]), self._told, self._ask, self._answer]
+            [intro, self._text, widgets.HBox([self._upload, go]), self._notes, self._ask, self._answer]
         )
 
     def _create_forecast_form(self) -> widgets.HBox:
@@ -151,13 +151,13 @@ class ConfigUpload:
 
     def _show_error(self, reason: str) -> None:
         update_traits(
-            self._told, value=f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
+            self._notes, value=f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
         )
 
     def show_notes(self, config: ImportedConfig) -> None:
         """Show the import notes of a configuration."""
         self._taken = config
-        update_traits(self._told, value=render_import_notes(config, self._lang))
+        update_traits(self._notes, value=render_import_notes(config, self._lang))
         update_traits(self._answer, value="")
         static = config.mode is ImportMode.STATIC
         self._node.options = config.nodes if static else ()

@@ -107,15 +107,15 @@ class _FindingRow:
     """A finding with its replay button."""
 
     def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
-        self._box, self._told = box, explained
+        self._box, self._explained = box, explained
         self._text = widgets.HTML()
-        play = box.create_button("replay", lambda: box.play(self._told), "play")
+        play = box.create_button("replay", lambda: box.play(self._explained), "play")
         self.widget = widgets.HBox([self._text, play])
         self.widget.add_class("hasim-outages-finding")
 
     def show(self, explained: ExplainedFinding) -> None:
         """Update the text of the finding."""
-        self._told = explained
+        self._explained = explained
         update_traits(self._text, value=render_finding(explained, self._box.lang))
 
 

@@ -95,13 +95,13 @@ def find_machine(sim: MutableWorld, node: str, address: str) -> str:
     holders = [name for name, machine in sim.machines.items() if machine.on and address in machine.addresses]
     if node in holders:
         return node
-    way = sim.network.get_link_for(address)
-    reachable = (name for name in holders if _linked(sim, node, name, way) and _path_open(sim, node, name, address))
+    network = sim.network.get_link_for(address)
+    reachable = (name for name in holders if _linked(sim, node, name, network) and _path_open(sim, node, name, address))
     return next(reachable, "")
 
 
-def _linked(sim: MutableWorld, node: str, other: str, way: Network) -> bool:
-    return sim.machines[node].addresses != () and way.is_connected(node, other)
+def _linked(sim: MutableWorld, node: str, other: str, network: Network) -> bool:
+    return sim.machines[node].addresses != () and network.is_connected(node, other)
 
 
 def _path_open(sim: MutableWorld, node: str, other: str, address: str) -> bool:

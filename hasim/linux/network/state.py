@@ -81,12 +81,12 @@ class Network:
 
     def is_host_reachable(self, machine: str, address: str) -> bool:
         """Return whether an external host responds to ``machine``."""
-        on_the_way = {machine, self.get_carrier(machine)}
+        hops = {machine, self.get_carrier(machine)}
         return (
             address in self.hosts
             and address not in self.down
-            and not on_the_way & self.unplugged
-            and not any((hop, address) in self.unreachable for hop in on_the_way)
+            and not hops & self.unplugged
+            and not any((hop, address) in self.unreachable for hop in hops)
         )
 
     def unplug(self, machine: str) -> Network:

@@ -202,5 +202,4 @@ def _print_checksums(algorithm: str, context: MachineContext, arguments: list[st
 
 for _algorithm in ("md5", "sha1", "sha256", "sha512"):
     _program = partial(_print_checksums, _algorithm)
-    _program.__doc__ = f"{_algorithm}sum [FILE...]"
     command(f"{_algorithm}sum")(_program)

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.engine import on
-from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignalled
+from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignaled
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
@@ -174,8 +174,8 @@ def _launch_unit(sim: MutableWorld, node: str, request: LaunchRequest) -> Launch
 # -- signals and exits --
 
 
-@on(ProcessSignalled)
-def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+@on(ProcessSignaled)
+def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignaled]) -> None:
     if event.data.name not in PROCESS_NAMES:
         return
     node, signal = event.node, event.data.signal

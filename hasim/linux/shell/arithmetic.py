@@ -51,7 +51,7 @@ class _Evaluator:
         self.variable = variable
         self.assign = assign
         self.depth = depth
-        self.idle = 0
+        self.skip_depth = 0
         """The number of enclosing short-circuit operators that suppress evaluation at the current position."""
         self.place = 0
         self.tokens: list[str] = []
@@ -122,7 +122,7 @@ class _Evaluator:
         return value
 
     def _set(self, name: str, value: int) -> None:
-        if not self.idle:
+        if not self.skip_depth:
             self.assign(name, str(value))
 
     def _deeper(self) -> None:
@@ -131,7 +131,7 @@ class _Evaluator:
             raise self._build_error("expression recursion level exceeded")
 
     def _value_of(self, name: str) -> int:
-        if self.idle:
+        if self.skip_depth:
             return 0
         text = self.variable(name) or "0"
         if re.fullmatch(r"-?[1-9]\d{0,17}|0", text):
@@ -152,9 +152,9 @@ class _Evaluator:
 
     def _parse_operand(self, counts: bool, read: Callable[[], int]) -> int:
         """Read an operand; if `counts` is false, it is parsed without being evaluated."""
-        self.idle += not counts
+        self.skip_depth += not counts
         value = read()
-        self.idle -= not counts
+        self.skip_depth -= not counts
         return value
 
     def _parse_binary(self, least: int) -> int:
@@ -177,7 +177,7 @@ class _Evaluator:
 
     def _apply(self, operator: str, left: int, right: int) -> int:
         if operator in ("/", "%") and right == 0:
-            if self.idle:
+            if self.skip_depth:
                 return 0
             raise self._build_error("division by 0", 1)
         if operator == "/":
@@ -201,7 +201,7 @@ class _Evaluator:
         exponent = self._power()
         self.depth -= 1
         if exponent < 0:
-            if self.idle:
+            if self.skip_depth:
                 return 0
             raise self._build_error("exponent less than 0", 1)
         return wrap_int64(pow(base, exponent, 2**64))

@@ -36,7 +36,7 @@ class SplitBrainRecord(EventRecord):
 class DrbdReplica:
     """One machine's replica of a DRBD resource.
 
-    ``generations`` is the data history, newest last. ``fresh`` means that the replica considers itself up to date,
+    ``generations`` is the data history, newest last. ``up_to_date`` is the disk state as the replica sees it,
     ``alone`` that it is StandAlone after a split brain, and ``shared`` that a peer also has the newest generation.
     ``boot`` is the boot time (ms) for which the role is valid. ``dual`` means that ``allow-two-primaries`` is in
     effect, and ``automatic`` that the replica was promoted by a mount.
@@ -44,7 +44,7 @@ class DrbdReplica:
 
     role: str = DOWN
     generations: tuple[int, ...] = (1,)
-    fresh: bool = True
+    up_to_date: bool = True
     alone: bool = False
     shared: bool = False
     boot: int = -1
@@ -54,7 +54,7 @@ class DrbdReplica:
     @property
     def disk_state(self) -> str:
         """The disk state as ``drbdadm`` reports it."""
-        return "UpToDate" if self.fresh else "Inconsistent" if self.generations == (0,) else "Outdated"
+        return "UpToDate" if self.up_to_date else "Inconsistent" if self.generations == (0,) else "Outdated"
 
 
 def get_state_path(resource: str) -> str:
@@ -66,9 +66,9 @@ def load(machine: Machine, resource: str) -> DrbdReplica:
     """Load a replica. Its role is Unconfigured unless it was brought up since the last boot."""
     if not machine.files.is_file(get_state_path(resource)):
         return DrbdReplica()
-    role, generations, fresh, alone, shared, boot, *flags = machine.files.read(get_state_path(resource)).split()
+    role, generations, disk, alone, shared, boot, *flags = machine.files.read(get_state_path(resource)).split()
     numbers = tuple(int(generation) for generation in generations.split(","))
-    copy = DrbdReplica(role, numbers, fresh == "UpToDate", alone == "StandAlone", shared == "shared", int(boot))
+    copy = DrbdReplica(role, numbers, disk == "UpToDate", alone == "StandAlone", shared == "shared", int(boot))
     copy = replace(copy, dual="dual" in flags, automatic="automatic" in flags)
     return copy if copy.boot == machine.booted else replace(copy, role=DOWN)
 
@@ -76,7 +76,7 @@ def load(machine: Machine, resource: str) -> DrbdReplica:
 def save(machine: Machine, resource: str, copy: DrbdReplica, now: float) -> Machine:
     """Return a copy with the replica's state written to its file."""
     numbers = ",".join(str(generation) for generation in copy.generations)
-    disk, link = "UpToDate" if copy.fresh else "Outdated", "StandAlone" if copy.alone else "Connect"
+    disk, link = "UpToDate" if copy.up_to_date else "Outdated", "StandAlone" if copy.alone else "Connect"
     words = (copy.role, numbers, disk, link, "shared" if copy.shared else "own", str(machine.booted))
     flags = [name for name, is_set in (("dual", copy.dual), ("automatic", copy.automatic)) if is_set]
     return machine.with_file(get_state_path(resource), " ".join([*words, *flags]) + "\n", now=now)
@@ -84,7 +84,7 @@ def save(machine: Machine, resource: str, copy: DrbdReplica, now: float) -> Mach
 
 def create(machine: Machine, resource: str, now: float) -> Machine:
     """Return a copy with new metadata for a resource. The replica starts out inconsistent."""
-    return save(machine, resource, DrbdReplica(generations=(0,), fresh=False), now)
+    return save(machine, resource, DrbdReplica(generations=(0,), up_to_date=False), now)
 
 
 def list_resources(machine: Machine) -> dict[str, DrbdResource]:
@@ -191,7 +191,7 @@ def open_device(sim: MutableWorld, node: str, device: str) -> bool:
         copy = load(sim.machines[node], name)
         enabled = list_resources(machine)[name].options.get("auto-promote") != "no"
         roles = {load(sim.machines[peer], name).role for peer in list_connected_peers(sim, node, name)}
-        if enabled and copy.role == SECONDARY and copy.fresh and PRIMARY not in roles:
+        if enabled and copy.role == SECONDARY and copy.up_to_date and PRIMARY not in roles:
             set_role(sim, node, name, PRIMARY, automatic=True)
     return is_writable(sim.machines[node], device)
 
@@ -201,22 +201,22 @@ def synchronize(sim: MutableWorld, node: str, resource: str) -> None:
     for name in list_connected_peers(sim, node, resource):
         own, other = load(sim.machines[node], resource), load(sim.machines[name], resource)
         if own.generations == other.generations:
-            newest, fresh = own.generations, own.fresh or other.fresh
+            newest, up_to_date = own.generations, own.up_to_date or other.up_to_date
         elif other.generations[: len(own.generations)] == own.generations:
-            newest, fresh = other.generations, True
+            newest, up_to_date = other.generations, True
         elif own.generations[: len(other.generations)] == other.generations:
-            newest, fresh = own.generations, True
+            newest, up_to_date = own.generations, True
         else:
             _part(sim, node, name, resource)
             continue
-        store(sim, node, resource, replace(own, generations=newest, fresh=fresh, shared=True))
-        store(sim, name, resource, replace(other, generations=newest, fresh=fresh, shared=True))
+        store(sim, node, resource, replace(own, generations=newest, up_to_date=up_to_date, shared=True))
+        store(sim, name, resource, replace(other, generations=newest, up_to_date=up_to_date, shared=True))
 
 
 def discard(sim: MutableWorld, node: str, resource: str) -> None:
     """Discard a replica's changes, so that the next connected peer resynchronizes it."""
     copy = load(sim.machines[node], resource)
-    store(sim, node, resource, replace(copy, generations=copy.generations[:1], fresh=False, alone=False))
+    store(sim, node, resource, replace(copy, generations=copy.generations[:1], up_to_date=False, alone=False))
 
 
 def _choose_victim(sim: MutableWorld, node: str, name: str, resource: str) -> str:

@@ -138,7 +138,8 @@ def _run_operations(sim: Simulation, operation: str, instances: list[RecordedIns
         if (machine := sim.machines.get(instance.node.name)) is not None and machine.on
     ]
     calls = [
-        AgentCall(sim, instance.node.name, instance.build_request(operation), begun=sim.time) for instance in reachable
+        AgentCall(sim, instance.node.name, instance.build_request(operation), started_at=sim.time)
+        for instance in reachable
     ]
     while calls and sim.time < START_DEADLINE_MS:
         waiting, pause = [], 0

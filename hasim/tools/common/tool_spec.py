@@ -163,7 +163,6 @@ def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], P
                 return _run_formatted(tool, body, context, parsed, arguments)
             return run_in_shadow(context, lambda inner: _run_formatted(tool, body, inner, parsed, arguments))
 
-        run.__doc__ = f"Run {tool.name}: {body.__doc__}"
         program(tool.name)(run)
         return run
 

@@ -79,7 +79,7 @@ def _format_legacy_links(context: NodeContext, corosync: CorosyncState) -> str:
     """Return the output of `-s` in Corosync 2."""
     text = f"Printing ring status.\nLocal node ID {corosync.node_id}\n"
     for link in range(count_links(context.sim, context.node)):
-        address = _get_local_id(context, link) if link else corosync.bound
+        address = _get_local_id(context, link) if link else corosync.bind_address
         faulty = address not in context.machine.addresses and not is_loopback(address)
         if corosync.conf.links > 1:  # A ring is faulty on all nodes as soon as one member stops responding on it.
             others = [name for name in corosync.members if name != context.node]
@@ -99,7 +99,7 @@ def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool 
     others = [context.sim.network.addresses[name] for _, name in states if name != context.node]
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
     for link in range(count_links(context.sim, context.node)):
-        address = _get_local_id(context, link) if link else corosync.bound if knet or not others else others[-1]
+        address = _get_local_id(context, link) if link else corosync.bind_address if knet or not others else others[-1]
         text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {address}\n"
         if brief:
             text += f"\tstatus\t= {''.join(BRIEF[_get_link_state(context, name, link)] for _, name in states)}\n"
@@ -137,8 +137,8 @@ def _format_nodes(context: NodeContext, corosync: CorosyncState) -> str:
     if corosync.conf.transport != "knet":  # Other transports list only the current members.
         for node_id, name in _list_nodes(context, corosync):
             if name != context.node and _get_link_state(context, name) == "connected":
-                way = f"({context.sim.network.addresses[name]}) enabled connected mtu: 1410"
-                text += f"nodeid: {node_id} reachable\n   LINK: 0  {way}\n\n"
+                link_status = f"({context.sim.network.addresses[name]}) enabled connected mtu: 1410"
+                text += f"nodeid: {node_id} reachable\n   LINK: 0  {link_status}\n\n"
         return text
     for entry in corosync.conf.nodes:
         name = _resolve_node(context, entry)

@@ -120,12 +120,12 @@ def _format_clients(context: NodeContext, clients: list[CorosyncState], is_verbo
     assert device is not None
     lines = _format_rows(_describe_algorithm(device), 24, 4)
     for client in clients:
-        rows = {"Client address": f"::ffff:{client.bound}:{_EPHEMERAL_PORTS + client.pid % 20000}"}
+        rows = {"Client address": f"::ffff:{client.bind_address}:{_EPHEMERAL_PORTS + client.pid % 20000}"}
         rows |= {"HB interval": f"{device.timeout * 8 // 10}ms"} if is_verbose else {}
         rows["Configured node list"] = _join(_list_configured_ids(client))
         rows |= {"Ring ID": format_ring_id(context.dialect, client)} if is_verbose else {}
         rows["Membership node list"] = _format_member_ids(client)
-        rows["Vote"] = "ACK (ACK)" if client.cast else "NACK (NACK)"
+        rows["Vote"] = "ACK (ACK)" if client.has_device_vote else "NACK (NACK)"
         lines += [f"    Node ID {client.node_id}:", *_format_rows(rows, 32, 8)]
     return lines
 

@@ -70,13 +70,13 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
         return context.fail("Cannot initialize QUORUM service" if old else "Cannot initialize CMAP service")
     if not corosync.conf.provider or not corosync.conf.votes:
         return context.fail("Unable to start votequorum status tracking: CS_ERR_BAD_HANDLE")
-    for option, feature in _UNMODELLED.items():
+    for option, feature in _UNMODELED.items():
         if option in options:
             raise Unsupported(f"corosync-quorumtool {option} ({feature})", "quorum", "")
     return _show(context, corosync, options)
 
 
-_UNMODELLED = {
+_UNMODELED = {
     "-v": "changing a node's votes while it runs",
     "-f": "removing a quorum device while it runs",
     "-a": "all names of a node",
@@ -120,7 +120,7 @@ def _format_status(context: NodeContext, corosync: CorosyncState) -> str:
         "Votequorum information",
         "----------------------",
         f"Expected votes:   {corosync.expected}",
-        f"Highest expected: {corosync.highest}",
+        f"Highest expected: {corosync.highest_expected}",
         f"Total votes:      {corosync.total}",
         f"Quorum:           {corosync.quorum} {blocked or ' '}",
         f"Flags:            {''.join(word + ' ' for word in flags)}",
@@ -138,7 +138,7 @@ def format_ring_id(dialect: Dialect, corosync: CorosyncState) -> str:
 def _get_address(context: NodeContext, name: str) -> str:
     """Return the address that a member's Corosync is bound to."""
     corosync = context.sim.stacks[name].corosync
-    return corosync.bound if corosync is not None else context.sim.network.addresses[name]
+    return corosync.bind_address if corosync is not None else context.sim.network.addresses[name]
 
 
 def _format_members(context: NodeContext, corosync: CorosyncState, options: dict[str, str]) -> str:
@@ -158,8 +158,8 @@ def _format_members(context: NodeContext, corosync: CorosyncState, options: dict
     rows.sort(key=lambda row: row[1] if options.get("-o") == "n" else f"{row[0]:>10}")
     lines += [text for _, _, text in rows]
     if device is not None:
-        given = device.votes if corosync.cast else 0
-        note = "" if corosync.cast else f" (votes {device.votes})"
+        given = device.votes if corosync.has_device_vote else 0
+        note = "" if corosync.has_device_vote else f" (votes {device.votes})"
         lines.append(f"{0:>10} {given:>10}            Qdevice{note}")
     return "\n".join(lines) + "\n"
 
@@ -172,4 +172,4 @@ def _format_device_flags(context: NodeContext, node: str) -> str:
     corosync = context.sim.stacks[node].corosync
     if corosync is None or not is_registered(context.sim, node):
         return "NR"
-    return "A,V,NMW" if corosync.cast else "A,NV,NMW"
+    return "A,V,NMW" if corosync.has_device_vote else "A,NV,NMW"

@@ -129,7 +129,7 @@ class _CrashTest:
             except NotConnectedError:
                 continue
             for item in history:
-                if item.begun >= began and item.phase is FencePhase.DONE:
+                if item.started_at >= began and item.phase is FencePhase.DONE:
                     self.dialog.inform(
                         f'Node "{item.target}" was successfully fenced by "{item.delegate or item.origin}"'
                     )

@@ -19,7 +19,7 @@ class CrmMessageWriter:
 
     def __init__(self, context: ProgramContext) -> None:
         self.context = context
-        self.coloured = not context.dialect.has_crmsh_2 and not context.cluster.live
+        self.colored = not context.dialect.has_crmsh_2 and not context.cluster.live
         self.recent: list[str] = []
         """The messages since this list was last cleared."""
 
@@ -51,8 +51,8 @@ class CrmMessageWriter:
 
     def write_message(self, message: Diagnostic) -> None:
         """Write a message with its severity and, if known, its input line number."""
-        colour = self.coloured and not message.line
-        level = f"\x1b[{_COLORS[message.level]}m{message.level}\x1b[0m" if colour else message.level
+        color = self.colored and not message.line
+        level = f"\x1b[{_COLORS[message.level]}m{message.level}\x1b[0m" if color else message.level
         place = f"{message.line}: " if message.line else ""
         aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out

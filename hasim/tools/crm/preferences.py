@@ -36,7 +36,7 @@ def _make_multi_choice_check(*known: str) -> Check:
     return check
 
 
-def _check_colour(value: str) -> str:
+def _check_color(value: str) -> str:
     return "" if all(part in _COLORS for part in value.split(" ")) else f"Invalid color {value}"
 
 
@@ -49,23 +49,23 @@ class Preference:
 
 
 PREFERENCES: dict[str, Preference] = {
-    "color.attr_name": Preference("cyan", _check_colour),
-    "color.attr_value": Preference("red", _check_colour),
-    "color.error": Preference("red bold", _check_colour),
-    "color.help_block": Preference("cyan", _check_colour),
-    "color.help_header": Preference("normal bold", _check_colour),
-    "color.help_keyword": Preference("blue bold underline", _check_colour),
-    "color.help_topic": Preference("yellow bold", _check_colour),
-    "color.id_reference": Preference("green", _check_colour),
-    "color.identifier": Preference("normal", _check_colour),
-    "color.info": Preference("cyan", _check_colour),
-    "color.keyword": Preference("yellow", _check_colour),
-    "color.ok": Preference("green bold", _check_colour),
-    "color.resource_reference": Preference("green", _check_colour),
-    "color.score": Preference("magenta", _check_colour),
+    "color.attr_name": Preference("cyan", _check_color),
+    "color.attr_value": Preference("red", _check_color),
+    "color.error": Preference("red bold", _check_color),
+    "color.help_block": Preference("cyan", _check_color),
+    "color.help_header": Preference("normal bold", _check_color),
+    "color.help_keyword": Preference("blue bold underline", _check_color),
+    "color.help_topic": Preference("yellow bold", _check_color),
+    "color.id_reference": Preference("green", _check_color),
+    "color.identifier": Preference("normal", _check_color),
+    "color.info": Preference("cyan", _check_color),
+    "color.keyword": Preference("yellow", _check_color),
+    "color.ok": Preference("green bold", _check_color),
+    "color.resource_reference": Preference("green", _check_color),
+    "color.score": Preference("magenta", _check_color),
     "color.style": Preference("color", _make_multi_choice_check("plain", "color-always", "color", "uppercase")),
-    "color.ticket": Preference("magenta", _check_colour),
-    "color.warn": Preference("yellow bold", _check_colour),
+    "color.ticket": Preference("magenta", _check_color),
+    "color.warn": Preference("yellow bold", _check_color),
     "core.OCF_1_1_SUPPORT": Preference("no", _check_boolean),
     "core.add_quotes": Preference("yes", _check_boolean),
     "core.check_frequency": Preference("always", _make_choice_check("always", "on-verify", "never")),

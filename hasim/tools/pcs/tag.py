@@ -118,29 +118,29 @@ def update(run: Invocation, words: list[str]) -> None:
     if "--after" in run.options and "--before" in run.options:
         raise PcsUsageError("Cannot specify both --before and --after")
     new, removed = groups.get("add", [[]])[0], groups.get("remove", [[]])[0]
-    neighbour = run.options.get("--after", run.options.get("--before"))
+    neighbor = run.options.get("--after", run.options.get("--before"))
     cib, id = run.cib, words[0]
     tag = next((candidate for candidate in _list_tags(cib) if candidate.id == id), None)
     if tag is None:
         run.error(format_not_found(cib, id, ("tag",)))
-    if neighbour is not None and not new:
-        run.error(f"Cannot specify adjacent id '{neighbour}' without ids to add")
+    if neighbor is not None and not new:
+        run.error(f"Cannot specify adjacent id '{neighbor}' without ids to add")
     if set(new) & set(removed):
         run.error(f"Ids cannot be added and removed at the same time: {format_quoted_list(set(new) & set(removed))}")
     _check_duplicates(run, new, "add")
     _check_members(run, cib, list(dict.fromkeys(new)))
     if tag is not None:
-        _check_change(run, tag, new, removed, neighbour)
+        _check_change(run, tag, new, removed, neighbor)
     run.raise_if_failed()
     assert tag is not None
-    children = _apply_change(tag, list(dict.fromkeys(new)), removed, neighbour, "--before" in run.options)
+    children = _apply_change(tag, list(dict.fromkeys(new)), removed, neighbor, "--before" in run.options)
     run.store(cib.edit(tag, tag.with_children(children) if children else None))
 
 
-def _check_change(run: Invocation, tag: Element, new: list[str], removed: list[str], neighbour: str | None) -> None:
+def _check_change(run: Invocation, tag: Element, new: list[str], removed: list[str], neighbor: str | None) -> None:
     now = {reference.id for reference in tag.children}
     again = set(new) & now
-    if again and neighbour is None:
+    if again and neighbor is None:
         plural = "s" if len(again) > 1 else ""
         run.error(f"Cannot add reference id{plural} already in the tag '{tag.id}': {format_quoted_list(again)}")
     _check_duplicates(run, removed, "remove")
@@ -153,26 +153,26 @@ def _check_change(run: Invocation, tag: Element, new: list[str], removed: list[s
             f"There would be no references left in the tag '{tag.id}', please remove the whole tag using the 'pcs tag "
             f"remove {tag.id}' command"
         )
-    if neighbour is None:
+    if neighbor is None:
         return
-    if neighbour not in now:
+    if neighbor not in now:
         run.error(
-            f"There is no reference id '{neighbour}' in the tag '{tag.id}', cannot put reference ids next to it in the "
+            f"There is no reference id '{neighbor}' in the tag '{tag.id}', cannot put reference ids next to it in the "
             "tag"
         )
         return
-    if neighbour in new:
-        run.error(f"Cannot put id '{neighbour}' next to itself.")
-    if neighbour in removed:
-        run.error(f"Cannot remove id '{neighbour}' next to which ids are being added")
+    if neighbor in new:
+        run.error(f"Cannot put id '{neighbor}' next to itself.")
+    if neighbor in removed:
+        run.error(f"Cannot remove id '{neighbor}' next to which ids are being added")
 
 
 def _apply_change(
-    tag: Element, new: list[str], removed: list[str], neighbour: str | None, before: bool
+    tag: Element, new: list[str], removed: list[str], neighbor: str | None, before: bool
 ) -> list[Element]:
     kept = [reference for reference in tag.children if reference.id not in new]
     at = len(kept)
-    if neighbour is not None:
-        at = next(index for index, reference in enumerate(kept) if reference.id == neighbour) + (0 if before else 1)
+    if neighbor is not None:
+        at = next(index for index, reference in enumerate(kept) if reference.id == neighbor) + (0 if before else 1)
     kept[at:at] = [Element("obj_ref", {"id": member}) for member in new]
     return [reference for reference in kept if reference.id not in removed]

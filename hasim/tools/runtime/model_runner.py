@@ -49,7 +49,7 @@ def run_model(host: MachineHost, arguments: list[str], streams: CommandStreams, 
         return _query_status(host, agent, request)
     if agent.wide:
         host.mark_nonlocal()
-    call = AgentCall(host.sim, host.node, request, begun=round(host.now * 1000))
+    call = AgentCall(host.sim, host.node, request, started_at=round(host.now * 1000))
     while True:
         spend(_STEP_COST)
         with BudgetPause():

@@ -79,7 +79,7 @@ def observe(name: str, parameters: dict[str, str]) -> list[object]:
     for action in ("monitor", "start", "monitor", "stop"):
         standard, provider, type_ = name.split(":")
         request = OperationRequest("RESOURCE_ID", standard, provider, type_, action, 0, 60_000, "", 0, parameters)
-        call = AgentCall(sim, "node1", request, begun=sim.time)
+        call = AgentCall(sim, "node1", request, started_at=sim.time)
         while isinstance(outcome := list_agents()[name].execute(call), ActionPending) and call.elapsed < 60_000:
             sim.wait(outcome.after)
             call = call.resume(outcome)

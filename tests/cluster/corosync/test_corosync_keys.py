@@ -32,8 +32,8 @@ def test_unsupported_key_is_reported(path: str) -> None:
     for dialect in Dialect:
         expected = [f"{path}: {NON_DEFAULT_VALUE}"] if dialect in key.dialects else []
         assert list(find_unsupported_settings(parse(format_single_key(path, NON_DEFAULT_VALUE)), dialect)) == expected
-        for idle in key.idle:
-            assert list(find_unsupported_settings(parse(format_single_key(path, idle)), dialect)) == []
+        for allowed in key.allowed:
+            assert list(find_unsupported_settings(parse(format_single_key(path, allowed)), dialect)) == []
 
 
 @pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.HARMLESS))

@@ -40,7 +40,7 @@ def test_last_man_standing_stops_at_two_nodes() -> None:
     two = with_members(with_members(create_daemon("wait_for_all: 1\nlast_man_standing: 1"), 1, 2, 3), 1, 2)
     assert can_lower_expected_votes(two)
     two = lower_expected_votes(two)
-    assert (two.expected, two.highest, two.quorum) == (2, 2, 2)
+    assert (two.expected, two.highest_expected, two.quorum) == (2, 2, 2)
     one = with_members(two, 1)
     assert (one.expected, one.quorum, one.quorate) == (2, 2, False)
 

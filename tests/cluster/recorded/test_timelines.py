@@ -32,9 +32,9 @@ def read_recorded_operations(step: str) -> tuple[list[Operation], float]:
 
 def list_simulated_operations(world: World) -> tuple[list[Operation], float]:
     """Return the operations started during the last input, and the seconds from the first to the last."""
-    begun = [record for record in world.records if record.kind == "operation-begin"]
-    operations = [(r.details["operation"], r.details["resource"], r.node) for r in begun]
-    return operations, (begun[-1].time - begun[0].time) / 1000
+    started_at = [record for record in world.records if record.kind == "operation-begin"]
+    operations = [(r.details["operation"], r.details["resource"], r.node) for r in started_at]
+    return operations, (started_at[-1].time - started_at[0].time) / 1000
 
 
 def fail_httpd_twice() -> World:
@@ -100,8 +100,8 @@ def test_visible_events_occur_in_order_and_within_time_ranges(timeline: Incident
     times = [found[event.what] for event in timeline.sights]
     assert not timeline.strict or sorted(times) == times
     for event, time in zip(timeline.sights, times, strict=True):
-        begun = found[event.since] if event.since else 0
-        assert event.least <= time - begun <= event.most, event.what
+        started_at = found[event.since] if event.since else 0
+        assert event.least <= time - started_at <= event.most, event.what
 
 
 @pytest.mark.parametrize("timeline", TIMELINES, ids=lambda timeline: timeline.step)
@@ -110,5 +110,5 @@ def test_recorded_times_are_within_time_ranges(timeline: IncidentTimeline) -> No
     recorded = {event.what: event.recorded for event in timeline.sights}
     assert sorted(recorded.values()) == list(recorded.values())
     for event in timeline.sights:
-        begun = recorded[event.since] if event.since else 0
-        assert event.least - 0.01 <= event.recorded - begun <= event.most + 0.01, event.what
+        started_at = recorded[event.since] if event.since else 0
+        assert event.least - 0.01 <= event.recorded - started_at <= event.most + 0.01, event.what

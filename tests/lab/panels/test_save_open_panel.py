@@ -119,7 +119,7 @@ def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
     panel.box._text.value = LIVE_CIB
     panel.box._on_paste()
     assert board.session.nodes == ("alpha", "beta")
-    notes = board.view.panels.open("import").box._told.value
+    notes = board.view.panels.open("import").box._notes.value
     assert "ocf:heartbeat:SAPInstance" in notes
     (node,) = board.session.running()["sap"]
     board.power(node, False)
@@ -152,8 +152,8 @@ def test_invalid_configuration_shows_error(board: Board, text: str, message: str
     panel = open_panel(board, "import")
     panel.box._text.value = text
     panel.box._on_paste()
-    assert 'role="alert"' in panel.box._told.value
-    assert message in panel.box._told.value
+    assert 'role="alert"' in panel.box._notes.value
+    assert message in panel.box._notes.value
 
 
 def test_import_cluster_shows_board_below_form(tmp_path: Path) -> None:

@@ -87,8 +87,8 @@ def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[Out
             yield OutputMismatch(source, seed, "crm configure show", str(comparison))
     path = folder / "cib.xml"
     path.write_text(text, encoding="utf-8")
-    for way in ("-1rAf", *random.Random(seed).sample(OPTION_SETS, 2)):
-        line = fill_in_names(way, text, seed)
+    for option_set in ("-1rAf", *random.Random(seed).sample(OPTION_SETS, 2)):
+        line = fill_in_names(option_set, text, seed)
         if difference := diff_output(path, line):
             yield OutputMismatch(source, seed, f"crm_mon {line}", difference)
 

@@ -14,24 +14,24 @@ CIBS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 PEERS = list_recordings("peer", "xml/*.xml")
 
 
-def choose_cibs(way: str) -> list[Path]:
-    return [*CIBS, *CIBS][OPTION_SETS.index(way) % len(CIBS) :: 7][:6]
+def choose_cibs(option_set: str) -> list[Path]:
+    return [*CIBS, *CIBS][OPTION_SETS.index(option_set) % len(CIBS) :: 7][:6]
 
 
-def _compare(path: Path, way: str, turn: int) -> str:
+def _compare(path: Path, option_set: str, turn: int) -> str:
     """Return a description of the differences, or an empty string if there are none."""
-    line = fill_in_names(way, path.read_text(encoding="utf-8"), turn)
+    line = fill_in_names(option_set, path.read_text(encoding="utf-8"), turn)
     mismatch = diff_output(path, line)
     return f"crm_mon {line} on {path.name}\n{mismatch}" if mismatch else ""
 
 
 @pytest.mark.differential
 @pytest.mark.exhaustive(sample=37)
-@pytest.mark.parametrize("way", OPTION_SETS)
-def test_corpus_output_matches_real_crm_mon(way: str) -> None:
+@pytest.mark.parametrize("option_set", OPTION_SETS)
+def test_corpus_output_matches_real_crm_mon(option_set: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""
-    chosen = choose_cibs(way)
-    assert [mismatch for turn, path in enumerate(chosen) if (mismatch := _compare(path, way, turn))] == []
+    chosen = choose_cibs(option_set)
+    assert [mismatch for turn, path in enumerate(chosen) if (mismatch := _compare(path, option_set, turn))] == []
 
 
 @pytest.mark.differential
@@ -50,9 +50,11 @@ def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> No
 @pytest.mark.exhaustive(sample=7)
 @pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
-@pytest.mark.parametrize("way", OPTION_SETS)
-def test_recorded_cib_output_matches_real_crm_mon(way: str) -> None:
+@pytest.mark.parametrize("option_set", OPTION_SETS)
+def test_recorded_cib_output_matches_real_crm_mon(option_set: str) -> None:
     """Each option set is tried on a different twentieth of the large and unusual clusters."""
-    number = OPTION_SETS.index(way)
+    number = OPTION_SETS.index(option_set)
     chosen = PEERS[number % 20 :: 20]
-    assert [mismatch for turn, path in enumerate(chosen, number) if (mismatch := _compare(path, way, turn))] == []
+    assert [
+        mismatch for turn, path in enumerate(chosen, number) if (mismatch := _compare(path, option_set, turn))
+    ] == []

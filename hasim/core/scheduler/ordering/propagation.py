@@ -319,7 +319,7 @@ def _apply_interleaved(
     current = first.key.endswith(("_stopped_0", "_demoted_0"))
     changed = 0
     for then_instance in then.resource.instances:
-        first_instance = updater.compatible_instance(then_instance, first.resource, current=current)
+        first_instance = updater.find_compatible_instance(then_instance, first.resource, current=current)
         if first_instance is None:
             if not current and step & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
                 changed |= THEN if updater.unassign(then_instance) else 0
@@ -341,6 +341,6 @@ def _find_instance_action(
     updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
 ) -> Action | None:
     """Return an instance's latest action for `task`. With `inside`, use a container's bundled resource instead."""
-    if inside and isinstance(instance, Primitive) and instance.in_container is not instance:
-        return updater.plan.find_newest(instance.in_container, task)
+    if inside and isinstance(instance, Primitive) and instance.bundled_or_self is not instance:
+        return updater.plan.find_newest(instance.bundled_or_self, task)
     return updater.plan.find_newest(instance, task, node)

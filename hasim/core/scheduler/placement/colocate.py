@@ -79,7 +79,7 @@ def get_colocation_effect(
 
 def _get_role_resource(resource: Resource) -> Resource:
     """Return the resource whose role a colocation refers to. For a container, this is the bundled resource."""
-    return resource.in_container if isinstance(resource, Primitive) else resource
+    return resource.bundled_or_self if isinstance(resource, Primitive) else resource
 
 
 def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocation) -> int:

@@ -17,7 +17,7 @@ class InstanceOrder:
     """Compares clone instances. Scores are cached, so the score tables must not change during sorting."""
 
     def __init__(self) -> None:
-        self._wishes: dict[Resource, int] = {}
+        self._colocation_scores: dict[Resource, int] = {}
 
     def compare(self, left: Resource, right: Resource) -> int:
         """Return a negative number if `left` comes before `right`."""
@@ -44,14 +44,14 @@ class InstanceOrder:
             return left_entry.count - right_entry.count
         if left.is_failed is not right.is_failed:
             return -1 if right.is_failed else 1
-        wishes = self._get_colocation_score(right, right_node) - self._get_colocation_score(left, left_node)
-        return wishes or _get_number(left) - _get_number(right)
+        difference = self._get_colocation_score(right, right_node) - self._get_colocation_score(left, left_node)
+        return difference or _get_number(left) - _get_number(right)
 
     def _get_colocation_score(self, instance: Resource, node: Node) -> int:
         """Return the colocation score of `instance` on `node`, its current node."""
-        known = self._wishes.get(instance)
+        known = self._colocation_scores.get(instance)
         if known is None:
-            known = self._wishes[instance] = _compute_colocation_score(instance, node)
+            known = self._colocation_scores[instance] = _compute_colocation_score(instance, node)
         return known
 
 

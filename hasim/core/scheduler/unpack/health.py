@@ -28,12 +28,12 @@ def _counts_base(cluster: WorkingSet) -> bool:
 
 def _sum_health(cluster: WorkingSet, node: Node, base: int) -> int:
     options = cluster.options
-    colours = {"red": options.health_red, "yellow": options.health_yellow, "green": options.health_green}
+    colors = {"red": options.health_red, "yellow": options.health_yellow, "green": options.health_green}
     total = base
     for name, value in node.attributes.items():
         if name.startswith(_PREFIX):
-            colour = colours.get(value.lower())
-            total = add(total, parse_score(value) if colour is None else colour)
+            color = colors.get(value.lower())
+            total = add(total, parse_score(value) if color is None else color)
     return total
 
 

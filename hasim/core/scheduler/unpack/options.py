@@ -46,7 +46,7 @@ def _parse_options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> Clus
         return value if value in choices else choices[0]
 
     fencing = get_flag("fencing-enabled", True)
-    colours = _get_health_scores(values)
+    colors = _get_health_scores(values)
     return ClusterOptions(
         values=values,
         symmetric=get_flag("symmetric-cluster", True),
@@ -63,9 +63,9 @@ def _parse_options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> Clus
         node_pending_timeout=to_seconds(parse_duration(get_text("node-pending-timeout"))),
         health_strategy=get_choice("node-health-strategy", _HEALTH_STRATEGIES),
         health_base=parse_score(get_text("node-health-base")),
-        health_green=colours["green"],
-        health_yellow=colours["yellow"],
-        health_red=colours["red"],
+        health_green=colors["green"],
+        health_yellow=colors["yellow"],
+        health_red=colors["red"],
         start_failure_is_fatal=get_flag("start-failure-is-fatal", True),
         enable_startup_probes=get_flag("enable-startup-probes", True),
         concurrent_fencing=get_flag("concurrent-fencing", True),

@@ -47,8 +47,8 @@ def lvmconf(context: MachineContext, arguments: list[str]) -> int:
 def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
     """Accept any portal and target (``iscsiadm -m discovery|node|session``). Shared disks are always attached."""
     long = ("mode=", "portal=", "targetname=", "login")
-    idle = "t= type= o= op= n= name= v= value= P= print= I= interface= D discover R rescan"
-    parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, ignored=idle, refused="u U= logout")
+    ignored = "t= type= o= op= n= name= v= value= P= print= I= interface= D discover R rescan"
+    parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, ignored=ignored, refused="u U= logout")
     mode, files = parsed.get("m") or parsed.get("mode"), context.tree
     if mode not in ("discovery", "discoverydb", "node", "session"):
         raise Unsupported(f"iscsiadm -m {mode}")
@@ -88,11 +88,10 @@ def dlm_tool(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _build_idle_program(name: str) -> UnixProgram:
+def _build_noop_program(name: str) -> UnixProgram:
     def run(context: MachineContext, arguments: list[str]) -> int:
         return context.report_no_effect(name)
 
-    run.__doc__ = f"{name}: has no effect."
     return run
 
 
@@ -101,4 +100,4 @@ _NO_EFFECT_PROGRAMS = (
     "dracut mkinitrd update-initramfs partprobe partx udevadm rescan-scsi-bus.sh vgimportdevices tune2fs"
 )
 for _name in _NO_EFFECT_PROGRAMS.split():
-    command(_name)(_build_idle_program(_name))
+    command(_name)(_build_noop_program(_name))

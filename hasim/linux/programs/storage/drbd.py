@@ -151,11 +151,11 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
     copy = _get_replica(context, name)
     if drbd.has_conflicting_primary(context.sim, context.node, name):
         return _refuse(context, name, "(-1) Multiple primaries not allowed by config")
-    if not copy.fresh and not options & {"force", "overwrite-data-of-peer", "o"}:
+    if not copy.up_to_date and not options & {"force", "overwrite-data-of-peer", "o"}:
         return _refuse(context, name, "(-2) Need access to UpToDate data")
-    if not copy.fresh:
+    if not copy.up_to_date:
         newest = max(copy.generations) + 1
-        _store(context, name, replace(copy, fresh=True, generations=(*copy.generations, newest)))
+        _store(context, name, replace(copy, up_to_date=True, generations=(*copy.generations, newest)))
     drbd.set_role(context.sim, context.node, name, PRIMARY)
     drbd.synchronize(context.sim, context.node, name)
     return 0
@@ -227,7 +227,9 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
     for node in (context.node, *drbd.list_connected_peers(context.sim, context.node, name)):
         copy = drbd.load(context.sim.machines[node], name)
-        context.sim.machines[node] = drbd.save(context.sim.machines[node], name, replace(copy, fresh=True), context.now)
+        context.sim.machines[node] = drbd.save(
+            context.sim.machines[node], name, replace(copy, up_to_date=True), context.now
+        )
     return 0
 
 

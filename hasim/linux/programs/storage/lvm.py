@@ -58,7 +58,6 @@ def _register_command(name: str) -> Callable[[Verb], Verb]:
         def run(context: MachineContext, arguments: list[str]) -> int:
             return _run(context, name, arguments)
 
-        run.__doc__ = function.__doc__
         return function
 
     return register

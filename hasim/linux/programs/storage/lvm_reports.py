@@ -207,10 +207,10 @@ def _format_cell(field: ReportColumn, row: ReportRow) -> str:
 
 def _build_report(report: str) -> Callable[[MachineContext, list[str]], int]:
     def run(context: MachineContext, arguments: list[str]) -> int:
-        idle = "quiet q verbose v config= nolocking ignorelockingfailure partial P all a"
+        ignored = "quiet q verbose v config= nolocking ignorelockingfailure partial P all a"
         refused = "units= select= S= sort= O= rows nameprefixes reportformat= segments unquoted"
         long = ["options=", "noheadings", "foreign", "separator=", "shared"]
-        parsed = getopt(report, arguments, "o:", long, ignored=idle, refused=refused, status=3)
+        parsed = getopt(report, arguments, "o:", long, ignored=ignored, refused=refused, status=3)
         try:
             fields = _parse_columns(report, [*parsed.get_all("o"), *parsed.get_all("options")])
             rows = [[_format_cell(field, row) for field in fields] for row in _list_rows(context, report, parsed)]
@@ -220,7 +220,6 @@ def _build_report(report: str) -> Callable[[MachineContext, list[str]], int]:
             _print(context, fields, rows, parsed)
         return 0
 
-    run.__doc__ = f"{report} [-o [+]FIELD,...] [--noheadings] [--foreign] [NAME...]"
     return run
 
 

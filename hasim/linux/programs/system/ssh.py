@@ -80,8 +80,8 @@ def scp(context: MachineContext, arguments: list[str]) -> int:
 @command("rsync")
 def rsync(context: MachineContext, arguments: list[str]) -> int:
     """Copy files (``rsync [-arp] SOURCE... TARGET``). A trailing slash selects a source directory's contents."""
-    idle = "v verbose z compress h P progress q A X H l t o g e= rsh="
-    parsed = getopt("rsync", arguments, "arp", ("archive",), ignored=idle, refused="delete exclude= n dry-run u")
+    ignored = "v verbose z compress h P progress q A X H l t o g e= rsh="
+    parsed = getopt("rsync", arguments, "arp", ("archive",), ignored=ignored, refused="delete exclude= n dry-run u")
     if len(parsed.operands) < 2:
         raise CommandUsageError("Usage: rsync [OPTION]... SRC [SRC]... [USER@]HOST:DEST")
     flags = parsed.has("a", "archive", "r"), parsed.has("a", "archive", "p")

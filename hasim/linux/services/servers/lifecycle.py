@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from hasim.engine import on
-from hasim.linux.events import ProcessSignalled
+from hasim.linux.events import ProcessSignaled
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import resolve
@@ -142,8 +142,8 @@ def _launch_unit(sim: MutableWorld, node: str, request: LaunchRequest) -> Launch
         return LaunchResult(status=1)
 
 
-@on(ProcessSignalled)
-def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+@on(ProcessSignaled)
+def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignaled]) -> None:
     node, machine = event.node, sim.machines[event.node]
     process = machine.find_process(event.data.pid)
     if process is None or "words" not in process.data:

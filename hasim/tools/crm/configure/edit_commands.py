@@ -80,7 +80,7 @@ def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
         shell.console.error(f"modgroup subcommand {action} unknown")
         return False
     draft = shell.require_draft()
-    group, before, neighbour = _find_group_position(draft, group_id, action, resource, place)
+    group, before, neighbor = _find_group_position(draft, group_id, action, resource, place)
     formatter = shell.make_formatter(draft)
     item = formatter.inventory.find(group_id)
     assert item is not None
@@ -88,7 +88,7 @@ def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
     if action == "remove":
         words.remove(resource)
     else:
-        index = words.index(neighbour, 2)
+        index = words.index(neighbor, 2)
         words.insert(index if before else index + 1, resource)
     succeeded = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
     shell.flush_messages(draft.messages)
@@ -116,12 +116,12 @@ def _find_group_position(
     if group.element.tag != "group":
         raise CommandError(f"element {group_id} is not a group")
     members = draft.list_members(group)
-    neighbour = place[1] if place else members[-1]
-    if neighbour not in members:
-        raise CommandError(f"{neighbour} is not member of {group_id}")
+    neighbor = place[1] if place else members[-1]
+    if neighbor not in members:
+        raise CommandError(f"{neighbor} is not member of {group_id}")
     if action == "remove" and resource not in members:
         raise CommandError(f"{resource} is not member of {group_id}")
-    return group, bool(place) and place[0] == "before", neighbour
+    return group, bool(place) and place[0] == "before", neighbor
 
 
 @LEVEL.command("set", "path value")

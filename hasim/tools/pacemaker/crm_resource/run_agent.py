@@ -169,10 +169,10 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
         raise Unsupported(f"the action {action} of {agent.name}", "command", action)
     names = agent.resource or "test", agent.standard, agent.provider, agent.type
     request = OperationRequest(*names, action, 0, agent.timeout, "", 0, parameters=agent.parameters)
-    call = AgentCall(sim, node, request, begun=sim.time, by_hand=True)
+    call = AgentCall(sim, node, request, started_at=sim.time, by_hand=True)
     while True:
         outcome = kind.execute(call)
-        left = call.begun + agent.timeout - sim.time
+        left = call.started_at + agent.timeout - sim.time
         context.wait_until(lambda: False, min(outcome.after, left) / 1000)
         if outcome.after > left:
             note = "" if isinstance(outcome, ActionResult) else outcome.note

@@ -61,9 +61,9 @@ def get_node_health(node: Node, cluster: WorkingSet) -> int:
 
 def _get_health_sign(value: str) -> int:
     """Return the sign of a health value. A score counts as red if it is -INFINITY, else as green."""
-    colours = {"red": -1, "yellow": 0, "green": 1}
-    if value.lower() in colours:
-        return colours[value.lower()]
+    colors = {"red": -1, "yellow": 0, "green": 1}
+    if value.lower() in colors:
+        return colors[value.lower()]
     return -1 if parse_score(value) <= -INFINITY else 1
 
 

@@ -112,7 +112,7 @@ def show(run: Invocation, words: list[str]) -> None:
         run.out("\n".join(_format_text(tree, device)))
 
 
-def _format_labelled(label: str, options: Mapping[str, str]) -> list[str]:
+def _format_labeled(label: str, options: Mapping[str, str]) -> list[str]:
     return (
         [f"{label}:", *indent_lines(f"{name}: {value}" for name, value in sorted(options.items()))] if options else []
     )
@@ -130,18 +130,18 @@ def _format_text(tree: ConfSection, device: ConfSection | None) -> list[str]:
     links = get_links(tree)
     lines += ["Links:"] if links else []
     for number, options in sorted(links.items()):
-        lines += indent_lines(_format_labelled(f"Link {number}", options))
+        lines += indent_lines(_format_labeled(f"Link {number}", options))
     parts = _group_options(tree)
     for name in ("transport", "compression", "crypto", "totem", "quorum"):
-        lines += _format_labelled(f"{name.capitalize()} Options", parts[name])
+        lines += _format_labeled(f"{name.capitalize()} Options", parts[name])
     if device is None:
         return lines
     model, generic, heuristics = _get_device_options(device)
-    lines += [f"Quorum Device: {device.keys.get('model', '')}", *indent_lines(_format_labelled("Options", generic))]
+    lines += [f"Quorum Device: {device.keys.get('model', '')}", *indent_lines(_format_labeled("Options", generic))]
     return [
         *lines,
-        *indent_lines(_format_labelled("Model Options", model)),
-        *indent_lines(_format_labelled("Heuristics", heuristics)),
+        *indent_lines(_format_labeled("Model Options", model)),
+        *indent_lines(_format_labeled("Heuristics", heuristics)),
     ]
 
 

@@ -252,7 +252,7 @@ def _parse_role(run: Invocation, text: str) -> str:
 def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
     """Raise PcsError, unless forced, if another constraint for the same resource has equivalent rules."""
 
-    def said(constraint: Element) -> tuple[str | None, str | None, list[str]]:
+    def get_key(constraint: Element) -> tuple[str | None, str | None, list[str]]:
         return (
             constraint.get("rsc-pattern"),
             constraint.get("rsc"),
@@ -266,7 +266,7 @@ def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
         for constraint in cib.constraints.all("rsc_location")
         if constraint.first("rule") and constraint.id != element.id
     ]
-    same = [constraint for constraint in others if said(constraint) == said(element)]
+    same = [constraint for constraint in others if get_key(constraint) == get_key(element)]
     if same:
         lines: list[str] = []
         for constraint in same:

@@ -115,8 +115,8 @@ def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> E
     ports = [mapping for mapping in network.all("port-mapping") if mapping.id not in wanted.removed_ports]
     for options in wanted.ports:
         number = options.get("port") or options.get("range", "")
-        wish = sanitize_id(f"{bundle.id}-port-map-{number}")
-        ports.append(_build_mapping("port-mapping", options, wish, used))
+        base_id = sanitize_id(f"{bundle.id}-port-map-{number}")
+        ports.append(_build_mapping("port-mapping", options, base_id, used))
     others = [mapping for mapping in network.children if mapping.tag != "port-mapping"]
     network = network.with_attributes(_to_attribute_changes(wanted.network)).with_children((*others, *ports))
     bundle = _replace_part(bundle, network)
@@ -127,8 +127,8 @@ def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> E
     return _replace_part(bundle, storage.with_children(kept))
 
 
-def _build_mapping(tag: str, options: Options, wish: str, used: set[str]) -> Element:
-    given = {**options} if "id" in options else {**options, "id": make_unique_id(wish, used)}
+def _build_mapping(tag: str, options: Options, base_id: str, used: set[str]) -> Element:
+    given = {**options} if "id" in options else {**options, "id": make_unique_id(base_id, used)}
     used.add(given["id"])
     return Element(tag).with_attributes(_to_attribute_changes(given))
 

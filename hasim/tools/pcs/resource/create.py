@@ -175,9 +175,9 @@ def _add_to_group(run: Invocation, cib: Cib, primitive: Element) -> Cib:
         problem = find_id_error(id, "group name") or (f"'{id}' already exists" if id in used else "")
         if problem:
             raise PcsError(problem)
-        neighbour = run.options.get("--after") or run.options.get("--before")
-        if neighbour:
-            run.error(_format_not_in_group(cib, neighbour, id))
+        neighbor = run.options.get("--after") or run.options.get("--before")
+        if neighbor:
+            run.error(_format_not_in_group(cib, neighbor, id))
             run.raise_if_failed()
         return cib.with_section(cib.resources.with_child(Element("group", {"id": id}, (primitive,))))
     if group.tag != "group":
@@ -195,12 +195,12 @@ def _format_not_in_group(cib: Cib, id: str, group: str) -> str:
 def insert_members(run: Invocation, cib: Cib, group: Element, new: list[Element]) -> Element:
     """Return the group with new members inserted at the `--after` or `--before` position, or at the end."""
     after, before = run.options.get("--after"), run.options.get("--before")
-    neighbour = after or before
-    if not neighbour:
+    neighbor = after or before
+    if not neighbor:
         return group.with_children((*group.children, *new))
-    present = next((member for member in list_members(group) if member.id == neighbour), None)
+    present = next((member for member in list_members(group) if member.id == neighbor), None)
     if present is None:
-        run.error(_format_not_in_group(cib, neighbour, group.id))
+        run.error(_format_not_in_group(cib, neighbor, group.id))
         run.raise_if_failed()
     at = next(index for index, child in enumerate(group.children) if child is present) + (1 if after else 0)
     return group.with_children((*group.children[:at], *new, *group.children[at:]))
