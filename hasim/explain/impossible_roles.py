@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from hasim.cib import Element
 from hasim.core.resource import Bundle, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.unpack.location import match_pattern
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n import translate
@@ -70,7 +70,7 @@ def _is_promotable(resource: Resource) -> bool:
 
 def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[list[Resource], str, str | None]]:
     """Yield (resources, attribute name, value) for each role or action that a constraint can specify."""
-    sets = [(list_set_members(cluster, element), element) for element in list_resource_sets(cluster, constraint)]
+    sets = [(list_members(cluster, element), element) for element in iter_sets(cluster, constraint)]
     name = "action" if constraint.tag == "rsc_order" else "role"
     yield from ((members, name, element.get(name)) for members, element in sets)
     if constraint.tag == "rsc_order":

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.core.resource import Clone
-from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.working_set import WorkingSet
 
 
@@ -35,9 +35,7 @@ def _find_components(cluster: WorkingSet, tag: str) -> Mapping[str, set[str]]:
     for constraint in cluster.cib.constraints.all(tag):
         names = filter(None, map(constraint.get, ("first", "then", "rsc", "with-rsc")))
         resources = [resource for name in names for resource in resolve(cluster, name)]
-        resources += (
-            member for item in list_resource_sets(cluster, constraint) for member in list_set_members(cluster, item)
-        )
+        resources += (member for item in iter_sets(cluster, constraint) for member in list_members(cluster, item))
         merged = {name for item in resources for name in components.get(item.top.id, {item.top.id})}
         components.update(dict.fromkeys(merged, merged))
     return components

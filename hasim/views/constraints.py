@@ -11,7 +11,7 @@ from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.core.resource import Clone, Group, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.core.scheduler.working_set import WorkingSet
@@ -160,7 +160,7 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
 
 
 def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
-    ids = {element.id, *(child.id for child in list_resource_sets(cluster, element))}
+    ids = {element.id, *(child.id for child in iter_sets(cluster, element))}
     for item in cluster.colocations:
         if item.explicit and item.id in ids:
             options = {
@@ -193,8 +193,8 @@ def _read_order(element: Element, cluster: WorkingSet) -> _Edges:
 def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
     previous: list[str] = []
     previous_action, require_all = "start", True
-    for child in list_resource_sets(cluster, element):
-        members = _list_ids(list_set_members(cluster, child))
+    for child in iter_sets(cluster, element):
+        members = _list_ids(list_members(cluster, child))
         if not members:
             continue
         action = child.get("action") or "start"

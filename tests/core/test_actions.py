@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.core.node import Node
 from hasim.core.scheduler import schedule
-from hasim.core.scheduler.actions.action import Action, connect, format_notify_key, format_operation_key, split_key
+from hasim.core.scheduler.actions.action import Action, connect, make_key, make_notify_key, split_key
 from hasim.core.scheduler.actions.flags import (
     FORCED,
     ON_DC,
@@ -34,9 +34,9 @@ def action(id: int, flags: int = RUNNABLE, *, online: bool = True, task: str = "
 @pytest.mark.parametrize(
     ("key", "parts"),
     [
-        (format_operation_key("web", "monitor", 10000), ("web", "monitor", 10000)),
-        (format_operation_key("a_b:1", "migrate_from"), ("a_b:1", "migrate_from", 0)),
-        (format_notify_key("db:0", "pre", "start"), ("db:0", "pre_notify_start", 0)),
+        (make_key("web", "monitor", 10000), ("web", "monitor", 10000)),
+        (make_key("a_b:1", "migrate_from"), ("a_b:1", "migrate_from", 0)),
+        (make_notify_key("db:0", "pre", "start"), ("db:0", "pre_notify_start", 0)),
         ("nonsense", ("nonsense", "", 0)),
     ],
 )

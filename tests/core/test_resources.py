@@ -7,7 +7,7 @@ import pytest
 from hasim.cib.score import INFINITY
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Requires, Role
-from hasim.core.scheduler.configured_operations import get_on_fail, read_operation_options
+from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, collective, nvset, primitive
@@ -141,9 +141,9 @@ def test_operation_attributes_override_meta_sets_and_defaults() -> None:
     inner = nvset("meta_attributes", "om", {"timeout": "8s", "enabled": "true"})
     operations = f'<operations><op id="m" name="monitor" interval="10s" timeout="7s">{inner}</op></operations>'
     resource = unpack_primitive(primitive("a", operations), extra=defaults)
-    found = read_operation_options(resource, "monitor", 10_000)
+    found = read_op_options(resource, "monitor", 10_000)
     assert (found["timeout"], found["enabled"], found["record-pending"]) == ("7s", "true", "true")
-    assert read_operation_options(resource, "start", 0) == {"timeout": "9s", "record-pending": "true"}
+    assert read_op_options(resource, "start", 0) == {"timeout": "9s", "record-pending": "true"}
 
 
 @pytest.mark.parametrize(

@@ -72,19 +72,15 @@ def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
             continue
-        reachable = can_reach_qnetd(sim, node)
-        if reachable != corosync.device_connected:
-            update_stack(sim, node, corosync=replace(corosync, device_connected=reachable))
-            delay = get_reconnect_delay(corosync.conf.device) if reachable else get_loss_delay(corosync.conf.device)
-            sim.schedule(
-                0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, reachable=reachable), node
-            )
-        elif (
-            reachable and not corosync.has_device_vote and gives_vote(sim, node, corosync.members, find_partitions(sim))
-        ):
+        is_up = can_reach_qnetd(sim, node)
+        if is_up != corosync.device_connected:
+            update_stack(sim, node, corosync=replace(corosync, device_connected=is_up))
+            delay = get_reconnect_delay(corosync.conf.device) if is_up else get_loss_delay(corosync.conf.device)
+            sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, is_up=is_up), node)
+        elif is_up and not corosync.has_device_vote and gives_vote(sim, node, corosync.members, find_partitions(sim)):
             # The partition that held the votes no longer exists.
             delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
-            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, reachable=True), node)
+            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, is_up=True), node)
 
 
 @on(events.MembershipChanged)
@@ -103,7 +99,7 @@ def connect(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) ->
 def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) -> None:
     """Add or remove the arbiter's votes, unless its reachability has changed again in the meantime."""
     corosync = sim.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.reachable:
+    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.is_up:
         return
     has_vote = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
     if has_vote == corosync.has_device_vote:

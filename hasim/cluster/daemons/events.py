@@ -90,7 +90,7 @@ class QnetdStatusDue(NamedTuple):
     """The quorum device notices whether qnetd is reachable."""
 
     pid: int
-    reachable: bool
+    is_up: bool
 
 
 class WatchdogExpired(ResetTimer):

@@ -36,7 +36,7 @@ def find_operation(resource: Primitive, name: str, interval: int) -> Element | N
     return element
 
 
-def read_operation_options(resource: Primitive, name: str, interval: int) -> dict[str, str]:
+def read_op_options(resource: Primitive, name: str, interval: int) -> dict[str, str]:
     """Return an operation's options, merged from its ``op`` attributes, its meta-attributes, and op_defaults.
 
     `interval` is in milliseconds. An operation that is not configured gets only the defaults.
@@ -54,7 +54,7 @@ def read_operation_options(resource: Primitive, name: str, interval: int) -> dic
 def get_on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
     """Return the failure policy for an operation. `interval` is in milliseconds."""
     fencing = resource.cluster.options.fencing_enabled
-    options = read_operation_options(resource, task, interval)
+    options = read_op_options(resource, task, interval)
     value = _get_valid_on_fail(resource, task, interval, options)
     is_probe = task == "monitor" and interval == 0
     resets = resource.is_remote_connection and resource.launcher is None and not is_probe and task != "start"
@@ -99,7 +99,7 @@ def _get_promoted_monitor_on_fail(resource: Primitive) -> str | None:
     for (name, interval), element in resource.operation_by_key.items():
         if name != "monitor" or interval == 0 or parse_boolean(element.get("enabled")) is False:
             continue
-        value = read_operation_options(resource, name, interval).get("on-fail")
+        value = read_op_options(resource, name, interval).get("on-fail")
         if Role.parse(element.get("role")) is Role.PROMOTED and value is not None and value.lower() != "demote":
             response = value
     return response

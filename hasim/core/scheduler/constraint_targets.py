@@ -36,12 +36,12 @@ def resolve(cluster: WorkingSet, name: str) -> list[Resource]:
     return [member for member in members if member is not None]
 
 
-def list_set_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
+def list_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
     """Return the resources of a ``resource_set``, in order; templates and tags are replaced by their members."""
     return [resource for reference in resource_set.all("resource_ref") for resource in resolve(cluster, reference.id)]
 
 
-def list_resource_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
+def iter_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
     """Return the resource sets of a constraint."""
     for child in constraint.all("resource_set"):
         resolved = cluster.rules.references.resolve(child)

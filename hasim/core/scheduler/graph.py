@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
-from hasim.core.scheduler.actions.action import Action, OrderingEdge, format_notify_key, format_operation_key
+from hasim.core.scheduler.actions.action import Action, OrderingEdge, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
 from hasim.core.scheduler.actions.notify import send_notifications
 from hasim.core.scheduler.actions.operation_meta import build_action_meta, read_operation_parameters
@@ -159,8 +159,8 @@ def _get_history_key(action: Action) -> str:
         return ""
     name = resource.history_name
     if action.task == "notify":
-        return format_notify_key(name, action.meta.get("notify_type", ""), action.meta.get("notify_operation", ""))
-    return format_operation_key(name, action.cancel_task or action.task, action.interval)
+        return make_notify_key(name, action.meta.get("notify_type", ""), action.meta.get("notify_operation", ""))
+    return make_key(name, action.cancel_task or action.task, action.interval)
 
 
 def _get_shutdown_lock(action: Action) -> str:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, format_operation_key
+from hasim.core.scheduler.actions.action import Action, make_key
 from hasim.core.scheduler.actions.primitive import find_main_node
 
 if TYPE_CHECKING:
@@ -130,7 +130,7 @@ class _RowBuilder:
         return start, stop, self._find_oldest("promote", self.next), self._find_oldest("demote", self.next)
 
     def _find_oldest(self, task: str, node: Node | None) -> Action | None:
-        actions = self.plan.find(self.resource, format_operation_key(self.resource.id, task), node)
+        actions = self.plan.find(self.resource, make_key(self.resource.id, task), node)
         return actions[0] if actions else None
 
     def _build_row(

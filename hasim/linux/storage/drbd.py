@@ -36,7 +36,7 @@ class SplitBrainRecord(EventRecord):
 class DrbdReplica:
     """One machine's replica of a DRBD resource.
 
-    ``generations`` is the data history, newest last. ``up_to_date`` is the disk state as the replica sees it,
+    ``generations`` is the data history, newest last. ``up_to_date`` means that its disk state is UpToDate,
     ``alone`` that it is StandAlone after a split brain, and ``shared`` that a peer also has the newest generation.
     ``boot`` is the boot time (ms) for which the role is valid. ``dual`` means that ``allow-two-primaries`` is in
     effect, and ``automatic`` that the replica was promoted by a mount.

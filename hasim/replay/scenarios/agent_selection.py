@@ -9,7 +9,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ResourceAgent, find_agent, format_agent_name
 from hasim.cluster.agents.simple import DelayAgent
 from hasim.core.resource import Primitive
-from hasim.core.scheduler.configured_operations import read_operation_options
+from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, merge_operation_parameters
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -66,7 +66,7 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
     if not isinstance(agent, DelayAgent):
         return False
     for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
-        timeout = parse_duration(read_operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
+        timeout = parse_duration(read_op_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
         if name not in get_parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
             return True
     return False

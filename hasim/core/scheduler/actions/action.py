@@ -112,12 +112,12 @@ class PendingOrdering:
 
 
 @lru_cache(maxsize=16_384)
-def format_operation_key(resource: str, task: str, interval: int = 0) -> str:
+def make_key(resource: str, task: str, interval: int = 0) -> str:
     """Return the key of an operation, such as ``web_monitor_10000``."""
     return f"{resource}_{task}_{interval}"
 
 
-def format_notify_key(resource: str, kind: str, task: str) -> str:
+def make_notify_key(resource: str, kind: str, task: str) -> str:
     """Return the key of a notification, such as ``web_pre_notify_start_0``."""
     return f"{resource}_{kind}_notify_{task}_0"
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from hasim.cib.value_parsing import parse_boolean
 from hasim.core.failcount import get_fail_count
 from hasim.core.resource import Clone, Primitive
-from hasim.core.scheduler.actions.action import format_operation_key
+from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import set_reason
 from hasim.core.scheduler.actions.recurring import cancel_action
@@ -129,7 +129,7 @@ def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: boo
 def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
     cancel.meta["call_id"] = str(operation.call_id)
-    plan.order(resource, format_operation_key(resource.id, "stop"), resource, cancel, ORDERED)
+    plan.order(resource, make_key(resource.id, "stop"), resource, cancel, ORDERED)
 
 
 def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
@@ -226,7 +226,7 @@ def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
     action = plan.get(resource, "reload-agent", node, optional=False)
     set_reason(action, DEFINITION_CHANGE)
     for task in ("stop", "demote"):
-        plan.order(None, action, resource, format_operation_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
+        plan.order(None, action, resource, make_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
 
 
 def clear_removed_failcounts(plan: ActionPlan) -> None:
@@ -237,4 +237,4 @@ def clear_removed_failcounts(plan: ActionPlan) -> None:
         for node in plan.cluster.nodes:
             if node.online and get_fail_count(resource, node).count:
                 action = clear_failcount(plan, resource, node)
-                plan.order(resource, action, resource, format_operation_key(resource.id, "stop"), ORDERED)
+                plan.order(resource, action, resource, make_key(resource.id, "stop"), ORDERED)

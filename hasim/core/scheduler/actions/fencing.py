@@ -12,7 +12,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import connect, format_operation_key
+from hasim.core.scheduler.actions.action import connect, make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     GUEST_ALLOWED,
@@ -48,7 +48,7 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
                 _fence_guest(plan, node)
             continue
         if node.unclean and any_managed and can_fence(cluster, node):
-            fence = plan.get_fence_action(node, optional=False)
+            fence = plan.get_fencing(node, optional=False)
             set_reason(fence, Reason(ReasonKind.UNCLEAN))
             _order_around_fencing(plan, node, fence)
             if node.is_dc:
@@ -72,12 +72,12 @@ def _fence_guest(plan: ActionPlan, node: Node) -> None:
     connection, launcher = node.connection, node.launcher
     stop = plan.find_newest(launcher, "stop") if launcher is not None else None
     restarts = launcher is not None and plan.find_newest(launcher, "start") is not None
-    fence = plan.get_fence_action(
+    fence = plan.get_fencing(
         node, optional=False, reason=Reason(ReasonKind.GUEST_UNCLEAN), operation="reboot" if restarts else "off"
     )
     fence.flags |= PSEUDO | RUNNABLE
     if stop is not None and stop.flags & PSEUDO and stop.node is not None:
-        host_fenced = plan.get_fence_action(stop.node, optional=False)
+        host_fenced = plan.get_fencing(stop.node, optional=False)
         connect(host_fenced, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
     elif stop is not None:
         connect(stop, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
@@ -133,7 +133,7 @@ def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fe
     """Convert the stops and demotes on a fenced node to pseudo-actions, because fencing implies them."""
     implicit = leaf.needs_fencing or node.is_guest
     top = leaf.top
-    for stop in list(plan.find_exact(leaf, format_operation_key(leaf.id, "stop"), node)):
+    for stop in list(plan.find_exact(leaf, make_key(leaf.id, "stop"), node)):
         stop.flags |= PSEUDO | RUNNABLE
         if implicit:
             if leaf.bundle is None:  # In a bundle, only the collective stop waits for fencing.
@@ -143,7 +143,7 @@ def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fe
                 connect(fence, collective, GUEST_ALLOWED)
         if is_true(leaf.meta.get("notify")):
             notify_fencing(plan, stop, fence)
-    for demote in list(plan.find_exact(leaf, format_operation_key(leaf.id, "demote"), node)):
+    for demote in list(plan.find_exact(leaf, make_key(leaf.id, "demote"), node)):
         if not node.online or node.unclean or leaf.failed:
             demote.flags |= PSEUDO | RUNNABLE
             if implicit and leaf.bundle is None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.core.scheduler.actions.action import PendingOrdering, format_operation_key
+from hasim.core.scheduler.actions.action import PendingOrdering, make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_ELSE_THEN,
     IF_FIRST_UNMIGRATABLE,
@@ -79,7 +79,7 @@ def _get_task(key: str, resource: Resource, relation: PendingOrdering, *, then: 
     if action is not None:
         return action.task
     for task in ("start", "stop", "promote", "demote"):
-        if key == format_operation_key(resource.id, task):
+        if key == make_key(resource.id, task):
             return task
     return ""
 

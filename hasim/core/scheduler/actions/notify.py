@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.score import INFINITY
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, connect, format_notify_key
+from hasim.core.scheduler.actions.action import Action, connect, make_notify_key
 from hasim.core.scheduler.actions.collective_flags import get_collective_flags
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL, ORDERED, PSEUDO, RUNNABLE
 
@@ -99,7 +99,7 @@ def create_notify_actions(
 def _create_pseudo_action(
     plan: ActionPlan, resource: Resource, kind: str, task: str, about: str, like: Action
 ) -> Action:
-    key = format_notify_key(resource.id, kind, about)
+    key = make_notify_key(resource.id, kind, about)
     action = plan.get(resource, task, None, optional=like.optional, key=key)
     action.flags |= PSEUDO
     action.meta |= {"notify_key_type": kind, "notify_key_operation": about}
@@ -281,7 +281,7 @@ def _notify(
     if not parent.runnable or not node.online:
         return
     about = parent.meta.get("notify_operation", notify_actions.task)
-    key = format_notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
+    key = make_notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
     action = plan.get(leaf, "notify", node, optional=parent.optional, key=key)
     action.meta = parent.meta | action.meta | keys
     connect(parent, action, ORDERED)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import Action, PendingOrdering, format_operation_key
+from hasim.core.scheduler.actions.action import Action, PendingOrdering, make_key
 from hasim.core.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.core.scheduler.actions.migration import add_migration_orderings
 from hasim.core.scheduler.configured_operations import find_operation
@@ -95,7 +95,7 @@ class ActionPlan:
         """Return the action with the given task or `key`, creating it if necessary."""
         if not key:
             assert resource is not None
-            key = format_operation_key(resource.id, task, interval)
+            key = make_key(resource.id, task, interval)
         existing = self.find(resource, key, node)
         action = existing[0] if existing else self._create_action(resource, key, task, node, optional, interval)
         self._update_optional(action, optional)
@@ -190,11 +190,9 @@ class ActionPlan:
     def mark_for_fencing(self, node: Node, reason: Reason) -> None:
         """Mark a node as unclean and schedule its fencing, unless it is already marked."""
         if mark_unclean(self.cluster, node, reason):
-            self.get_fence_action(node, optional=True, reason=reason)
+            self.get_fencing(node, optional=True, reason=reason)
 
-    def get_fence_action(
-        self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = ""
-    ) -> Action:
+    def get_fencing(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
         """Return the action that fences a node. `operation` defaults to the cluster's fencing-action."""
         operation = operation or self.cluster.options.fencing_action
         key = f"stonith-{node.name}-{operation}"
@@ -238,9 +236,7 @@ class ActionPlan:
 
     def order_tasks(self, first: Resource, first_task: str, then: Resource, then_task: str, flags: int) -> None:
         """Add an ordering between non-recurring tasks of two resources."""
-        self.order(
-            first, format_operation_key(first.id, first_task), then, format_operation_key(then.id, then_task), flags
-        )
+        self.order(first, make_key(first.id, first_task), then, make_key(then.id, then_task), flags)
 
 
 def _get_requirement(resource: Primitive) -> Requires:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import format_operation_key
+from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import (
     IF_ON_SAME_NODE,
     NESTED_REMOTE_PROBE,
@@ -60,23 +60,21 @@ def _probe_replica(plan: ActionPlan, replica: Replica, node: Node) -> bool:
     made = replica.ip is not None and _probe(plan, replica.ip, node)
     if child is not None and node is replica.node:
         made = _probe(plan, child, node) or made
-    key = format_operation_key(container.id, "monitor")
+    key = make_key(container.id, "monitor")
     if _probe(plan, container, node):
         made = True
         # No other container may start on this node until this one is known to be inactive.
         if replica.bundle.per_host == 1:
             for other in replica.bundle.replicas:
                 if other is not replica:
-                    start = format_operation_key(other.container.id, "start")
+                    start = make_key(other.container.id, "start")
                     plan.order(container, key, other.container, start, ORDERED | IF_ON_SAME_NODE)
     connection = replica.connection
     if connection is not None and _probe(plan, connection, node):
         made = True
-        probes = plan.find_exact(connection, format_operation_key(connection.id, "monitor"), node)
+        probes = plan.find_exact(connection, make_key(connection.id, "monitor"), node)
         if probes:
-            plan.order(
-                container, format_operation_key(container.id, "start"), connection, probes[-1], NESTED_REMOTE_PROBE
-            )
+            plan.order(container, make_key(container.id, "start"), connection, probes[-1], NESTED_REMOTE_PROBE)
     return made
 
 
@@ -106,15 +104,15 @@ def _check_guest_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool
     """Return whether a guest node is down or about to stop, and if so, order starts after it has stopped."""
     launcher = node.launcher
     assert launcher is not None
-    start = format_operation_key(resource.top.id, "start")
+    start = make_key(resource.top.id, "start")
     if launcher.role is Role.STOPPED:
         if launcher.assigned is not None and launcher.assigned not in launcher.known_on:
-            plan.order(launcher, format_operation_key(launcher.id, "monitor"), resource.top, start, ORDERED)
+            plan.order(launcher, make_key(launcher.id, "monitor"), resource.top, start, ORDERED)
         return True
     leaves = launcher.role > Role.STOPPED and launcher.assigned is not None
     leaves = leaves and launcher.assigned not in launcher.active_on
     if node.needs_reset or node.unclean or launcher.failed or launcher.next_role is Role.STOPPED or leaves:
-        plan.order(launcher, format_operation_key(launcher.id, "stop"), resource.top, start, ORDERED)
+        plan.order(launcher, make_key(launcher.id, "stop"), resource.top, start, ORDERED)
         return True
     return False
 
@@ -133,8 +131,8 @@ def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     flags = ORDERED
     if not probe.runnable and not top.is_active():
         flags |= UNRUNNABLE_FIRST_BLOCKS
-    plan.order(resource, probe, top, format_operation_key(top.id, "start"), flags)
-    plan.order(resource, probe, top, format_operation_key(resource.id, "reload-agent"), ORDERED)
+    plan.order(resource, probe, top, make_key(top.id, "start"), flags)
+    plan.order(resource, probe, top, make_key(resource.id, "reload-agent"), ORDERED)
     return True
 
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.value_parsing import is_true
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import format_operation_key
+from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     OPTIONAL,
@@ -54,7 +54,7 @@ def list_recurring_operations(resource: Primitive) -> list[RecurringOperation]:
         role = Role.parse(text)
         if text and role is Role.UNKNOWN:
             continue
-        operations.append(RecurringOperation(name, interval, format_operation_key(resource.id, name, interval), role))
+        operations.append(RecurringOperation(name, interval, make_key(resource.id, name, interval), role))
     return operations
 
 
@@ -105,23 +105,19 @@ def _schedule_on_active_node(
     if not resource.managed:
         return
     order = FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS
-    plan.order(resource, format_operation_key(resource.id, "start"), resource, action, order)
-    plan.order(resource, format_operation_key(resource.id, "reload-agent"), resource, action, order)
+    plan.order(resource, make_key(resource.id, "start"), resource, action, order)
+    plan.order(resource, make_key(resource.id, "reload-agent"), resource, action, order)
     if resource.next_role is Role.PROMOTED:
-        plan.order(
-            resource, format_operation_key(resource.id, "promote"), resource, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS
-        )
+        plan.order(resource, make_key(resource.id, "promote"), resource, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
     elif resource.role is Role.PROMOTED:
-        plan.order(
-            resource, format_operation_key(resource.id, "demote"), resource, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS
-        )
+        plan.order(resource, make_key(resource.id, "demote"), resource, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
 def cancel_action(
     plan: ActionPlan, resource: Primitive, task: str, interval: int, node: Node, *, optional: bool = False
 ) -> Action:
     """Return the action that cancels a recurring operation, converting an already scheduled action if there is one."""
-    key = format_operation_key(resource.id, task, interval)
+    key = make_key(resource.id, task, interval)
     cancel = plan.get(resource, "cancel", node, optional=optional, interval=interval, key=key)
     cancel.task = "cancel"
     cancel.cancel_task = task
@@ -140,7 +136,7 @@ def _cancel_for_role(plan: ActionPlan, resource: Primitive, operation: Recurring
     elif role is Role.PROMOTED and wanted is not Role.PROMOTED:
         then = "demote"
     if then:
-        plan.order(resource, cancel, resource, format_operation_key(resource.id, then), UNRUNNABLE_FIRST_BLOCKS)
+        plan.order(resource, cancel, resource, make_key(resource.id, then), UNRUNNABLE_FIRST_BLOCKS)
 
 
 def _schedule_on_inactive_nodes(plan: ActionPlan, resource: Primitive, operation: RecurringOperation) -> None:
@@ -156,7 +152,7 @@ def _cancel_inactive(plan: ActionPlan, resource: Primitive, operation: Recurring
         return
     cancel = cancel_action(plan, resource, operation.name, operation.interval, node)
     if resource.next_role in (Role.STARTED, Role.UNPROMOTED):
-        plan.order(resource, cancel, resource, format_operation_key(resource.id, "start"), UNRUNNABLE_FIRST_BLOCKS)
+        plan.order(resource, cancel, resource, make_key(resource.id, "start"), UNRUNNABLE_FIRST_BLOCKS)
 
 
 def _monitor_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
@@ -164,9 +160,9 @@ def _monitor_inactive(plan: ActionPlan, resource: Primitive, operation: Recurrin
     action = plan.get(resource, operation.name, node, optional=is_optional, interval=operation.interval)
     action.meta["op_target_rc"] = "7"
     if resource.managed:
-        for probe in plan.find_exact(resource, format_operation_key(resource.id, "monitor"), node):
+        for probe in plan.find_exact(resource, make_key(resource.id, "monitor"), node):
             plan.order(resource, probe, resource, action, UNRUNNABLE_FIRST_BLOCKS)
-    for stop in plan.find_exact(resource, format_operation_key(resource.id, "stop"), node):
+    for stop in plan.find_exact(resource, make_key(resource.id, "stop"), node):
         if stop.required and action.required and not resource.managed:
             action.flags |= OPTIONAL
         if not stop.runnable:

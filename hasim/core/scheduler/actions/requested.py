@@ -32,7 +32,7 @@ def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # Only fencing requests have no resource.
-        fence = plan.get_fence_action(node, optional=True, reason=request.reason)
+        fence = plan.get_fencing(node, optional=True, reason=request.reason)
         if request.priority_delay and get_priority_fencing_delay(plan.cluster):
             fence.meta["priority-fencing-delay"] = str(compute_fencing_delay(plan.cluster, node))
         return
@@ -58,7 +58,7 @@ def _clear_after_fencing(plan: ActionPlan, resource: Resource, cleared: Action) 
         return
     remote = plan.cluster.node(resource.id)
     if remote is not None and plan.cluster.options.fencing_enabled:
-        connect(plan.get_fence_action(remote, optional=True), cleared, FIRST_IMPLIES_THEN)
+        connect(plan.get_fencing(remote, optional=True), cleared, FIRST_IMPLIES_THEN)
 
 
 def clear_failcount(plan: ActionPlan, resource: Resource, node: Node) -> Action:

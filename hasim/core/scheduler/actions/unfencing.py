@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 def get_unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
     """Return the action that unfences a node."""
-    return plan.get_fence_action(node, optional=optional, reason=reason, operation="on")
+    return plan.get_fencing(node, optional=optional, reason=reason, operation="on")
 
 
 def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, action: Action, flags: int) -> None:

@@ -13,7 +13,7 @@ from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
-from hasim.core.scheduler.configured_operations import find_operation, read_operation_options
+from hasim.core.scheduler.configured_operations import find_operation, read_op_options
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.resource_attributes import get_parameters
 
@@ -36,7 +36,7 @@ def merge_operation_parameters(resource: Primitive, node: Node, name: str, inter
         context = resource.cluster.rules.for_agent(resource.agent, (name, interval), node.attributes)
         unpack_nvpairs(element, "instance_attributes", context, into=values)
     if interval > 0:
-        timeout = parse_duration(read_operation_options(resource, name, interval).get("timeout"))
+        timeout = parse_duration(read_op_options(resource, name, interval).get("timeout"))
         values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
     if is_addressed_by_host(resource):
         host = get_container_host(resource)

@@ -14,7 +14,7 @@ from hasim.core.scheduler.actions.action import (
     OrderingEdge,
     PendingOrdering,
     connect,
-    format_operation_key,
+    make_key,
     split_key,
 )
 from hasim.core.scheduler.actions.flags import (
@@ -70,7 +70,7 @@ def _find_actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action
     if actions or key.startswith(f"{resource.id}_"):
         return actions
     _, task, interval = split_key(key)
-    return plan.find(resource, format_operation_key(resource.id, task, interval))
+    return plan.find(resource, make_key(resource.id, task, interval))
 
 
 def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
@@ -119,7 +119,7 @@ def _order_probes(plan: ActionPlan) -> None:
 
 
 def _list_probes(plan: ActionPlan, resource: Resource) -> list[Action]:
-    return plan.find(resource, format_operation_key(resource.id, "monitor"))
+    return plan.find(resource, make_key(resource.id, "monitor"))
 
 
 def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
@@ -155,7 +155,7 @@ def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visit
     visited.add(after.id)
     resource = after.resource
     if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _INVERSE_TASKS:
-        for down in plan.find(resource, format_operation_key(resource.id, _INVERSE_TASKS[after.task])):
+        for down in plan.find(resource, make_key(resource.id, _INVERSE_TASKS[after.task])):
             if not down.flags & PSEUDO:
                 connect(probe, down, ORDERED)
     for edge in reversed(after.after):
@@ -212,7 +212,7 @@ def _is_stop(relation: PendingOrdering) -> bool:
     if relation.first_action is not None:
         return relation.first_action.task == "stop"
     assert relation.first_resource is not None
-    return relation.first_key == format_operation_key(relation.first_resource.id, "stop")
+    return relation.first_key == make_key(relation.first_resource.id, "stop")
 
 
 def _get_then_task(relation: PendingOrdering) -> str:

@@ -15,7 +15,7 @@ from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, format_operation_key
+from hasim.core.scheduler.actions.action import Action, make_key
 from hasim.core.scheduler.actions.flags import (
     ASYMMETRIC,
     FIRST_IMPLIES_THEN,
@@ -27,7 +27,7 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.core.scheduler.constraint_targets import find_resource, list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import find_resource, iter_sets, list_members, resolve
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
@@ -171,9 +171,9 @@ def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, mi
     counter = plan.get_pseudo(f"clone-one-or-more:{id}")
     counter.required_runnable = minimum
     for child in step.first.children:
-        task = format_operation_key(child.id, step.first_task)
+        task = make_key(child.id, step.first_task)
         plan.order(child, task, None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
-    then = format_operation_key(step.then.id, step.then_task)
+    then = make_key(step.then.id, step.then_task)
     plan.order(None, counter, step.then, then, flags | UNRUNNABLE_FIRST_BLOCKS)
 
 
@@ -209,7 +209,7 @@ def _get_outermost(resource: Resource) -> Resource:
 
 
 def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
-    members = list_set_members(plan.cluster, element)
+    members = list_members(plan.cluster, element)
     require_all = parse_boolean(element.get("require-all"))
     task = element.get("action") or ""
     sequential = element.get("sequential")
@@ -225,7 +225,7 @@ def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
 
 def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
     previous: _ResourceSet | None = None
-    for child in list_resource_sets(plan.cluster, element):
+    for child in iter_sets(plan.cluster, element):
         current = _read_set(plan, child)
         if not current.members:
             continue
@@ -285,9 +285,7 @@ def _order_set_pair(
     if not (first.require_all or first_task in ("stop", "demote")):
         counter = _count_any(plan, first, first_task)
         for member in then.members:
-            plan.order(
-                None, counter, member, format_operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS
-            )
+            plan.order(None, counter, member, make_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
         return
     inverse = mode is OrderSymmetry.INVERSE
     firsts = _get_boundary_members(first, last=not inverse)
@@ -308,7 +306,5 @@ def _count_any(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
     counter = plan.get_pseudo(f"one-or-more:{first.id}")
     counter.required_runnable = 1
     for member in first.members:
-        plan.order(
-            member, format_operation_key(member.id, task), None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED
-        )
+        plan.order(member, make_key(member.id, task), None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
     return counter

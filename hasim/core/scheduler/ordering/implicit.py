@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.core.roles import Requires, Role
-from hasim.core.scheduler.actions.action import format_operation_key
+from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_SAME_NODE_THEN,
     FIRST_IMPLIES_THEN,
@@ -76,7 +76,7 @@ def _sort_allowed_nodes(resource: Resource) -> list[Node]:
 def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
     for node in _sort_allowed_nodes(resource):
         unfence = get_unfence_action(plan, node, optional=True)
-        stop, start = format_operation_key(resource.id, "stop"), format_operation_key(resource.id, "start")
+        stop, start = make_key(resource.id, "stop"), make_key(resource.id, "start")
         plan.order(resource, stop, None, unfence, ORDERED | IF_ON_SAME_NODE)
         plan.order(None, unfence, resource, start, FIRST_IMPLIES_SAME_NODE_THEN | IF_ON_SAME_NODE)
 
@@ -84,12 +84,12 @@ def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
 def _order_utilization(plan: ActionPlan, resource: Primitive) -> None:
     """Order stops on a node before starts there, so that the capacity is free in time."""
     for node in resource.active_on:
-        stop = format_operation_key(resource.id, "stop")
+        stop = make_key(resource.id, "stop")
         plan.order(resource, stop, None, _get_load_stopped(plan, node), IF_ON_SAME_NODE_OR_TARGET)
     for node in _sort_allowed_nodes(resource):
         load_stopped = _get_load_stopped(plan, node)
         for task in ("start", "migrate_to"):
-            plan.order(None, load_stopped, resource, format_operation_key(resource.id, task), IF_ON_SAME_NODE_OR_TARGET)
+            plan.order(None, load_stopped, resource, make_key(resource.id, task), IF_ON_SAME_NODE_OR_TARGET)
 
 
 def _get_load_stopped(plan: ActionPlan, node: Node) -> Action:

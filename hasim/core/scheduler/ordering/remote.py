@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, format_operation_key
+from hasim.core.scheduler.actions.action import Action, make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     GUEST_ALLOWED,
@@ -36,14 +36,14 @@ def order_remote_actions(plan: ActionPlan) -> None:
         if resource is None:
             continue
         if isinstance(resource, Primitive) and resource.is_remote_connection and action.task == "clear_failcount":
-            plan.order(resource, action, resource, format_operation_key(resource.id, "start"), ORDERED)
+            plan.order(resource, action, resource, make_key(resource.id, "start"), ORDERED)
             continue
         if node is None or not node.is_remote or action.flags & PSEUDO or node.connection is None:
             continue
         if action.task == "start":
             for stop in reversed(resource.actions):
                 if stop.task == "stop" and stop.node is not None and stop.node is not node:
-                    key = format_operation_key(node.connection.id, "start")
+                    key = make_key(node.connection.id, "start")
                     plan.order(node.connection, key, resource, stop, ORDERED)
         if node.is_guest:
             _order_on_guest(plan, action, node.connection)
@@ -53,11 +53,11 @@ def order_remote_actions(plan: ActionPlan) -> None:
 
 def _order_after_start(plan: ActionPlan, first: Primitive, then: Action, flags: int = 0) -> None:
     flags |= GUEST_ALLOWED | UNRUNNABLE_FIRST_BLOCKS
-    plan.order(first, format_operation_key(first.id, "start"), then.resource, then, flags)
+    plan.order(first, make_key(first.id, "start"), then.resource, then, flags)
 
 
 def _order_before_stop(plan: ActionPlan, first: Action, then: Primitive, flags: int = 0) -> None:
-    plan.order(first.resource, first, then, format_operation_key(then.id, "stop"), flags | GUEST_ALLOWED)
+    plan.order(first.resource, first, then, make_key(then.id, "stop"), flags | GUEST_ALLOWED)
 
 
 def _is_recurring(action: Action) -> bool:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from hasim.cib.score import INFINITY
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.actions.action import Action, connect, format_notify_key, format_operation_key
+from hasim.core.scheduler.actions.action import Action, connect, make_key, make_notify_key
 from hasim.core.scheduler.actions.collective_flags import COMPLETION, get_ordering_flags
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import ActionPlan, set_reason
@@ -90,9 +90,9 @@ class ActionUpdater:
         if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
             return action
         done = COMPLETION.get(action.task, action.task)
-        key = format_operation_key(resource.id, done)
+        key = make_key(resource.id, done)
         if isinstance(resource, (Clone, Bundle)) and resource.notify:  # A bundle has no such action.
-            key = format_notify_key(resource.id, "confirmed-post", done)
+            key = make_notify_key(resource.id, "confirmed-post", done)
         actions = self.plan.find(resource, key)
         return actions[0] if actions else action
 

@@ -120,9 +120,7 @@ def _add_matching(
         if attribute == "#uname" and not cluster.has_remote_nodes:
             source_entry = scores.get(node) if node.available else None
         else:
-            source_entry = find_best_entry(
-                source, scores, get_colocation_value(node, attribute, options.target), attribute
-            )
+            source_entry = find_best(source, scores, get_colocation_value(node, attribute, options.target), attribute)
         best = -INFINITY if source_entry is None else source_entry.score
         if factor < 0 and best < 0 and _should_ignore_anti_colocation(colocation, best):
             continue
@@ -166,7 +164,7 @@ def _get_scores(source: Resource, colocation: Colocation) -> ScoreTable:
     return table
 
 
-def find_best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
+def find_best(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
     """Return the best entry of `source` among the available nodes whose `attribute` equals `value`, or None."""
     usable = (
         entry

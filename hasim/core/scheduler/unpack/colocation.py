@@ -16,8 +16,8 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import (
     find_resource,
     is_collective_name,
-    list_resource_sets,
-    list_set_members,
+    iter_sets,
+    list_members,
     resolve,
 )
 from hasim.core.scheduler.working_set import WorkingSet
@@ -30,7 +30,7 @@ GROUP_COLOCATION_ID = "#group-members"
 def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
     """Unpack one ``rsc_colocation`` element."""
     score = parse_score(element.get("score"))
-    sets = list(list_resource_sets(cluster, element))
+    sets = list(iter_sets(cluster, element))
     if sets:
         _unpack_sets(cluster, element, score, sets)
         return
@@ -80,7 +80,7 @@ def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, reso
     score = score if own_score is None else parse_score(own_score)
     if score == 0 or not _is_sequential(resource_set):
         return
-    members = list_set_members(cluster, resource_set)
+    members = list_members(cluster, resource_set)
     role = _parse_role(resource_set.get("role"))
     grouped = resource_set.get("ordering") in (None, "group")
     for index, later in enumerate(members):
@@ -94,7 +94,7 @@ def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, reso
 
 
 def _colocate_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
-    dependents, primaries = list_set_members(cluster, first), list_set_members(cluster, second)
+    dependents, primaries = list_members(cluster, first), list_members(cluster, second)
     if _is_sequential(first):
         dependents = dependents[:1]
     if _is_sequential(second):

@@ -15,7 +15,7 @@ from hasim.cib.score import INFINITY, add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.upgrade import upgrade_location
 from hasim.core.scheduler.working_set import WorkingSet
@@ -64,8 +64,8 @@ def _iter_targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     elif pattern is not None:
         yield from match_pattern(cluster, pattern)
     else:
-        for resource_set in list_resource_sets(cluster, element):
-            for resource in list_set_members(cluster, resource_set):
+        for resource_set in iter_sets(cluster, element):
+            for resource in list_members(cluster, resource_set):
                 yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
 
 

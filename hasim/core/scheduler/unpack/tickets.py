@@ -10,7 +10,7 @@ from hasim.core.constraints import Ticket, TicketConstraint
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
-from hasim.core.scheduler.constraint_targets import list_resource_sets, list_set_members, resolve
+from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import request_fencing
 from hasim.core.scheduler.working_set import WorkingSet
@@ -23,10 +23,10 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
     if not name:
         return
     cluster.tickets.setdefault(name, Ticket(name))
-    sets = list(list_resource_sets(cluster, element))
+    sets = list(iter_sets(cluster, element))
     role = element.get("rsc-role")
     for resource_set in sets:
-        for resource in list_set_members(cluster, resource_set):
+        for resource in list_members(cluster, resource_set):
             _constrain(cluster, element, resource, resource_set.get("role"))
     if not sets:
         for resource in resolve(cluster, element.get("rsc") or ""):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.core.scheduler.configured_operations import find_operation, read_operation_options
+from hasim.core.scheduler.configured_operations import find_operation, read_op_options
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.history.sorting import compare_age
@@ -94,7 +94,7 @@ def _collect_parameters(
     for table in (resource_parameters, more):
         for name, value in sort_in_hash_order(table.items(), lambda pair: pair[0]):
             values.setdefault(name, value)
-    configured = parse_duration(read_operation_options(resource, task, interval).get("timeout"))
+    configured = parse_duration(read_op_options(resource, task, interval).get("timeout"))
     timeout = values.get("CRM_meta_timeout", str(configured if configured > 0 else DEFAULT_TIMEOUT_MS))
     kept = {name: text for name, text in values.items() if not name.startswith("CRM_meta_") and name not in _MASKED}
     return kept | ({"CRM_meta_timeout": timeout} if interval > 0 else {})

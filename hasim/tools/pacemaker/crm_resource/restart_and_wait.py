@@ -9,7 +9,7 @@ from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 from hasim.cluster.daemons.election import BUILDS
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.actions.action import Action
-from hasim.core.scheduler.configured_operations import read_operation_options
+from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
 from hasim.core.simulate.transition import simulate_transition
 from hasim.tools.common.working_set import unpack_working_set
@@ -189,7 +189,7 @@ def _estimate_timeout(run: Invocation, names: list[str]) -> float:
 
 
 def _get_stop_timeout(resource: Primitive) -> int:
-    return parse_duration(read_operation_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT_MS
+    return parse_duration(read_op_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT_MS
 
 
 def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], undo: Callable[[], None]) -> None:

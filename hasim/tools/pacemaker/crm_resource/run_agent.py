@@ -14,7 +14,7 @@ from hasim.cluster.agents import ActionResult, AgentCall, find_installed_agent
 from hasim.cluster.agents.script import ScriptAgent
 from hasim.cluster.daemons.daemon_state import OperationRequest
 from hasim.cluster.support.unsupported import get_agent_path
-from hasim.core.scheduler.configured_operations import read_operation_options
+from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -124,9 +124,7 @@ def _make_call_from_resource(run: Invocation, resource: Resource, command: str) 
     assert isinstance(resource, Primitive)
     anonymous = isinstance(resource.parent, Clone) and not resource.unique
     name = run.resource_id if anonymous else resource.id
-    configured = read_operation_options(resource, _ACTIONS.get(command, command.removeprefix("force-")), 0).get(
-        "timeout"
-    )
+    configured = read_op_options(resource, _ACTIONS.get(command, command.removeprefix("force-")), 0).get("timeout")
     timeout = _parse_timeout(run) or parse_duration(configured)
     standard, provider, type_ = resource.agent
     values = dict(get_parameters(resource))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Element, write_xml
-from hasim.core.scheduler.actions.action import Action, format_notify_key, format_operation_key
+from hasim.core.scheduler.actions.action import Action, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE_OR_TARGET, IN_GRAPH, NONE, OPTIONAL, PSEUDO
 from hasim.core.scheduler.decision import Decision
 from hasim.core.scheduler.transition import GraphAction, Synapse, Transition
@@ -144,7 +144,7 @@ def _format_base_name(action: Action) -> str:
         name = resource.history_name
         if action.task in ("notify", "notified"):
             meta = action.meta
-            key = format_notify_key(name, meta.get("notify_key_type", ""), meta.get("notify_key_operation", ""))
+            key = make_notify_key(name, meta.get("notify_key_type", ""), meta.get("notify_key_operation", ""))
         else:
-            key = format_operation_key(name, action.cancel_task or action.task, action.interval)
+            key = make_key(name, action.cancel_task or action.task, action.interval)
     return f"Cancel {key}" if action.cancel_task else key
