@@ -19,7 +19,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, ru
 from hasim.cib import Cib, Element
 from tests.support import DATA, require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings, name_value_set
-from tests.support.known_differences import DIFFERENCES, find_unexplained_differences
+from tests.support.known_differences import find_unexplained_differences
 from tests.support.scheduler_oracle import get_real_version, query_real, query_simulated, run_real
 
 KINDS = {
@@ -58,12 +58,6 @@ def test_generated_clusters_match_real_program(kind: str, simulator: str, tmp_pa
         check(simulator, cib, tmp_path / "cib.xml")
 
     compare()
-
-
-def test_known_differences_have_name_and_docstring() -> None:
-    for difference in DIFFERENCES:
-        assert difference.name == difference.shows.__name__.replace("_", "-")
-        assert difference.shows.__doc__
 
 
 class EvolvingCluster(RuleBasedStateMachine):

@@ -1,6 +1,6 @@
 """Known differences between the schedulers of Pacemaker 2.1.5 (the oracle) and 3.0 (which hasim follows).
 
-Each difference has a name, a predicate for the inputs that it affects, and the parts of the output that it may change.
+Each difference has a predicate for the inputs that it affects, and the parts of the output that it may change.
 The other parts are still compared. Purely textual differences (labels, bullets, maintenance wording, and the scores of
 inactive promotable instances) are normalized in `tests.support.scheduler_oracle`.
 """
@@ -26,7 +26,6 @@ PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
 class KnownDifference:
     """A rule that changed after 2.1.5."""
 
-    name: str
     shows: Callable[[Cib, SimulateOutput, SimulateOutput], bool]
     changes: frozenset[str]
 
@@ -150,23 +149,20 @@ def has_order_after_serialize(cib: Cib, _real: SimulateOutput, _ours: SimulateOu
 
 
 DIFFERENCES = (
-    KnownDifference("clone-instances-tried-again", has_retried_clone_instance, PLACEMENT),
-    KnownDifference("mandatory-colocations-first", has_multiple_colocations, PLACEMENT),
-    KnownDifference("optional-anticolocation", has_anticolocation, PLACEMENT),
-    KnownDifference("optional-colocation-of-a-clone", has_optional_clone_colocation, PLACEMENT),
-    KnownDifference("colocation-with-roles", has_role_colocation, PLACEMENT),
-    KnownDifference("promotable-group", has_promotable_group, PLACEMENT),
-    KnownDifference("ordered-clone-siblings", has_ordered_clone, frozenset({"actions"})),
-    KnownDifference("cancel-in-the-history", has_canceled_monitor, frozenset({"status"})),
+    KnownDifference(has_retried_clone_instance, PLACEMENT),
+    KnownDifference(has_multiple_colocations, PLACEMENT),
+    KnownDifference(has_anticolocation, PLACEMENT),
+    KnownDifference(has_optional_clone_colocation, PLACEMENT),
+    KnownDifference(has_role_colocation, PLACEMENT),
+    KnownDifference(has_promotable_group, PLACEMENT),
+    KnownDifference(has_ordered_clone, frozenset({"actions"})),
+    KnownDifference(has_canceled_monitor, frozenset({"status"})),
     KnownDifference(
-        "member-active-without-the-one-before",
         has_member_without_predecessor,
         frozenset({"summary", "actions", "status", "exit"}),
     ),
-    KnownDifference("order-after-a-serialized-one", has_order_after_serialize, PLACEMENT),
-    KnownDifference(
-        "unmanaged-part-on-an-offline-node", has_unmanaged_member_on_offline_node, frozenset({"current", "status"})
-    ),
+    KnownDifference(has_order_after_serialize, PLACEMENT),
+    KnownDifference(has_unmanaged_member_on_offline_node, frozenset({"current", "status"})),
 )
 
 
