@@ -98,11 +98,7 @@ def _find_colocation_root(leaf: Primitive) -> Primitive:
     """Follow mandatory colocations to the primitive that was placed first, such as the first of a group."""
     chain = [leaf]
     while True:
-        primaries = (
-            colocation.primary
-            for colocation in list_this_with(chain[-1])
-            if colocation.mandatory and colocation.score > 0
-        )
+        primaries = (item.primary for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0)
         following = next(
             (first for primary in primaries if (first := next(primary.leaves(), None)) and first not in chain), None
         )

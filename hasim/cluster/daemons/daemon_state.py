@@ -249,11 +249,10 @@ class ControllerState:
     """A running controller. ``state`` is its state in Pacemaker's state machine, and ``dc`` is its DC or "".
 
     ``history`` maps each resource to the lrm_resource element with its operation results on this node.
-    ``expected_members`` holds the nodes known to be expected members: every past DC and, on the DC, all nodes that have
-    joined. ``lost`` holds the nodes seen leaving the membership. ``connections`` maps Pacemaker Remote node names to
-    their connections. ``had_quorum`` means that the node has been in a quorate partition. ``waiting_for`` is the role
-    of a frozen daemon that blocks the controller, and ``request_timer`` is the event ID of that request's timeout (0
-    once it has expired).
+    ``expected_members`` holds every past DC and, on the DC, all nodes that have joined. ``lost`` holds the nodes seen
+    leaving the membership. ``connections`` maps Pacemaker Remote node names to their connections. ``had_quorum`` means
+    that the node has been in a quorate partition. ``waiting_for`` is the role of a frozen daemon that blocks the
+    controller, and ``request_timer`` is the event ID of that request's timeout (0 once it has expired).
 
     The fields from ``run`` onward are used only on the DC. ``transitions`` counts the transitions, and
     ``scheduler_timer`` is the ID of the pending scheduler event. ``banned`` holds each (resource, node) that has

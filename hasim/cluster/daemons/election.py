@@ -156,9 +156,8 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
         cibstore.synchronize(sim, members, source)
     set_controller(sim, dc, expected_members=get_controller(sim, dc).expected_members | set(members))
     for name in new:
-        set_controller(
-            sim, name, joined=True, dc=dc, expected_members=get_controller(sim, name).expected_members | {dc}
-        )
+        expected = get_controller(sim, name).expected_members | {dc}
+        set_controller(sim, name, joined=True, dc=dc, expected_members=expected)
         if name != dc:
             set_state(sim, name, "S_NOT_DC")
             sim.record(JoinRecord(sim.time, name, f"{name} joined the cluster (DC: {dc})", dc=dc))

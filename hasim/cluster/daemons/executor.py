@@ -297,9 +297,8 @@ def _complete_operation(
     request = flight.request
     rest = {key: operation for key, operation in executor.in_flight.items() if key != request.resource}
     update_stack(sim, node, executor=replace(executor, in_flight=rest))
-    result = OperationResult(
-        request, rc, status, reason, flight.started_at, sim.time - flight.started_at, flight.repeat
-    )
+    duration = sim.time - flight.started_at
+    result = OperationResult(request, rc, status, reason, flight.started_at, duration, flight.repeat)
     news = _update_recurring(sim, node, flight, result) if request.interval else True
     if news:
         sim.emit(events.OperationCompleted(result), node)

@@ -132,9 +132,8 @@ def _get_transition_delay(sim: Simulation, dc: str) -> int:
 
 def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
     controller = get_controller(sim, dc)
-    planned = next(
-        (e for e in sim.list_pending(events.SchedulerRunDue) if e.number == controller.scheduler_timer), None
-    )
+    pending = sim.list_pending(events.SchedulerRunDue)
+    planned = next((e for e in pending if e.number == controller.scheduler_timer), None)
     when = max(sim.time + delay, planned.time if planned else sim.time)
     if planned and planned.time == when:
         return

@@ -137,10 +137,7 @@ def _run_operations(sim: Simulation, operation: str, instances: list[RecordedIns
         for instance in instances
         if (machine := sim.machines.get(instance.node.name)) is not None and machine.on
     ]
-    calls = [
-        AgentCall(sim, instance.node.name, instance.build_request(operation), started_at=sim.time)
-        for instance in reachable
-    ]
+    calls = [AgentCall(sim, item.node.name, item.build_request(operation), started_at=sim.time) for item in reachable]
     while calls and sim.time < START_DEADLINE_MS:
         waiting, pause = [], 0
         for call in calls:

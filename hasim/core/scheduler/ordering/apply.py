@@ -96,9 +96,8 @@ def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrderi
     flags = relation.flags
     if first is not None and first.flags & ABORTS_MIGRATION and first.resource is resource:
         flags &= ~FIRST_IMPLIES_THEN
-    thens = (
-        [relation.then_action] if relation.then_action is not None else _find_actions(plan, resource, relation.then_key)
-    )
+    then_action = relation.then_action
+    thens = [then_action] if then_action is not None else _find_actions(plan, resource, relation.then_key)
     for then in thens:
         if first is not None:
             connect(first, then, flags)

@@ -227,9 +227,8 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
     for node in (context.node, *drbd.list_connected_peers(context.sim, context.node, name)):
         copy = drbd.load(context.sim.machines[node], name)
-        context.sim.machines[node] = drbd.save(
-            context.sim.machines[node], name, replace(copy, up_to_date=True), context.now
-        )
+        machines = context.sim.machines
+        machines[node] = drbd.save(machines[node], name, replace(copy, up_to_date=True), context.now)
     return 0
 
 

@@ -7,7 +7,7 @@ from hasim.tools.pcs.invocation import Invocation
 
 
 def wait_until_idle(run: Invocation) -> None:
-    """With `--wait`, wait until the cluster is idle. Raises PcsError on timeout."""
+    """Wait until the cluster is idle if `--wait` is given. Raises PcsError on timeout."""
     if "--wait" not in run.options:
         return
     if run.on_file:
@@ -21,7 +21,7 @@ def wait_until_idle(run: Invocation) -> None:
 
 
 def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
-    """With `--wait`, wait and print where the resource runs; abort if that contradicts `running`."""
+    """Wait and print where the resource runs if `--wait` is given. Abort if that contradicts `running`."""
     if "--wait" not in run.options:
         return
     wait_until_idle(run)
