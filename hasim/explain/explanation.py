@@ -56,7 +56,7 @@ class Explanation:
     >>> _ = session.run("node1", "crm -w resource stop web")
     >>> explanation = session.why("vip")
     >>> explanation.situation, [cause.key for cause in explanation.causes]
-    ('nowhere', ['target-role'])
+    ('stopped', ['target-role'])
     """
 
     subject: str

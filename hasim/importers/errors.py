@@ -15,7 +15,7 @@ class ConfigImportError(ValueError):
     ...     parse_config("")
     ... except ConfigImportError as error:
     ...     print(error.key)
-    own.error.empty
+    import.error.empty
     """
 
     def __init__(self, key: str, **fields: object) -> None:
