@@ -43,14 +43,14 @@ class CauseKind(StrEnum):
     TICKET = "ticket"
     SHUTDOWN_LOCK = "shutdown-lock"
     TARGET_ROLE = "target-role"
-    """The resource is to be stopped."""
+    """The resource's target-role requires it to stop."""
     UNMANAGED = "unmanaged"
-    """An unmanaged resource stays where it is."""
+    """The resource is unmanaged and therefore cannot move."""
     MULTIPLE_ACTIVE = "multiple-active"
     REMOVED = "removed"
     """The resource is no longer configured."""
     LAUNCHER = "launcher"
-    """The resource is tied to a guest or remote node, or may not run on any."""
+    """The resource is bound to a guest or remote node, or is banned from all such nodes."""
     PROMOTION = "promotion"
     """The promotion score that the agent set."""
     LIMIT = "limit"
@@ -171,7 +171,7 @@ class ScoreTable(dict["Node", ScoreEntry]):
             if not allowed(node):
                 entry.ban(cause)
 
-    def in_order(self) -> list[ScoreEntry]:
+    def sort_by_node(self) -> list[ScoreEntry]:
         """Return the entries in node order."""
         return sorted(self.values(), key=attrgetter("node.position"))
 
@@ -200,13 +200,13 @@ class ScoreRecord(NamedTuple):
         'pcmk__primitive_assign: web allocation score on node1: -INFINITY'
         """
         if self.function:
-            what = f"{self.function}: {self.resource} allocation score on {self.node}"
+            label = f"{self.function}: {self.resource} allocation score on {self.node}"
         else:
-            what = f"{self.resource} promotion score {f'on {self.node}' if self.node else '(inactive)'}"
-        return f"{what}: {format_score(self.score)}"
+            label = f"{self.resource} promotion score {f'on {self.node}' if self.node else '(inactive)'}"
+        return f"{label}: {format_score(self.score)}"
 
 
-def sum_of(causes: Iterable[ScoreCause]) -> int:
+def sum_causes(causes: Iterable[ScoreCause]) -> int:
     """Return the score that `causes` add up to."""
     total = 0
     for cause in causes:

@@ -13,10 +13,10 @@ from hasim.cluster.agents.script_metadata import find_reloadable, list_entries
 from hasim.cluster.daemons import events, status_edits
 from hasim.cluster.daemons.cibstore import FEATURE_SETS, update_status
 from hasim.cluster.daemons.daemon_state import OperationRequest, set_controller
-from hasim.cluster.daemons.executor import CANCELLED, OperationResult
+from hasim.cluster.daemons.executor import CANCELED, OperationResult
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.world import Simulation
-from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.util.fast_replace import replace
 
 PENDING, PENDING_RC = -1, 193
@@ -28,7 +28,7 @@ SECRET_PARAMETERS = ("passwd", "password")
 
 def is_failure(result: OperationResult) -> bool:
     """Return whether a result is a failure, meaning a failed execution or an unexpected exit status."""
-    if result.status in (PENDING, CANCELLED):
+    if result.status in (PENDING, CANCELED):
         return False
     return result.status != 0 or result.rc != result.request.target
 
@@ -51,11 +51,11 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
         "rc-code": str(result.rc),
         "op-status": str(result.status),
         "interval": str(request.interval),
-        "last-rc-change": str(sim.start + result.begun // 1000),
+        "last-rc-change": str(sim.start + result.started_at // 1000),
         "exec-time": "0" if repeat else str(result.exec_ms),
         "queue-time": "0",
         **_get_migration_nodes(request),
-        "op-digest": parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
+        "op-digest": compute_parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
     }
     if not sim.dialect.records_partial_digests and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
@@ -107,7 +107,7 @@ def _compute_restart_digest(
     if reloadable is None or request.interval:
         return {}
     names = [name for name in reversed(parameters) if name not in reloadable]
-    digest = parameter_digest(request.parameters, only=names)
+    digest = compute_parameter_digest(request.parameters, only=names)
     return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
 
 
@@ -117,7 +117,7 @@ def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...
     if not names:
         return {}
     values = {**request.parameters, **request.meta}
-    digest = parameter_digest(values, recurring=request.interval > 0, without=names)
+    digest = compute_parameter_digest(values, recurring=request.interval > 0, without=names)
     return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
 
 

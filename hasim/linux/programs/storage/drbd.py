@@ -31,7 +31,7 @@ Verb = Callable[[MachineContext, str, frozenset[str]], int]
 
 @command("drbdadm")
 def drbdadm(context: MachineContext, arguments: list[str]) -> int:
-    """drbdadm create-md|up|adjust|down|primary|secondary|connect|disconnect|status|role|dump|... RESOURCE|all"""
+    """Manage DRBD resources."""
     long = ("force", "overwrite-data-of-peer", "discard-my-data", "clear-bitmap", "allow-two-primaries?", "version")
     words = [word for word in arguments if word != "--"]  # DRBD 8.3 puts the options of the backend after "--"
     parsed = getopt(
@@ -151,11 +151,11 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
     copy = _get_replica(context, name)
     if drbd.has_conflicting_primary(context.sim, context.node, name):
         return _refuse(context, name, "(-1) Multiple primaries not allowed by config")
-    if not copy.fresh and not options & {"force", "overwrite-data-of-peer", "o"}:
+    if not copy.up_to_date and not options & {"force", "overwrite-data-of-peer", "o"}:
         return _refuse(context, name, "(-2) Need access to UpToDate data")
-    if not copy.fresh:
+    if not copy.up_to_date:
         newest = max(copy.generations) + 1
-        _store(context, name, replace(copy, fresh=True, generations=(*copy.generations, newest)))
+        _store(context, name, replace(copy, up_to_date=True, generations=(*copy.generations, newest)))
     drbd.set_role(context.sim, context.node, name, PRIMARY)
     drbd.synchronize(context.sim, context.node, name)
     return 0
@@ -227,7 +227,8 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
     for node in (context.node, *drbd.list_connected_peers(context.sim, context.node, name)):
         copy = drbd.load(context.sim.machines[node], name)
-        context.sim.machines[node] = drbd.save(context.sim.machines[node], name, replace(copy, fresh=True), context.now)
+        machines = context.sim.machines
+        machines[node] = drbd.save(machines[node], name, replace(copy, up_to_date=True), context.now)
     return 0
 
 
@@ -323,7 +324,7 @@ _VERBS: dict[str, Verb] = {
 
 @command("drbdsetup")
 def drbdsetup(context: MachineContext, arguments: list[str]) -> int:
-    """drbdsetup status [RESOURCE], or drbdsetup DEVICE primary|secondary as in DRBD 8."""
+    """Show the DRBD status or, as in DRBD 8, set a device's role (``drbdsetup DEVICE primary|secondary``)."""
     words = ["-v" if word in ("-vs", "-sv") else word for word in arguments if word not in ("--statistics", "-s")]
     found = next(filter(None, (drbd.find_volume(context.machine, word) for word in words)), None)
     if found and {"primary", "secondary"} & set(words):
@@ -339,7 +340,7 @@ def _is_path(word: str) -> bool:
 
 @command("drbd-overview")
 def drbd_overview(context: MachineContext, arguments: list[str]) -> int:
-    """drbd-overview: print one line for each volume."""
+    """Print one line for each DRBD volume."""
     mounts = {resolve_device(context.machine, mount.device): mount for mount in list_mounts(context.machine)}
     for name, config in drbd.list_resources(context.machine).items():
         states = (DOWN, ".", ".") if _get_replica(context, name).role == DOWN else _query_states(context, name)
@@ -354,7 +355,7 @@ def drbd_overview(context: MachineContext, arguments: list[str]) -> int:
 
 @command("drbdmon")
 def drbdmon(context: MachineContext, arguments: list[str]) -> int:
-    """drbdmon: not simulated."""
+    """Report that drbdmon is not simulated."""
     raise Unsupported("drbdmon (use drbdadm status)")
 
 

@@ -74,13 +74,13 @@ def _apply_timeouts(primitive: Element, known: AgentMetadata, actions: list[str]
 
 @LEVEL.command("modgroup", "group_id subcmd prim_id [args ...]")
 def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
-    """change a group's members: modgroup GROUP {add ID [before|after ID] | remove ID}"""
+    """Change a group's members: ``modgroup GROUP {add ID [before|after ID] | remove ID}``."""
     group_id, action, resource, *place = arguments
     if action not in ("add", "remove"):
         shell.console.error(f"modgroup subcommand {action} unknown")
         return False
     draft = shell.require_draft()
-    group, before, neighbour = _find_group_position(draft, group_id, action, resource, place)
+    group, before, neighbor = _find_group_position(draft, group_id, action, resource, place)
     formatter = shell.make_formatter(draft)
     item = formatter.inventory.find(group_id)
     assert item is not None
@@ -88,7 +88,7 @@ def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
     if action == "remove":
         words.remove(resource)
     else:
-        index = words.index(neighbour, 2)
+        index = words.index(neighbor, 2)
         words.insert(index if before else index + 1, resource)
     succeeded = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
     shell.flush_messages(draft.messages)
@@ -116,17 +116,17 @@ def _find_group_position(
     if group.element.tag != "group":
         raise CommandError(f"element {group_id} is not a group")
     members = draft.list_members(group)
-    neighbour = place[1] if place else members[-1]
-    if neighbour not in members:
-        raise CommandError(f"{neighbour} is not member of {group_id}")
+    neighbor = place[1] if place else members[-1]
+    if neighbor not in members:
+        raise CommandError(f"{neighbor} is not member of {group_id}")
     if action == "remove" and resource not in members:
         raise CommandError(f"{resource} is not member of {group_id}")
-    return group, bool(place) and place[0] == "before", neighbour
+    return group, bool(place) and place[0] == "before", neighbor
 
 
 @LEVEL.command("set", "path value")
 def set_value(shell: CrmShell, arguments: list[str]) -> bool:
-    """set one value: set ID.[OPERATION.][INTERVAL.]NAME VALUE"""
+    """Set one value: ``set ID.[OPERATION.][INTERVAL.]NAME VALUE``."""
     path, value = arguments
     parts = path.split(".")
     if not 2 <= len(parts) <= 4:
@@ -168,7 +168,7 @@ def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Ele
 
 @LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
 def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
-    """set the operation timeouts of primitives to the values that their agents recommend"""
+    """Set the operation timeouts of primitives to the values that their agents recommend."""
     draft = shell.require_draft()
     messages = DiagnosticList()
     results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
@@ -178,7 +178,7 @@ def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("filter", "filterprog [args ...]")
 def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
-    """edit statements by piping them through a program: filter PROGRAM [ID...]"""
+    """Edit statements by piping them through a program: ``filter PROGRAM [ID...]``."""
     program, *chosen = arguments
     draft = shell.require_draft()
     text, succeeded = selection.format_selection(shell, draft, chosen, ())

@@ -9,7 +9,7 @@ from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 from hasim.cluster.daemons.election import BUILDS
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.actions.action import Action
-from hasim.core.scheduler.configured_operations import operation_options
+from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
 from hasim.core.simulate.transition import simulate_transition
 from hasim.tools.common.working_set import unpack_working_set
@@ -21,7 +21,7 @@ _DEFAULT_TIMEOUT_SECONDS = 3600.0
 
 
 def wait_until_stable(run: Invocation) -> int:
-    """--wait: return when the scheduler has no actions left.
+    """Return when the scheduler has no actions left (``--wait``).
 
     With a CIB file, no action is ever executed, so the timeout error is printed immediately.
     """
@@ -78,7 +78,7 @@ _STOP_TIMEOUT_MS = 20_000
 
 
 def restart(run: Invocation) -> int:
-    """--restart: stop a resource by its target-role, wait until it has stopped, and start it again.
+    """Stop a resource by its target-role, wait until it has stopped, and start it again (``--restart``).
 
     The scheduler predicts which other resources stop and start with it. An instance of a clone on a single node
     (--node) is stopped by a ban, without output. Steps and timeouts follow the source of the real tool.
@@ -189,7 +189,7 @@ def _estimate_timeout(run: Invocation, names: list[str]) -> float:
 
 
 def _get_stop_timeout(resource: Primitive) -> int:
-    return parse_duration(operation_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT_MS
+    return parse_duration(read_op_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT_MS
 
 
 def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], undo: Callable[[], None]) -> None:
