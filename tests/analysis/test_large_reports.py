@@ -6,6 +6,8 @@ import json
 from itertools import combinations
 from xml.etree import ElementTree
 
+import pytest
+
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance
@@ -29,6 +31,7 @@ UNFENCED = "\n".join(
 )
 
 
+@pytest.mark.slow
 def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
     search = OutageSearch(Session.from_header(parse_config(UNFENCED).build_header()))
     assert list(search.run(lambda: False, 1))

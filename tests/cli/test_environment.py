@@ -69,6 +69,7 @@ def run_with_encoding(line: str, encoding: str, monkeypatch: pytest.MonkeyPatch)
     return status, out.buffer.getvalue()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", LINES)
 def test_output_encoding_does_not_change_the_status(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     encodings = ("utf-8", "ascii") if line.startswith("check") else ("utf-8", "ascii", "cp1252", "cp932")

@@ -202,6 +202,7 @@ def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str]
     assert {"node1": "online", "node2": "online"} == wait["nodes"]
 
 
+@pytest.mark.slow
 def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     task = get_exercise("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)

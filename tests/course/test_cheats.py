@@ -64,6 +64,7 @@ def test_removed_resource_is_reported() -> None:
     assert marks[-1] == ("mail: the original service has not been replaced", False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "script",
     [

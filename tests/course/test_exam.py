@@ -36,6 +36,7 @@ def test_choose_variant_is_stable() -> None:
     assert [choose_variant(number, "a word", range(100)) for number in range(5)] == [48, 68, 15, 53, 23]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("number", "case"), CASES, ids=lambda each: getattr(each, "name", each))
 def test_each_exam_is_solvable(number: int, case: ExerciseCase) -> None:
     verdict = get_exercise(case.name, number).evaluate(apply_inputs(number, case.name, case.right))

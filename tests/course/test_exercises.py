@@ -28,6 +28,7 @@ def ids(exercise: Exercise) -> str:
     return exercise.name
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_solution_passes_and_initial_state_fails(task: TaskExercise) -> None:
     assert task.evaluate(task.setup.create_session()).done is False

@@ -117,6 +117,7 @@ class IncidentReplay:
                 pytest.fail(f"unknown step: {line}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", sorted((DATA / "incidents").glob("*.expect")), ids=lambda path: path.stem)
 def test_incident_matches_expectations(path: Path) -> None:
     incident = IncidentReplay(path)

@@ -130,6 +130,7 @@ def test_catalog_loads_from_read_only_installation(po_file: Path, monkeypatch: p
     assert "Cofnij" == translate("board.undo", "pl")
 
 
+@pytest.mark.slow
 def test_new_language_works_in_board_plots_and_cli(tmp_path: Path) -> None:
     package = Path(hasim.__file__).parent
     shutil.copytree(package, tmp_path / "hasim")

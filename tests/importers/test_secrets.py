@@ -51,6 +51,7 @@ SHOW_COMMANDS = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", INPUT_FORMS)
 def test_no_output_contains_secrets(form: str) -> None:
     config = parse_config(INPUT_FORMS[form])

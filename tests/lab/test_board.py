@@ -155,6 +155,7 @@ def test_refresh_does_not_modify_session(board: Board) -> None:
     assert board.session.history == ()
 
 
+@pytest.mark.slow
 def test_actions_do_not_leak_widgets(board: Board) -> None:
     board.kill("httpd", "node1")
     board.undo()

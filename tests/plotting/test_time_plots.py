@@ -70,6 +70,7 @@ def test_recent_view_keeps_earlier_fail_counts() -> None:
     assert read_failcounts(ax) == {"httpd@node1": "3"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])
 def test_figures_have_no_layout_defects(name: str, lang: str) -> None:

@@ -86,6 +86,7 @@ def test_remaining_sessions_are_skipped_after_repeated_timeouts(
     assert [remark.split()[1] for remark in remarks] == ["used"] * 3 + ["not"] * 2
 
 
+@pytest.mark.slow
 def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     quiz = get_exercise("failover/one-more")
     start = quiz.setup.create_session("en", quiz.name)

@@ -51,6 +51,7 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
     return [each for each in found if "hasim-result" in each]
 
 
+@pytest.mark.slow
 def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -> None:
     results = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in results.items()} == {name: int(name in CAPTIONS) for name in CELLS}

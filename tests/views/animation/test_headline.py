@@ -69,6 +69,7 @@ def test_downtime_includes_outage_that_began_before_next_request() -> None:
     assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10 s of downtime).")
 
 
+@pytest.mark.slow
 def test_hundred_resources_fit_into_two_lines() -> None:
     primitives = [f"primitive database-{number} ocf:pacemaker:Dummy" for number in range(100)]
     configuration = "\n".join(["property stonith-enabled=false", "rsc_defaults resource-stickiness=100", *primitives])
