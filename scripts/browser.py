@@ -54,13 +54,13 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
   let blank = 0, ms = null;
   target.click();
   const tick = () => {
-    const stage = find(), passed = performance.now() - start;
-    if (!stage?.querySelector('.hasim-diagram')) blank++;
-    else if (ms === null && stage.dataset.hasimAnimation !== before) ms = passed;
-    if (skip && ms !== null && stage?.dataset.hasimPlaying === 'true') stage.querySelector('.hasim-viewport').click();
-    if (ms !== null && stage?.dataset.hasimPlaying === 'false')
+    const view = find(), elapsed = performance.now() - start;
+    if (!view?.querySelector('.hasim-diagram')) blank++;
+    else if (ms === null && view.dataset.hasimAnimation !== before) ms = elapsed;
+    if (skip && ms !== null && view?.dataset.hasimPlaying === 'true') view.querySelector('.hasim-viewport').click();
+    if (ms !== null && view?.dataset.hasimPlaying === 'false')
       return resolve({ms, blank, at: performance.timeOrigin + start});
-    if (passed > 60000) return reject(new Error('the diagram did not change'));
+    if (elapsed > 60000) return reject(new Error('the diagram did not change'));
     requestAnimationFrame(tick);
   };
   requestAnimationFrame(tick);

@@ -24,11 +24,11 @@ KERNEL_STATE = (
 """A kernel expression for the title and simulation time of the current Board."""
 
 DISPLAYED_STATE = """() => {
-  const stage = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
-  if (!stage) return null;
-  const box = stage.querySelector(".hasim-nodes").getBoundingClientRect();
+  const view = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
+  if (!view) return null;
+  const box = view.querySelector(".hasim-nodes").getBoundingClientRect();
   const seen = box.top >= 0 && box.bottom <= innerHeight && box.right <= innerWidth && box.width > 100;
-  return [stage.dataset.hasimStage, Number(stage.dataset.hasimTime), seen, stage.dataset.hasimPlaying];
+  return [view.dataset.hasimStage, Number(view.dataset.hasimTime), seen, view.dataset.hasimPlaying];
 }"""
 """JavaScript that returns the displayed title and time, whether all nodes are visible, and the playback state."""
 

@@ -66,7 +66,7 @@ class SaveOpenPanel:
         name = f"{self._controller.session.scenario}.jsonl"
         update_traits(
             self._file,
-            value=render_download_link(text, name, "text/plain", translate("save.export", self._lang), "keep-file"),
+            value=render_download_link(text, name, "text/plain", translate("save.export", self._lang), "save-file"),
         )
         update_traits(self._link.layout, display="none")
         update_traits(self._hint, value="")
@@ -103,7 +103,7 @@ class SaveOpenPanel:
             self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
         name, label = f"{self._controller.session.scenario}.html", translate("save.report.download", self._lang)
-        update_traits(self._report, value=render_download_link(page, name, "text/html", label, "keep-report-file"))
+        update_traits(self._report, value=render_download_link(page, name, "text/html", label, "save-report-file"))
         update_traits(self._note, value="")
 
     def _progress(self, key: str) -> Any:
