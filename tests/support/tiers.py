@@ -9,6 +9,7 @@ from __future__ import annotations
 import gc
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -91,6 +92,18 @@ def pytest_testnodedown(node: Any) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
     support.SELF_CONTAINED = get_tier(item) in (DEFAULT, "slow")
+    if get_tier(item) == "differential" and not is_network_isolated():
+        pytest.skip("real cluster programs may run only in a network namespace without routes; see CONTRIBUTING.md")
+
+
+def is_network_isolated() -> bool:
+    """Return whether this process runs on Linux and has no route other than through the loopback interface."""
+    ipv4, ipv6 = Path("/proc/net/route"), Path("/proc/net/ipv6_route")
+    if not ipv4.exists():
+        return False
+    interfaces = {line.split()[0] for line in ipv4.read_text().splitlines()[1:]}
+    interfaces |= {line.split()[-1] for line in ipv6.read_text().splitlines()} if ipv6.exists() else set()
+    return interfaces <= {"lo"}
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
