@@ -13,7 +13,6 @@ from hasim.cib import Cib
 from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.cluster.status import cluster_status
-from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.support.settings import format_setting_warnings
 from hasim.core.resource import Resource
@@ -49,7 +48,6 @@ if TYPE_CHECKING:
     from hasim.plotting.accessor import PlotAccessor
 
 __all__ = [
-    "ClusterStatus",
     "CommandResult",
     "ReplayError",
     "ReplayMismatch",

@@ -1,4 +1,13 @@
-"""Data classes for location, colocation, ordering, and ticket constraints.
+"""Constraints, which are the administrator's rules for placing and ordering resources.
+
+* A `Location` adds a score to a resource on some nodes: "prefer node1" or, with -INFINITY, "never run on node2".
+  `scheduler.unpack.location` applies it.
+* A `Colocation` places one resource relative to another: "run httpd with vip". A positive score keeps them together
+  and a negative score keeps them apart. `scheduler.placement.colocate` applies it.
+* An `OrderingConstraint` makes an action of the ``then`` resource wait for an action of the ``first`` resource: "start
+  vip, then httpd". It does not affect placement. `scheduler.ordering.configured` applies it.
+* A `TicketConstraint` lets a resource run only while its site holds a ticket, a permission that is granted to one
+  cluster at a time in a multi-site setup.
 
 Corresponds to `pcmk__new_location`, `pcmk__new_colocation` and `pcmk__new_ordering` in Pacemaker.
 """

@@ -1,7 +1,10 @@
 """Fail counts: how often a resource has failed on a node, and when it last failed.
 
 Both are stored as transient node attributes, with one pair per operation, such as ``fail-count-web#monitor_10000``.
-When the sum for a resource reaches its ``migration-threshold``, the scheduler bans the resource from the node.
+When the sum for a resource reaches its ``migration-threshold``, the scheduler bans the resource from the node. If the
+resource has a ``failure-timeout``, all of its failures on a node expire that long after the last one.
+
+This module names and reads the attributes. In a running cluster, `hasim.cluster.daemons.operation_results` writes them.
 
 Corresponds to `pe_get_failcount` in Pacemaker.
 """
@@ -105,7 +108,7 @@ def get_fail_count(
     if effective and timeout > 0 and last > 0:
         if resource.cluster.now > last + timeout:
             return FailCount(0, last)
-        boundaries = resource.cluster.rules.boundaries
+        boundaries = resource.cluster.rules.boundaries  # The scheduler must run again when the failures expire.
         if count > 0 and last + timeout + 1 not in boundaries:
             boundaries.append(last + timeout + 1)
     return FailCount(count, last)

@@ -1,4 +1,7 @@
-"""Nodes in the scheduler's working set.
+"""Cluster nodes.
+
+The scheduler reads the CIB into a *working set*: the nodes, resources, and constraints of one scheduler run. A node can
+run resources only if it is `Node.available`.
 
 Corresponds to `pcmk_node_t` in Pacemaker.
 """
@@ -42,16 +45,17 @@ class Node:
     seen: bool = False
     """Whether the status section has an entry for the node."""
     pending: bool = False
-    """Whether the node is a cluster member but has not joined yet."""
+    """Whether the node is a Corosync member whose Pacemaker controller has not joined the cluster yet."""
     standby: bool = False
     """Whether the node is in standby because of its attribute, on-fail=standby, or a pending join."""
     standby_on_fail: bool = False
     maintenance: bool = False
     shutting_down: bool = False
     is_dc: bool = False
+    """Whether the node is the Designated Controller (DC), which runs the scheduler for its partition."""
     needs_reset: bool = False
     """Whether this remote or guest node must be recovered before it is used again."""
-    unseen: bool = False
+    remote_state_unknown: bool = False
     """Whether this remote node's state is unknown, but it need not be fenced if it can be reconnected."""
     remote_was_fenced: bool = False
     """Whether the status section records that this remote node has been fenced."""

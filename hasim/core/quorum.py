@@ -3,6 +3,9 @@
 Each node has a number of votes, normally one. A partition is quorate if it holds a majority of the expected votes, so
 at most one side of a network partition is quorate. The ``two_node`` option gives up this guarantee and relies on
 fencing instead. The rules and option names are those of votequorum(5).
+
+Corosync computes quorum, and Pacemaker stores the result in the CIB as ``have-quorum``. Without quorum, the scheduler
+follows ``no-quorum-policy``, which stops all resources by default.
 """
 
 from __future__ import annotations

@@ -1,6 +1,12 @@
-"""Resources in the scheduler's working set: primitives, groups, clones and bundles.
+"""Resources, which are the services that the cluster keeps running.
 
-Each scheduler run creates its own `WorkingSet` and modifies these objects in place.
+* A `Primitive` is a single service, such as an IP address or a web server, which a resource agent controls.
+* A `Group` keeps its members on one node, starts them in order, and stops them in reverse order.
+* A `Clone` runs instances of a primitive or group on several nodes. A promotable clone also promotes some of them.
+* A `Bundle` runs replicas of a container, optionally with a primitive inside.
+
+The scheduler compares the current state (`role` and `active_on`) with the desired state (`next_role` and `assigned`)
+and modifies these objects in place. On a first reading, skip the fields for locks, live migration, and launchers.
 
 Corresponds to `pcmk_resource_t` in Pacemaker.
 """
@@ -49,6 +55,7 @@ class Resource:
     priority: int = 0
     """The ``priority`` meta-attribute. While instances are chosen for promotion, this holds the promotion score."""
     stickiness: int = 0
+    """The score that is added for the node on which the resource is already running."""
     migration_threshold: int = INFINITY
     """The number of failures after which the resource is banned from a node, or 0 for no limit."""
     failure_timeout: int = 0
@@ -58,6 +65,7 @@ class Resource:
     multiple_active: MultipleActive = MultipleActive.STOP_START
     requires: Requires = Requires.NOTHING
     critical: bool = True
+    """Whether the resources that this one is colocated with move when it can no longer run on their node."""
     allow_migrate: bool = False
     allow_unhealthy_nodes: bool = False
     unique: bool = True
@@ -65,8 +73,10 @@ class Resource:
 
     # Current state
     managed: bool = True
+    """Whether the cluster may start and stop the resource."""
     maintenance: bool = False
     blocked: bool = False
+    """Whether recovery must wait for an administrator, as after a failed stop without fencing."""
     failed: bool = False
     stop_if_failed: bool = False
     """Whether a failure requires the resource to be stopped, and possibly restarted."""
@@ -75,7 +85,9 @@ class Resource:
     removed: bool = False
     """Whether this is an orphan, which exists only in the status section or exceeds its clone's instance limit."""
     role: Role = Role.STOPPED
+    """The current role, according to the operation history."""
     next_role: Role = Role.UNKNOWN
+    """The role that the resource will have after the transition, or UNKNOWN until that is decided."""
     active_on: list[Node] = field(default_factory=list)
     """The active nodes, in discovery order. A collective resource lists its children's nodes, with duplicates."""
     known_on: set[Node] = field(default_factory=set)

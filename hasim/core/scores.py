@@ -1,8 +1,11 @@
-"""Score tables, which hold a resource's score on each node and the causes of that score.
+"""Scores, which decide where a resource runs.
 
-A resource's table has one entry per allowed node. Scores change only through `ScoreEntry.add`, `ScoreEntry.put`, and
-`ScoreEntry.ban`, which also record the cause. The causes of an entry therefore always sum to its score under INFINITY
-arithmetic. Causes are recorded only if `WorkingSet.explain` is set. Otherwise, callers pass None.
+Each resource has a score on every allowed node. Constraints, stickiness, and failures add to it. The resource is
+assigned to the available node with the highest score, and a negative score excludes a node. INFINITY is 1,000,000:
+adding a finite score does not change it, and -INFINITY overrides even INFINITY (see `hasim.cib.score.add`).
+
+If `WorkingSet.explain` is set, `ScoreEntry.add`, `ScoreEntry.put`, and `ScoreEntry.ban` also record the cause of each
+change, from which hasim builds its score breakdowns. Otherwise, callers pass None as the cause.
 
 Corresponds to `pcmk__add_scores` in Pacemaker.
 """

@@ -110,6 +110,26 @@ def schedule(
 def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all scheduling phases on a freshly unpacked working set, modifying it in place."""
     plan = ActionPlan(cluster, sanitized=sanitized)
+    _apply_constraints(plan)
+    handle_changes(plan)  # Restart or reload the resources whose definition has changed.
+    with _allow_deep_recursion():
+        assign_all(cluster)  # Choose a node for each resource.
+        for leaf in cluster.leaves():
+            if leaf.assigned is None and leaf.next_role is Role.STOPPED:
+                adapt_to_no_node(leaf)
+        _plan_actions(plan)
+        apply_orderings(plan)  # Link the actions, and find those that cannot run.
+        summary = summarize(plan)
+        graph = build_transition(plan)
+    return Decision(cluster, tuple(cluster.records), tuple(plan.actions), graph, summary)
+
+
+def _apply_constraints(plan: ActionPlan) -> None:
+    """Compute the initial scores, and collect the configured and implicit orderings.
+
+    Actions that unpacking requested, such as fencing, are created in between so that their IDs match Pacemaker's.
+    """
+    cluster = plan.cluster
     create_requested_actions(plan, list(cluster.requested_actions))
     already_created = len(cluster.requested_actions)
     prepare(cluster)
@@ -124,20 +144,10 @@ def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     create_requested_actions(plan, cluster.requested_actions[already_created:])
     for resource in cluster.resources:
         order_internally(plan, resource)
-    handle_changes(plan)
-    with _allow_deep_recursion():
-        assign_all(cluster)
-        for leaf in cluster.leaves():
-            if leaf.assigned is None and leaf.next_role is Role.STOPPED:
-                adapt_to_no_node(leaf)
-        _plan_actions(plan)
-        apply_orderings(plan)
-        summary = summarize(plan)
-        graph = build_transition(plan)
-    return Decision(cluster, tuple(cluster.records), tuple(plan.actions), graph, summary)
 
 
 def _plan_actions(plan: ActionPlan) -> None:
+    """Create the actions that take each resource and node from its current state to its assigned state."""
     handle_deferred(plan)
     create_probes(plan)
     clear_removed_failcounts(plan)

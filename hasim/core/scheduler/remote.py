@@ -119,7 +119,7 @@ def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
         node.attributes["#kind"] = node.kind.value
     elif not node.seen:
         node.unclean = cluster.options.startup_fencing
-        node.unseen = True
+        node.remote_state_unknown = True
 
 
 def find_guest_connection(resource: Resource) -> Primitive | None:

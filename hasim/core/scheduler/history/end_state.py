@@ -31,7 +31,7 @@ def finalize_state(state: HistoryState) -> None:
     if resource.failed and resource.is_remote_connection:
         remote = cluster.node(resource.id)
         if remote is not None and remote.unclean:
-            remote.unseen = False  # Fence the node even if the connection can be reestablished.
+            remote.remote_state_unknown = False  # Fence the node even if the connection can be reestablished.
     if active:
         add_running(resource, node)
         if failed:
@@ -57,7 +57,7 @@ def _fence_offline_node(state: HistoryState) -> None:
     elif not cluster.options.fencing_enabled:
         return
     elif node.is_remote and node.connection is not None and not node.connection.failed:
-        node.unseen = True
+        node.remote_state_unknown = True
         kind = ReasonKind.REMOTE_ACTIVE
     request_fencing(cluster, node, Reason(kind, resource.id))
 

@@ -69,7 +69,7 @@ def _update_remote_node(connection: Primitive) -> None:
         return
     if connection.assigned is not None and connection.next_role is not Role.STOPPED:
         node.online = True
-        if node.unseen:
+        if node.remote_state_unknown:
             node.unclean = False
     else:
         node.shutting_down = True

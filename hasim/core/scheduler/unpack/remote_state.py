@@ -51,7 +51,7 @@ def read_remote_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     determine_online(node)
     node.remote_maintenance = bool(parse_integer(state.get("node_in_maintenance")))
     if not node.needs_reset:
-        node.unclean = node.unseen = False
+        node.unclean = node.remote_state_unknown = False
     transient = state.first("transient_attributes") or Element("transient_attributes")
     read_attributes(cluster, node, transient, "instance_attributes", transient=True)
     node.seen = True
