@@ -543,7 +543,7 @@ class Session(Replay):
                 draft.apply(SettleAction())
 
     def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
-        """Run a cluster command, with Pacemaker's own tools if the requested shell is not installed."""
+        """Run a cluster command, falling back to the low-level tools if the requested shell is not installed."""
         check_name("tools", tools, (CRM, PCS, LOW), self.lang)
         node = require_admin_node(self.world, self.lang)
         installed = any(self.world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))

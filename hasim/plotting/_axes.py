@@ -52,14 +52,14 @@ def create_axes(size: tuple[float, float]) -> Axes:
 
 
 def check_axes(ax: object) -> Axes:
-    """Return `ax`, or raise TypeError if it is something else, such as a figure or an array of Axes."""
+    """Return `ax`, or raise TypeError if it is not a single Axes (for example, a figure or an array)."""
     if not isinstance(ax, Axes):
         raise TypeError(f"ax must be a single matplotlib Axes, not {type(ax).__name__}")
     return ax
 
 
 def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
-    """Set the title and the alternative text (the label of the Axes), and give Japanese text a font."""
+    """Set the title and the alternative text (stored as the Axes label), and select a font for Japanese text."""
     ax.set_label(alt_text)
     # An explicit position saves matplotlib a layout pass over the ticks.
     texts = [ax.set_title(title, loc="left", y=1), *ax.texts, ax.xaxis.label, ax.yaxis.label]
@@ -133,7 +133,7 @@ def measure_text(text: str, size: float, *, bold: bool = False) -> float:
 
 
 def shorten_text(text: str, width: float, size: float, *, bold: bool = False) -> str:
-    """Elide the middle of a text that is wider than `width` points: names often differ only at the end."""
+    """Shorten text to `width` points by eliding its middle, because names often differ only at the end."""
     if measure_text(text, size, bold=bold) <= width:
         return text
     for kept in range(min(len(text) - 1, int(4 * width / size)), 0, -1):
@@ -149,7 +149,7 @@ def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> f
     if measure_width(character) == 2:
         return 1.0
     font = FontProperties(family=list(family), weight="bold" if bold else "normal", size=100)
-    # Between two bars, the side bearings and spaces count as well.
+    # Measure the text between two "|" characters so that side bearings and spaces are included.
     full, empty = (text_to_path.get_text_width_height_descent(t, font, False)[0] for t in (f"|{character}|", "||"))
     return (full - empty) / 100
 

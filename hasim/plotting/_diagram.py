@@ -49,7 +49,7 @@ class BoxLine(NamedTuple):
 
 @dataclass
 class Diagram:
-    """The size of a drawing, and the notes below it."""
+    """The base class for diagrams. It holds the size of the drawing and the notes shown below it."""
 
     body: Point
     notes: list[str]
@@ -64,7 +64,7 @@ class Diagram:
         return self._get_width(available) + 2 * BLEED, self.body[1] + 0.6 + notes + 2 * BLEED
 
     def compute_scale(self, available: Point) -> float:
-        """Return the factor, at most 1, at which the diagram fits."""
+        """Return the scale factor (at most 1) needed to fit the diagram into the available space."""
         width, height = self.measure(available)
         return min(1.0, available[0] / width, available[1] / height)
 
@@ -123,7 +123,7 @@ def compute_figure_size(diagram: Diagram) -> Point:
 
 
 def generate_limits(count: int) -> Iterator[int]:
-    """Yield decreasing numbers of items to show, down to one."""
+    """Yield decreasing limits on the number of items to show, ending with 1."""
     yield count
     while count > 1:
         count = count * 4 // 5
@@ -131,7 +131,7 @@ def generate_limits(count: int) -> Iterator[int]:
 
 
 def select_diagram(candidates: Iterable[_D], available: Point) -> _D:
-    """Return the first candidate that is legible in `available`, or else the last."""
+    """Return the first candidate that is legible at the `available` size, falling back to the last candidate."""
     for candidate in candidates:
         if candidate.compute_scale(available) >= get_min_scale():
             break

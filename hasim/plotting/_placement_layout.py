@@ -32,7 +32,7 @@ SYMBOLS: Final = {
     "threshold": "✖",
     "banned": "⊘",
 }
-"""The states of entries in legend order, with the symbols that distinguish them without color."""
+"""Maps each entry state, in legend order, to a symbol that identifies it without relying on color."""
 _ROLES: Final = {"Promoted": "promoted", "Master": "promoted", "Unpromoted": "unpromoted", "Slave": "unpromoted"}
 
 
@@ -47,7 +47,7 @@ class CardEntry:
 
 @dataclass(frozen=True, slots=True)
 class NodeCard:
-    """A node with its status notes, its entries and the number of entries that did not fit."""
+    """The card for one node, with its status notes, its entries, and the number of omitted entries."""
 
     node: NodeView
     notes: Sequence[str]
@@ -57,7 +57,7 @@ class NodeCard:
 
 @dataclass(frozen=True, slots=True)
 class CardRow:
-    """Cards side by side. `offsets` has, for each card, the distance of each resource from the header."""
+    """A row of node cards. For each card, `offsets` maps resources to their distance from the header."""
 
     cards: Sequence[NodeCard]
     offsets: Sequence[dict[str, float]]
@@ -231,7 +231,7 @@ class PlacementLayout:
 
 
 def _limit_entries(card: NodeCard, limit: int) -> NodeCard:
-    """Reduce a card to `limit` lines, keeping problems in preference to healthy instances and bans."""
+    """Reduce a card to `limit` lines, dropping healthy instances and bans before problems."""
     if len(card.entries) <= limit:
         return card
     ranked = sorted(card.entries, key=lambda entry: (entry.state == "banned", entry.badge in ("", "☆")))

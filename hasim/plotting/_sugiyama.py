@@ -20,7 +20,7 @@ SWEEPS: Final = 7
 
 @dataclass(frozen=True)
 class LayeredLayout:
-    """Node centers, edge routes, the total size, and the extent of each lane across the layers."""
+    """A computed layout: node centers, edge routes, the total size, and the extent of each lane."""
 
     positions: dict[Hashable, Point]
     routes: dict[tuple[Hashable, Hashable], list[Point]]
@@ -46,7 +46,7 @@ class _Vertex:
 def compute_layout(
     graph: nx.DiGraph[Any], *, vertical: bool = False, layer_gap: float = 2.4, node_gap: float = 1.0
 ) -> LayeredLayout:
-    """Lay out nodes with a ``size`` (width, height) and an optional ``lane`` number. Self-loops get no route."""
+    """Lay out a graph. Nodes have a ``size`` (width, height) and an optional ``lane``. Self-loops are not routed."""
 
     def orient(point: Point) -> Point:
         return (point[1], point[0]) if vertical else point
@@ -162,6 +162,6 @@ def _route(chain: list[_Vertex], spans: dict[int, Point]) -> list[Point]:
 
 
 def _locate_port(vertex: _Vertex, neighbors: list[_Vertex], neighbor: _Vertex) -> float:
-    """Spread the edges along the side of a box, so that each arrowhead belongs to one edge."""
+    """Return where an edge attaches to a box. Edges are spread along the side so that arrowheads do not overlap."""
     index = sum(other.y < neighbor.y for other in neighbors)
     return vertex.y + 0.8 * vertex.height * ((index + 0.5) / len(neighbors) - 0.5)

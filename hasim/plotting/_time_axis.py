@@ -28,7 +28,7 @@ def resolve_source(source: Replay | Timeline, lang: str | None, lead_in: float =
 
 
 def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
-    """Assign a color to each node, from the style's color cycle if the user has changed it."""
+    """Assign a color to each node, using the matplotlib color cycle if the user has customized it."""
     cycle = mpl.rcParams["axes.prop_cycle"]
     is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
     colors = get_palette(ax).series if is_default else cycle.by_key()["color"]
@@ -79,7 +79,7 @@ def get_action_height() -> float:
 
 
 def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels: bool = True) -> None:
-    """Mark each action with a line up to `top`. Where labels would overlap, the most recent one is kept."""
+    """Mark each action with a vertical line up to `top`. If labels overlap, only the most recent is shown."""
     if not timeline.actions:
         return
     palette, transform = get_palette(ax), ax.get_xaxis_transform()

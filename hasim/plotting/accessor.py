@@ -46,7 +46,7 @@ class PlotAccessor:
         Parameters
         ----------
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -65,7 +65,7 @@ class PlotAccessor:
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -84,7 +84,7 @@ class PlotAccessor:
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -103,7 +103,7 @@ class PlotAccessor:
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -122,7 +122,7 @@ class PlotAccessor:
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -143,7 +143,7 @@ class PlotAccessor:
         number : int, optional
             The transition. Defaults to the one in progress, or else the most recent one with actions.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------
@@ -162,7 +162,7 @@ class PlotAccessor:
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         lang : {"en", "ja"}, optional
-            The language of the labels. Defaults to that of the session.
+            The language of the labels. Defaults to the session's language.
 
         Returns
         -------

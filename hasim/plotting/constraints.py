@@ -38,7 +38,7 @@ DEFAULT_OPTIONS: Final = {
 
 
 class _Hyperedge(NamedTuple):
-    """Edges with equal attributes from every source to every target, drawn with one label."""
+    """A set of identical edges from every source to every target, drawn with a single label."""
 
     sources: list[str]
     targets: list[str]
@@ -172,7 +172,7 @@ def _build_boxes(
 
 
 def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], lang: str) -> None:
-    """Use one box for many nodes that have the same constraints."""
+    """Merge cluster nodes that have the same constraints into one box if there are many of them."""
     groups: dict[frozenset[int], list[str]] = {}
     for key, data in graph.nodes.items():
         if data["kind"] == "node" and key in boxes:

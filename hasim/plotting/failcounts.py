@@ -63,7 +63,7 @@ def plot_failcounts(
     ax : matplotlib.axes.Axes, optional
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to that of the session.
+        The language of the labels. Defaults to the session's language.
     label_actions : bool, default True
         Whether to name the actions above the plot.
 
@@ -109,7 +109,7 @@ def plot_failcounts(
 
 
 def _assign_levels(counts: set[int], thresholds: set[int]) -> tuple[int, dict[int, float]]:
-    """Return the end of the linear scale, and the heights of the values beyond it."""
+    """Return the maximum of the linear scale, and the y position of each value above that maximum."""
     largest = max([1, *(count for count in counts if count < INFINITY)])
     linear_max = max([largest, *(value for value in thresholds if value <= max(10, 3 * largest))])
     beyond = sorted(value for value in counts | thresholds if value > linear_max)
@@ -191,7 +191,7 @@ def _draw_thresholds(
 
 
 def _fit_legend(ax: Axes, labels: Sequence[str]) -> tuple[int, int]:
-    """Return the numbers of columns and rows of a legend that takes at most about a third of the height."""
+    """Return the column and row counts that keep the legend within about a third of the Axes height."""
     (width, height), size = get_size(ax), get_font_size("small")
     widths = sorted((measure_text(label, size) + 3.1 * size for label in labels), reverse=True)
     columns = max([1, *(count for count in range(1, len(widths) + 1) if sum(widths[:count]) <= width + size)])

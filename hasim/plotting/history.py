@@ -67,7 +67,7 @@ def plot_history(
     ax : matplotlib.axes.Axes, optional
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to that of the session.
+        The language of the labels. Defaults to the session's language.
     legend : bool, default True
         Whether to show a legend for the outage bands.
 
@@ -154,7 +154,10 @@ def _format_lane(lane: _Lane, size: float) -> str:
 
 
 def _format_segment(segment: PlacementSegment, width: float, size: float, lang: str, *, force: bool = False) -> str:
-    """Return the most detailed label that fits in `width` points. If none does, elide with `force` or return ""."""
+    """Return the most detailed label that fits in `width` points.
+
+    If no label fits, return an elided label if `force` is true, and "" otherwise.
+    """
     labels = [", ".join(segment.nodes) or translate("plot.history.stopped", lang)]
     if segment.promoted:
         promoted = translate("plot.history.promoted", lang, nodes=" + ".join(segment.promoted))

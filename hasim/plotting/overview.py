@@ -36,7 +36,7 @@ def plot_overview(
     figure : matplotlib.figure.Figure, optional
         An empty figure, which is resized to fit the cluster. By default, a new one is created.
     lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to that of the session.
+        The language of the labels. Defaults to the session's language.
     recent : bool, default False
         Whether to limit the timeline to the last 12 actions.
 
@@ -91,14 +91,14 @@ def plot_timelines(
     figure : matplotlib.figure.Figure, optional
         An empty figure, whose size is kept. By default, a new one is created.
     lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to that of the session.
+        The language of the labels. Defaults to the session's language.
     recent : bool, default False
         Whether to show only the last 12 actions.
 
     Returns
     -------
     matplotlib.figure.Figure
-        Its Axes are those of `plot_history` and `plot_failcounts`.
+        A figure with two Axes, drawn by `plot_history` and `plot_failcounts`.
 
     Examples
     --------

@@ -133,7 +133,7 @@ class _PlacementPainter:
         }
         self.graph = build_placement_graph(layout.view)
         self.grid, self.size = layout.fit(*get_size(ax), get_font_size())
-        # A clone is drawn once per node, so each edge of the placement graph is routed through points of its own.
+        # A clone is drawn once per node, so each edge of the placement graph gets its own route points.
         self.routes: nx.Graph[tuple[float, float]] = nx.Graph()
 
     def draw(self) -> None:

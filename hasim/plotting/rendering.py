@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
-"""Held while ``rcParams`` are overridden, because a kernel may handle widget messages in a second thread."""
+"""The lock that guards ``rcParams`` overrides, because a kernel may handle widget messages in a second thread."""
 _MAX_PIXELS: Final = 4000
 
 

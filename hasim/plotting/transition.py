@@ -89,7 +89,7 @@ def _compute_size(graph: nx.DiGraph[int], lang: str) -> tuple[float, float]:
 
 
 def _sort_actions(graph: nx.DiGraph[int]) -> list[int]:
-    """Sort in execution order, unless contradictory constraints have caused a cycle."""
+    """Sort the actions in execution order, unless contradictory constraints have caused a cycle."""
     return list(nx.topological_sort(graph)) if nx.is_directed_acyclic_graph(graph) else sorted(graph)
 
 

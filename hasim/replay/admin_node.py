@@ -11,7 +11,7 @@ from hasim.replay.errors import VerbError
 
 
 def find_admin_node(world: World) -> str | None:
-    """Return the first node of the quorate, or else the largest, partition. Return None if the cluster is down."""
+    """Return the first node in the quorate partition (or else the largest one), or None if the cluster is down."""
     copies = {node: copy for node in world.nodes if (copy := get_node_cib(world, node)) is not None}
 
     def rank(node: str) -> tuple[bool, int]:

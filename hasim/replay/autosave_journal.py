@@ -106,7 +106,7 @@ def drop_partial_line(text: str) -> str:
 
 
 def parse_journal(text: str) -> JournalContents | None:
-    """Parse an autosave file; return None if even its header is truncated. Raises SessionError."""
+    """Parse an autosave file. Return None if the header is truncated, and raise SessionError if it is invalid."""
     complete = drop_partial_line(text)
     if not complete.strip():
         return None
@@ -141,7 +141,7 @@ class JournalConflictError(Exception):
 
 
 class Storage(Protocol):
-    """A store of texts by path. All methods raise OSError on failure."""
+    """An interface for reading and writing text by path. All methods raise OSError on failure."""
 
     def read(self, path: str) -> str:
         """Return the text at `path`."""
@@ -162,7 +162,7 @@ class AutosaveJournal:
         self._header: dict[str, Any] | None = None
         self._done: tuple[SessionInput, ...] = ()
         self._signature: tuple[int, int] | None = None
-        """The length and checksum of the file when it was last read or written, or None if there was none."""
+        """The length and checksum of the file at the last read or write, or None if the file did not exist."""
 
     def save(self, state: SavedState) -> None:
         """Update the file. Raises JournalConflictError if it has changed since it was last read or written."""
@@ -210,9 +210,9 @@ class AutosaveJournal:
         return parse_journal(text)
 
     def back_up(self) -> str:
-        """Back up the file to a sibling path unless a backup exists, and return that path.
+        """Copy the file to a sibling path and return that path, reusing an identical backup if one exists.
 
-        The file can then be overwritten.
+        The original file can then be overwritten.
         """
         text = self._storage.read(self.path)
         self._signature = compute_signature(text)
@@ -238,7 +238,7 @@ class AutosaveJournal:
 
 
 def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int, int]:
-    """Return the length and CRC-32 of a text, continuing from the signature of a `prefix`."""
+    """Return the length and CRC-32 of a string. `prefix` is the signature of any text that precedes it."""
     data = text.encode("utf-8", "surrogatepass")
     return prefix[0] + len(data), zlib.crc32(data, prefix[1])
 

@@ -15,11 +15,11 @@ from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
 
 DIGESTS: Final = ("op-digest", "op-restart-digest", "op-secure-digest")
 PLACEHOLDER_DIGEST: Final = "0" * 32
-"""A replacement for the digest of outdated parameters that never matches a real digest."""
+"""A value that never matches a real digest, used in place of the digest of outdated parameters."""
 
 
 def recompute_digests(before: Cib, after: Cib) -> Cib:
-    """Update the digests in `after`, a masked copy of `before`, so that masking causes no parameter change."""
+    """Update the digests in `after`, a masked copy of `before`, so that masking is not seen as a parameter change."""
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
     operations: dict[tuple[str, ...], str] = {}
     for key, digest in _iter_operation_digests(old, new):
@@ -62,7 +62,7 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
 
 
 def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:
-    """Return the arguments that select the parameters of each digest."""
+    """Return pairs of a digest attribute name and the keyword arguments for computing that digest."""
     recurring = {"recurring": operation.interval_ms > 0}
     fixed, private = (operation.other.get(name) for name in ("op-force-restart", "op-secure-params"))
     only, without = fixed.split() if fixed is not None else None, (private or "").split()

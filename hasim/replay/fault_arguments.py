@@ -23,7 +23,7 @@ _KEYWORDS: dict[str, tuple[str, ...]] = {
 
 
 def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> FaultAction:
-    """Return a validated fault; unlike a line of a session file, it cannot have extra keys."""
+    """Build and validate a fault action. Unlike in a session file, unknown keys are rejected."""
     check_name("fault", kind, _KEYWORDS, lang)
     for keyword in where:
         check_name("keyword", keyword, _KEYWORDS[kind], lang)

@@ -23,7 +23,7 @@ INCOMPLETE_KEY = "incomplete"
 CHECKSUM_KEY = "end"
 """The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"
-"""The input key that puts an input in the same undo group as the previous one."""
+"""The input key that adds an input to the undo group of the previous input."""
 CLOCK_KEY = "clock"
 """The input key that marks a wait as recorded by `Session.tick`, which may extend it."""
 
@@ -86,7 +86,7 @@ Action = RunAction | WriteAction | WaitAction | SettleAction | FaultAction
 
 @dataclass(frozen=True, slots=True)
 class SessionInput:
-    """An action with its metadata and the value of `CHECKSUM_KEY`, which is empty before the first run."""
+    """A recorded input: an action, its metadata, and its `CHECKSUM_KEY` value (empty until it has run)."""
 
     action: Action
     metadata: Mapping[str, Any] = field(default_factory=dict)
@@ -94,7 +94,7 @@ class SessionInput:
 
     @property
     def is_joined(self) -> bool:
-        """Whether this input is in the same undo group as the previous one."""
+        """Whether this input belongs to the undo group of the previous input."""
         return self.metadata.get(JOINED_KEY) is True
 
     @property

@@ -1,7 +1,7 @@
 """Keep secrets out of sessions and their exports.
 
 An imported configuration keeps only the parameter values that the simulation reads. Typed input is free text, so its
-secrets are found by their form and replaced when the session is exported.
+secrets are detected by pattern and replaced when the session is exported.
 """
 
 from __future__ import annotations
@@ -58,7 +58,10 @@ MAX_REPLAYS: Final = 40
 """The maximum number of replays used to find the typed values that a session depends on."""
 
 _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1,3}){3}(/\d\d?)?")
-"""Small numbers, durations and IPv4 addresses. The simulated servers avoid every address in the configuration."""
+"""Matches small numbers, durations, and IPv4 addresses.
+
+Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
+"""
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
 
@@ -73,7 +76,7 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     Returns
     -------
     Cib
-        An equivalent CIB for the scheduler and the simulated agents. Exactly the same recorded digests match.
+        An equivalent CIB for the scheduler and the simulated agents. Masking does not affect which digests match.
     tuple of str
         The ids of the changed elements.
     """
@@ -126,13 +129,13 @@ def _keep_first_word(value: str) -> str:
 
 
 def _list_varying_parameters(cib: Cib) -> set[str]:
-    """Return the parameters that rules can change. Their masks must differ, because a change causes a restart."""
+    """Return the parameters that rules can change. They need distinct masks because a change causes a restart."""
     blocks = (block for block in cib.configuration.walk() if block.tag == "instance_attributes" and block.all("rule"))
     return {pair.get("name") or "" for block in blocks for pair in block.all("nvpair")}
 
 
 def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[str, Any]:
-    """Mask the configuration in the header of an imported cluster; with `for_export`, also in other scenarios."""
+    """Mask the configuration in an imported cluster's header. With `for_export`, other scenarios are masked too."""
     result = dict(header)
     is_imported = result.get("scenario") == "own"
     if not is_imported and (not for_export or "exercise" in result):  # An exercise is recognized by its header.
@@ -147,7 +150,11 @@ def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[
 
 
 class _Secret(NamedTuple):
-    """A typed value, either where its context marks it as a secret or, if `is_repeat`, wherever else it occurs."""
+    """A secret in typed input.
+
+    If `is_repeat` is false, this stands for the occurrences that look like a secret. Otherwise, it stands for all other
+    occurrences of the same value.
+    """
 
     value: str
     is_repeat: bool
@@ -167,7 +174,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     Returns
     -------
     list of dict
-        The masked inputs. Equal secrets get equal placeholders, which are safe in the shell, unlike asterisks.
+        The masked inputs. Equal secrets share a placeholder. Unlike asterisks, placeholders are safe in the shell.
 
     Raises
     ------

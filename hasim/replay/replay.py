@@ -153,7 +153,7 @@ class Replay:
         return duplicate
 
     def __deepcopy__(self, memo: dict[int, object]) -> Self:
-        return self.__copy__()  # steps are immutable, so no replay is needed
+        return self.__copy__()  # Steps are immutable, so no replay is needed.
 
     # State
 
@@ -212,12 +212,12 @@ class Replay:
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """The names of the cluster nodes, followed by those of any remote machines."""
+        """The names of the cluster nodes, followed by the names of any remote machines."""
         return self.world.nodes
 
     @property
     def machines(self) -> tuple[str, ...]:
-        """The names in `nodes`, and those of all virtual machines and containers that have run on them."""
+        """The names in `nodes`, plus the names of all virtual machines and containers that have run on them."""
         return tuple(self.world.machines)
 
     @property

@@ -12,7 +12,7 @@ from hasim.replay.steps import Step, run_step
 from hasim.tools.runtime.shell_runner import CommandResult
 
 Observer = Callable[[Simulation], bool]
-"""Called before each simulation event; returning True ends the input early. Observed machines write no logs."""
+"""A callback that runs before each event and returns True to end the input early. Observed machines do not log."""
 _SETTLE: Final = SessionInput(SettleAction())
 
 
@@ -42,7 +42,7 @@ class Sandbox:
         return self._append(SessionInput(RunAction(node, line)), self._observer).result
 
     def settle(self, observer: Observer | None = None) -> bool:
-        """Advance time until the cluster is idle, optionally with another observer. Return False if it stays busy."""
+        """Advance time until the cluster is idle, optionally with a different observer. Return False on timeout."""
         return self._append(_SETTLE, observer or self._observer).settled
 
     def _append(self, given: SessionInput, observer: Observer | None) -> Step:
@@ -53,7 +53,10 @@ class Sandbox:
 
 
 def simulate(session: ReplayT, *inputs: Mapping[str, Any], settle: bool = True) -> ReplayT:
-    """Return a fork of the session after the inputs, even if commands fail; by default, settle after each input."""
+    """Apply inputs to a fork of the session and return the fork.
+
+    Failed commands are ignored. By default, the cluster settles after each input.
+    """
     sandbox = Sandbox(session.world)
     for data in inputs:
         sandbox.apply(data)

@@ -48,7 +48,7 @@ class LinkError(SessionError):
 
 
 def is_link(text: str) -> bool:
-    """Return whether a text, or its URL fragment, starts like a session link."""
+    """Return whether a string or its URL fragment starts with the session link prefix."""
     return _PREFIX_PATTERN.match(text.strip().rpartition("#")[2]) is not None
 
 
@@ -73,7 +73,7 @@ def encode_link(session_file: str) -> str:
 
 
 def decode_link(text: str) -> str:
-    """Find a link in a text and return its session file. Raises LinkError."""
+    """Find a link in a string and return the decoded session file. Raises LinkError."""
     unwrapped = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])
     match = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(unwrapped)
     if match is None:

@@ -1,7 +1,7 @@
 """Sample placement, fail counts and service state at every point in time during a step.
 
 The samples come from the machines and their CIBs, not from event records, so they cannot drift from what the tools
-report. A step is replayed for this when its samples are first needed.
+report. Each step is replayed when its samples are first needed.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class SampledConfiguration:
 class StateSample:
     """The state from `time` (seconds) until the next sample.
 
-    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps the resources that are not up to the reason.
+    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason.
     """
 
     time: float = field(compare=False)
@@ -114,7 +114,7 @@ class StateSampler:
         with suppress(BudgetExceeded), limit_execution():
             apply_input(sim, step.input)
         sim.detect_intervention()
-        self._machines.clear()  # The final state does not rely on the shortcut for unchanged machines.
+        self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
         return samples if samples[-1:] == [last] else [*samples, last], sim.has_intervened
@@ -208,7 +208,7 @@ def _list_members(resource: Element) -> list[str]:
 
 
 def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, ...]:
-    """Return the parts that must run. If an agent is not installed, return none so that the resource is never up."""
+    """Return the parts that must run. If an agent is missing, return no parts so that the resource counts as down."""
     members = tuple(members)
     installed = tuple(filter(None, members))
     if len(installed) < len(members):
@@ -248,7 +248,7 @@ class _SampledWorld(Simulation):
         return stepped
 
     def detect_intervention(self) -> None:
-        """Detect changes made between two events, which come from the command rather than from the cluster."""
+        """Detect changes between two events, which are caused by the command rather than by the cluster."""
         if self._baseline is not None and self._baseline != self._capture():
             self.has_intervened, self._baseline = True, None
 

@@ -104,7 +104,7 @@ _MAX_MERGED_EVENTS: Final = 2000
 
 
 def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
-    """Return one step that is equivalent to two consecutive ticks from `before`, or None if there is none."""
+    """Merge two consecutive ticks that start at `before` into one step, or return None if they cannot be merged."""
     if not (first.input.is_tick and first.settled and second.settled):
         return None
     if second.world.number - before.number > _MAX_MERGED_EVENTS:
@@ -114,7 +114,7 @@ def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
 
 
 def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
-    """Convert a view to JSON data, omitting inactive resources and the roles of those with a pending operation."""
+    """Convert a view to JSON data, omitting inactive resources and roles that have a pending operation."""
     names = ("dc", "quorate", "nodes", "resources", "failcounts", "attributes")
     active = {resource: roles for resource, roles in view.settled.items() if roles}
     return {name: getattr(view, name) for name in names} | {"resources": active}
@@ -123,9 +123,8 @@ def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
 def run_step(world: World, session_input: SessionInput, watch: Callable[[Simulation], bool] | None = None) -> Step:
     """Apply an input to a copy of `world`, interrupting it if it exceeds its event budget.
 
-    `watch` is a read-only callback that runs before each event and at the end. Returning True interrupts the
-    input.
-    Machines write no logs while they are watched.
+    `watch` is a read-only callback that runs before each event and at the end. It can return True to interrupt the
+    input. Machines write no logs while they are watched.
     """
     sim = Simulation(world) if watch is None else _ObservedWorld(world, watch)
     try:

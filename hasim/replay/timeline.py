@@ -37,7 +37,7 @@ class PlacementInterval(NamedTuple):
 
 
 class FailCountChange(NamedTuple):
-    """A new fail count. `cause` is "initial", "failure", "cleanup", "expired", "lost" or "synchronized"."""
+    """A change in a fail count. `cause` is "initial", "failure", "cleanup", "expired", "lost" or "synchronized"."""
 
     time: float
     node: str
@@ -56,7 +56,7 @@ class ThresholdInterval(NamedTuple):
 
 
 class OutageInterval(NamedTuple):
-    """A period in which a resource was not up, and the reason at its start."""
+    """A period in which a resource was unavailable, with the initial reason."""
 
     resource: str
     reason: str
@@ -65,7 +65,7 @@ class OutageInterval(NamedTuple):
 
 
 class ActionMarker(NamedTuple):
-    """A user action or a fencing. `name` is a word of the command, a kind of fault, or "fenced"."""
+    """A marker for a user action or a fencing event. `name` is a word from the command, a fault kind, or "fenced"."""
 
     time: float
     name: str
@@ -134,7 +134,7 @@ class TimelineBuilder:
         return other
 
     def build(self, world: World, setup: Sequence[Step], history: Sequence[Step]) -> Timeline:
-        """Return the timeline from `world` on. The `setup` steps of an exercise get no action markers."""
+        """Build the timeline starting at `world`. The `setup` steps of an exercise get no action markers."""
         steps, traces = (*setup, *history), self._traces
         if self._cached and self._cached[0] is (steps[-1].world if steps else world):
             return self._cached[1]
@@ -182,7 +182,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
 def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
     """Convert (time, mapping) pairs to (key, value, start, end) rows.
 
-    Of simultaneous states only the last one counts, except that the initial state is always kept.
+    If several states have the same time, only the last is used. The initial state is always kept.
     """
     initial, *later = states
     rows: list[tuple[Key, Value, float, float | None]] = []

@@ -1,6 +1,6 @@
 """The cluster's command-line tools: crm, pcs, crm_mon and the other programs that an administrator types on a node.
 
-Importing this package registers the name of every tool, so that a simulated shell finds the module behind it.
+Importing this package registers the name of every tool, so that a simulated shell can find its module.
 """
 
 from hasim.linux.packages.executables import BOOTSTRAP_SCRIPTS

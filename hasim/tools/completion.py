@@ -54,7 +54,7 @@ class Completion:
 
 @dataclass(frozen=True, slots=True)
 class NodeCompletionSource:
-    """The node on which a line is completed, and its world."""
+    """The source of completions: the node where the line is typed, and the world that contains it."""
 
     world: World
     node: str
@@ -62,7 +62,7 @@ class NodeCompletionSource:
 
     @property
     def configuration(self) -> Cib | None:
-        """The uncommitted CIB if there is one, or else the node's CIB, or None."""
+        """The uncommitted CIB if available, otherwise the node's CIB. None if neither exists."""
         return self.draft or get_node_cib(self.world, self.node)
 
     def iter_programs(self) -> Iterator[str]:
@@ -109,7 +109,7 @@ class NodeCompletionSource:
 def complete(line: str, cursor: int, source: NodeCompletionSource) -> tuple[int, list[Completion]]:
     """Return the start of the word at the cursor and its completions, sorted and without duplicates.
 
-    There are none on a node that is off.
+    A node that is powered off has no completions.
     """
     words, word = _split_command(line, cursor)
     completions: dict[str, Completion] = {}
@@ -121,7 +121,7 @@ def complete(line: str, cursor: int, source: NodeCompletionSource) -> tuple[int,
 
 
 def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
-    """Split the command at the cursor into the words before the cursor's word, and the typed part of that word."""
+    """Return the words of the current command before the cursor, and the partial word at the cursor."""
     command = _SEPARATORS.split(line[:cursor])[-1]
     words = command.split()
     word = words.pop() if words and command[-1:].strip() else ""
@@ -185,7 +185,7 @@ def _complete_crm(words: list[str], word: str, source: NodeCompletionSource) -> 
 def _complete_crm_argument(
     command: CrmCommand, place: int, word: str, source: NodeCompletionSource
 ) -> Iterator[Completion]:
-    """Complete argument number `place` of a crm command with the node or resource names that its usage calls for."""
+    """Complete the crm argument at index `place` with node or resource names, depending on the command's usage."""
     usage = re.findall(r"\[[^]]*\]|\S+", command.usage)
     meant = usage[min(place, len(usage) - 1)] if usage else ""
     if "node" in meant:
@@ -230,7 +230,7 @@ def _strip_options(words: list[str], release: PcsRelease) -> list[str]:
 
 
 def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
-    """Complete a line of a low-level tool: its options, or the value of the option before the cursor."""
+    """Complete an option of a low-level tool, or the value of the option before the cursor."""
     option = _find_pending_option(known, words)
     if option is not None:
         yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, source))

@@ -109,7 +109,7 @@ def _list_values(config: str, keyword: str) -> list[str]:
 
 
 def _matches(path: str, patterns: Iterable[str]) -> bool:
-    """Return whether a pattern matches a file, a directory above it or, if it is relative, its base name."""
+    """Return whether any pattern matches a file or a parent directory. Relative patterns match the base name."""
     return any(
         fnmatchcase(path, pattern if pattern[0] == "/" else f"*/{pattern}")
         or fnmatchcase(path, f"{pattern.rstrip('/')}/*")

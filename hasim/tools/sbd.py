@@ -1,4 +1,4 @@
-"""sbd: the shared disks for fencing, the messages on them, and the watchdogs of a machine.
+"""The ``sbd`` tool, which manages shared fencing disks, their messages, and a machine's watchdogs.
 
 The daemon itself (``sbd watch``) is started by its service; see :mod:`hasim.cluster.sbd`.
 """
@@ -63,7 +63,7 @@ READ_TIMEOUT_SECONDS = 3.0
 
 
 class SbdUsageError(Exception):
-    """An invalid command line. The message may be empty; `usage` is whether the usage text follows it."""
+    """Raised for an invalid command line. The message may be empty. If `usage` is true, the usage text follows it."""
 
     def __init__(self, text: str = "", usage: bool = True) -> None:
         super().__init__(text)
@@ -199,7 +199,7 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
 
 
 def _get_watchdog_timeout(context: NodeContext) -> int:
-    """Return the watchdog's timeout from the environment, else the default."""
+    """Return the watchdog timeout from the environment, falling back to the default."""
     text = context.environment.get("SBD_WATCHDOG_TIMEOUT", "")
     return int(text) if text.isdecimal() else DEFAULT_WATCHDOG_SECONDS
 

@@ -1,4 +1,4 @@
-"""stonith: the tool of cluster-glue that lists its fencing plugins."""
+"""The cluster-glue ``stonith`` tool, which lists the fencing plugins."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from hasim.tools.crm.language.agents import FENCING_PARAMETERS, get_agent, list_
 
 @program("stonith")
 def stonith(context: ProgramContext, arguments: list[str]) -> int:
-    """List the plugins (``-L``) or the parameters of one (``-t TYPE -n``)."""
+    """List the plugins (``-L``) or a plugin's parameters (``-t TYPE -n``)."""
     agents = [name.removeprefix("stonith:") for name in list_agent_names() if name.startswith("stonith:")]
     plugins = sorted(name for name in agents if not name.startswith("fence_"))
     if arguments == ["-L"]:

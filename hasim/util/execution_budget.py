@@ -24,7 +24,7 @@ MAX_CHARACTERS = 10_000_000
 MAX_DEPTH = 200
 """The maximum nesting depth of commands and function calls."""
 _RECURSION_LIMIT = 20_000
-"""The Python recursion limit needed for the maximum depth. The default limit also counts the caller's frames."""
+"""The Python recursion limit needed to reach `MAX_DEPTH`. Python's limit also counts the caller's frames."""
 
 T = TypeVar("T")
 
@@ -64,7 +64,7 @@ def spend(steps: int = 1, characters: int = 0) -> None:
 
 @contextmanager
 def limit_execution(inputs: int = 1) -> Iterator[None]:
-    """Run the block with a new budget worth ``inputs`` inputs.
+    """Run the block with a new budget that is ``inputs`` times the budget of one input.
 
     Its usage is also charged to any enclosing budget, where the next :func:`spend` detects an overrun.
     """

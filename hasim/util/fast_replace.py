@@ -35,8 +35,8 @@ def replace(value: Value, /, **changes: Any) -> Value:
 def _make_mutable_class(kind: type[Any]) -> tuple[Any, Callable[[Any], tuple[Any, ...]]]:
     """Return a mutable class with the same slots, and a getter for all fields.
 
-    Python allows reassigning ``__class__`` between classes with the same slots. No such class exists if slots are
-    inherited, and none is needed for a single field.
+    Python allows reassigning ``__class__`` between classes with the same slots. The returned class is None if slots
+    are missing or inherited, or if there is only one field.
     """
     if hasattr(kind, "__post_init__"):
         raise TypeError(f"{kind.__name__} does more than to set its fields")

@@ -45,14 +45,14 @@ _MAX_CACHED_STATES = 2_000
 
 
 def _ignore_work(work: int) -> None:
-    """Ignore the amount of work, which is proportional to the text length without back references."""
+    """Do nothing. This is the default work counter, since matching without back references takes linear time."""
 
 
 @dataclass(frozen=True, slots=True)
 class RegexMatch:
     """A match in a text.
 
-    `spans` holds the start and end of the whole match and then of each group; -1 for an unmatched group.
+    `spans` holds the start and end of the whole match and then of each group. Unmatched groups have -1.
     """
 
     text: str
@@ -147,7 +147,7 @@ class PosixRegex:
         return None
 
     def find_all(self, text: str) -> Iterator[RegexMatch]:
-        """Yield all non-overlapping matches, skipping an empty match directly after another."""
+        """Yield all non-overlapping matches, skipping an empty match that directly follows another match."""
         place, last = 0, -1
         while place <= len(text):
             match = self.search(text, place)
@@ -258,7 +258,7 @@ _FIRST = frozenset((0,))
 class _State:
     """A DFA state, consisting of the active instructions and the class of the preceding character.
 
-    `onward` maps the next character ("" at the end of the text) to whether a match ends before it, and the next state.
+    `onward` maps the next character ("" at the end of the text) to a pair of (match ends here, next state).
     """
 
     __slots__ = ("before", "kernel", "onward")
@@ -344,7 +344,7 @@ def _is_word(sign: str) -> bool:
 
 
 def _classify_character(text: str, place: int) -> str:
-    """Return the class of the character before a position, which is "" for none, "w" for a word character, or "-"."""
+    """Classify the character before a position as "w" (word character), "-" (any other character), or "" (none)."""
     return "" if place <= 0 or not text else "w" if _is_word(text[place - 1]) else "-"
 
 

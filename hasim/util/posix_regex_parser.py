@@ -205,7 +205,7 @@ class _Parser:
         return [RegexInstruction(takes=self._same(operator))]
 
     def _is_start_anchor(self, start: int) -> bool:
-        """Return whether a ``^`` that was just read is an anchor: in a basic expression only at the beginning."""
+        """Return whether the ``^`` just read is an anchor. In basic syntax, it is an anchor only at the beginning."""
         return not self.grammar.basic or self.place - 1 == start
 
     def _is_end_anchor(self) -> bool:
@@ -233,7 +233,7 @@ class _Parser:
         return RegexInstruction(takes=self._same(self._decode_control(sign) or sign))
 
     def _decode_control(self, sign: str) -> str:
-        """Return the control character for an escape whose letter was just read, or "" if it is none."""
+        """Return the control character for the escape letter just read, or "" if the letter is not a control escape."""
         if not self.grammar.controls:
             return ""
         number = re.compile("[0-9A-Fa-f]{1,2}").match(self.text, self.place) if sign == "x" else None
@@ -284,7 +284,7 @@ class _Parser:
         return lambda sign: low <= sign <= high
 
     def _parse_bracket_character(self) -> str:
-        """Parse one character in brackets, which may be written as ``[.a.]`` or ``[=a=]``, or escaped."""
+        """Parse one character of a bracket expression, including ``[.a.]``, ``[=a=]``, and backslash escapes."""
         match = re.compile(r"\[([.=])(.)\1\]", re.DOTALL).match(self.text, self.place)
         if match:
             self.place = match.end()

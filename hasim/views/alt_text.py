@@ -95,5 +95,5 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
 
 
 def describe_client_result(result: str, lang: str) -> str:
-    """Translate the result of a request, or the comma-separated results of an outage."""
+    """Return the localized text for a request result, or for the comma-separated results of an outage."""
     return format_list([translate(f"client.{word}", lang) for word in result.split(", ")], lang)

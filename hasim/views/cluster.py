@@ -183,7 +183,7 @@ class HostView:
 
     @property
     def gateway(self) -> bool:
-        """Whether the host is a default gateway."""
+        """Whether this host is a default gateway."""
         return self.kind == "gateway"
 
 
@@ -251,17 +251,17 @@ class ClusterView:
 
     @property
     def inactive(self) -> tuple[ResourceView, ...]:
-        """The resources to which the cluster attributes no role and that do not await recovery."""
+        """The resources that have no role according to the cluster and are not awaiting recovery."""
         return tuple(item for item in self.resources if self.has_status and not (item.roles or item.failed))
 
     @property
     def unreachable(self) -> list[tuple[str, str]]:
-        """The pairs of a node and an outside host that it cannot reach."""
+        """The (node, host) pairs in which the node cannot reach the external host."""
         return sorted((node, host.name) for host in self.hosts for node in host.unreachable_from)
 
     @property
     def cut_within_partitions(self) -> list[tuple[str, str]]:
-        """The cut links that do not already follow from the partitions."""
+        """The cut links between nodes in the same partition."""
         partitions = {node.name: node.partition for node in self.nodes}
         return sorted((a, b) for a, b in map(sorted, self.cut) if partitions[a] == partitions[b])
 

@@ -94,7 +94,8 @@ ViewSource: TypeAlias = SessionLike | World | Cib | ClusterView
 _T = TypeVar("_T")
 
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
-# Several renderers read each world, and an animation starts where the previous one ended. Worlds are not hashable.
+# Cache recent views, because several renderers read each world and consecutive animations share one. Worlds are not
+# hashable.
 _RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=4)
 
 
@@ -232,7 +233,7 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 
 
 def _collect_client(world: World) -> ClientView | None:
-    """Make a request now, because the result of the last periodic one may contradict the rest of the view."""
+    """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
     pending = (event.data for event in (*world.agenda, *world.dormant.values()))
     if next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None) is None:
         return None
@@ -309,7 +310,7 @@ def _collect_resources(
 
 
 def _merge_reports(reports: Mapping[str, Mapping[str, _T]]) -> dict[str, _T]:
-    """Take each node's value from its own report, or from the first report if it has none."""
+    """Merge the reports, using each node's own report for its value. Nodes without a report use the first report."""
     first: Mapping[str, _T] = next(iter(reports.values()), {})
     others = {node: value for node, value in first.items() if node not in reports}
     return others | {node: report[node] for node, report in reports.items() if node in report}

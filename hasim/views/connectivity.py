@@ -7,7 +7,10 @@ from itertools import combinations
 
 
 def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
-    """Return the connected components, given the `cut` pairs. Adjacent names are directly linked where possible."""
+    """Return the connected components after removing the `cut` links.
+
+    Where possible, each component is ordered so that adjacent nodes are directly linked.
+    """
     remaining, partitions = list(names), []
     while remaining:
         partition = [remaining.pop(0)]

@@ -61,7 +61,7 @@ def label_instance(instance: InstanceView, lang: str) -> str:
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
-    """Return the id and a label of each resource that has failed on `node` or is banned from it, and is not there."""
+    """Return (ID, label) pairs for the resources that are inactive on `node` and have failed or are banned there."""
     labels: dict[str, tuple[str, str]] = {}
     for resource in view.resources:
         if node in resource.roles:

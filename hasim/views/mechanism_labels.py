@@ -18,7 +18,7 @@ _MAX_REASON_LENGTH: Final = 110
 
 
 def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
-    """Return the parts of a frame that explain the placement. Those that the cluster does not have are empty."""
+    """Serialize the parts of a frame that explain the placement. Mechanisms that the cluster does not use are empty."""
     mechanisms = view.mechanisms
     groups = _group_nodes(view)
     is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
@@ -188,7 +188,7 @@ def _list_running(view: ClusterView) -> list[str]:
 
 
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> _Json:
-    """Serialize a host. `wires` has the state of its connection to each node."""
+    """Serialize a host. In the result, `wires` holds the state of the host's connection to each node."""
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")

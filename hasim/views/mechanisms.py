@@ -29,7 +29,7 @@ from hasim.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
 
 _MIN_FENCE_DELAY_MS: Final = 500
-"""The minimum wait (ms) that counts as a fencing delay. Shorter waits are pauses for a busy device."""
+"""The minimum wait in milliseconds that counts as a fencing delay. Shorter waits are caused by a busy device."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +85,7 @@ class FatalFailure:
 
 @dataclass(frozen=True, slots=True)
 class WatchdogView:
-    """An armed watchdog with its timeout in milliseconds. `reason` is the cause of the `countdown`."""
+    """An armed watchdog. Its timeout is in milliseconds, and `reason` explains why `countdown` is running."""
 
     timeout: int
     countdown: Countdown | None = None
@@ -94,7 +94,7 @@ class WatchdogView:
 
 @dataclass(frozen=True, slots=True)
 class MountView:
-    """A mounted volume and its shared disks. `unsafe` means that it is mounted concurrently without supporting that."""
+    """A mounted volume and its shared disks. `unsafe` marks a non-cluster file system with several writers."""
 
     node: str
     directory: str
@@ -105,7 +105,7 @@ class MountView:
 
 @dataclass(frozen=True, slots=True)
 class DiskView:
-    """A shared disk in use, the system id of each of its volume groups, and the nodes that have no path to it."""
+    """A shared disk that is in use, with the system IDs of its volume groups and the nodes that cannot reach it."""
 
     path: str
     owners: Mapping[str, str]
@@ -114,7 +114,7 @@ class DiskView:
 
 @dataclass(frozen=True, slots=True)
 class ReplicaView:
-    """A DRBD replica, with its states as ``drbdadm status`` names them."""
+    """A DRBD replica. The state names match the output of ``drbdadm status``."""
 
     node: str
     resource: str
@@ -276,7 +276,7 @@ def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView
 
 
 def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin: str) -> FencingView:
-    """Describe an operation in progress. One that was just requested is described by the device that it will use."""
+    """Describe a fencing operation in progress. For a new request, report the device that will be used."""
     target, is_new = operation.target, operation.phase is FencePhase.QUERYING
     steps = plan_next_level(sim, operation)[1] if is_new else operation.steps
     due = {event.data.id: event.time for event in sim.list_pending(events.FenceAgentDue)}
@@ -361,7 +361,7 @@ def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
         monitor = executor.recurring.get(event.data.name)
         if monitor is None or monitor.event != event.number:
             continue
-        # A dormant event keeps the time of the first run that it skipped.
+        # A dormant event still has the time of its first skipped run, so compute the next run from the period.
         left = event.time - world.time if event.time >= world.time else (event.time - world.time) % event.period
         key = monitor.request.resource.partition(":")[0], event.node
         if key not in monitors or left < monitors[key].left:

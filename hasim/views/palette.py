@@ -11,15 +11,15 @@ class Palette:
     Attributes
     ----------
     ok, error, warning : str
-        Running or online; failed or down; in transition or degraded.
+        The colors for healthy, failed, and transitional or degraded states, respectively.
     accent : str
         Promoted instances, selections and user actions.
     muted, border : str
-        Secondary text; outlines and grid lines.
+        `muted` is for secondary text, and `border` is for outlines and grid lines.
     text, background : str
         Defaults where neither a page theme nor ``rcParams`` applies.
     surface, divider : str
-        The background of code and cards; thin rules between them.
+        `surface` is the background of code and cards, and `divider` is for the lines between them.
     accent_surface, error_surface, warning_surface : str
         The backgrounds of notes, error messages and marked text.
     series : tuple of str

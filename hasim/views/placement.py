@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def build_placement_graph(source: ViewSource) -> nx.DiGraph[str]:
-    """Build the graph that `hasim.Session.placement_graph` documents from a session, world, CIB or view."""
+    """Build the placement graph of a session, world, CIB, or view. See `hasim.Session.placement_graph`."""
     import networkx as nx
 
     view = build_cluster_view(source)

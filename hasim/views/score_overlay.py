@@ -64,7 +64,7 @@ def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
 
 
 def _schedule_with_causes(current: SchedulerInput) -> Decision:
-    """Run the scheduler, or reuse the last decision if it is still valid, as it is for most clock ticks."""
+    """Run the scheduler, or reuse the last decision if it is still valid (which is true for most clock ticks)."""
     for previous, decision in _RECENT:
         if previous.cib is current.cib and previous.now <= current.now < (decision.recheck_by or current.now + 1):
             return decision
@@ -74,7 +74,7 @@ def _schedule_with_causes(current: SchedulerInput) -> Decision:
 
 
 def _find_scores(decision: Decision, instances: Iterable[Resource]) -> dict[str, ScoreRecord]:
-    """Return the best final score of any of the instances on each node."""
+    """Return the highest final score on each node across all the instances."""
     ids = {instance.id for instance in instances}
     final = {(item.resource, item.node): item for item in decision.scores if item.function and item.resource in ids}
     return {record.node: record for record in sorted(final.values(), key=lambda record: record.score)}

@@ -1,4 +1,4 @@
-"""The data that views read: a session's world and language, the CIB, and the cached scheduler decision for it."""
+"""Access to the inputs of views: a session's world and language, the CIB, and the cached scheduler decision."""
 
 from dataclasses import dataclass
 from functools import lru_cache
@@ -56,12 +56,12 @@ class SchedulerInput:
 
     @property
     def decision(self) -> Decision:
-        """The scheduler's decision. Raises Unsupported if the CIB contains something that it does not model."""
+        """The scheduler's decision. Raises Unsupported if the CIB uses a feature that is not simulated."""
         return _schedule(self)
 
 
 def find_scheduler_input(source: SchedulerSource) -> SchedulerInput | None:
-    """Return the input of the DC, preferring a partition with quorum, or None if no cluster is running."""
+    """Return the DC's scheduler input, preferring a partition with quorum, or None if no cluster is running."""
     if isinstance(source, Cib):
         return SchedulerInput(source, read_timestamp(source))
     world = get_world(source)

@@ -12,7 +12,7 @@ from hasim.i18n import format_list, translate
 from hasim.replay.timeline import ActionMarker, PlacementInterval, Timeline
 
 RECENT_ACTIONS = 12
-"""The number of actions that the figure after a step covers."""
+"""The number of recent actions shown in the figure that is displayed after each step."""
 _MAX_DESCRIBED = 8
 
 
@@ -45,7 +45,7 @@ def crop_to_recent(timeline: Timeline) -> Timeline:
 
 
 def add_lead_in(timeline: Timeline, fraction: float) -> Timeline:
-    """Extend the initial placement to the left of time 0, where the first action would otherwise hide it."""
+    """Extend the initial placement to before time 0 so that the first action does not hide it."""
     if timeline.start != 0:
         return timeline
     start = -fraction * max(timeline.end, 20)
@@ -102,7 +102,7 @@ def merge_outages(timeline: Timeline) -> list[tuple[float, float]]:
 
 
 def describe_outages(timeline: Timeline, lang: str) -> str:
-    """Return the total of `merge_outages` as a short label, or "" if there was no outage."""
+    """Return a short label with the total downtime, or "" if there was no outage."""
     periods = merge_outages(timeline)
     total = sum(end - start for start, end in periods)
     return translate("plot.outage", lang, seconds=f"{total:.{int(total < 10)}f}") if periods else ""

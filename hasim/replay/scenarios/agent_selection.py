@@ -1,4 +1,4 @@
-"""Selection of the simulated agents that cannot reproduce a recorded status, and are replaced by stubs instead."""
+"""Find the simulated agents that cannot reproduce a recorded status and must be replaced by stubs."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
 
 ESSENTIAL_PARAMETERS = {"IPaddr": "ip", "IPaddr2": "ip", "ping": "host_list"}
-"""The parameter without which a simulated agent fails, by agent type."""
+"""Maps each agent type to the parameter that its simulated agent requires."""
 
 
 def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
     """Return the names of agents whose model would fail where the recorded cluster shows no such failure.
 
-    This happens if the real agent was another version with other parameters or actions, or if a resource is still
-    active although its configuration was deleted.
+    This happens if the real agent was a different version with different parameters or actions, or if a resource is
+    still active although its configuration was deleted.
     """
     resources = [leaf for leaf in cluster.leaves() if leaf.active_on or not leaf.removed]
     instances = list_recorded_instances(cluster)
@@ -73,7 +73,7 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
 
 
 def _awaits_reload(instance: RecordedInstance) -> bool:
-    """Return whether the recorded agent supports reloading and its parameters have changed since the start."""
+    """Return whether the recorded agent supports reloading and the running resource's parameters have changed."""
     starts = [entry for entry in instance.operations if "op-force-restart" in entry.other and not entry.interval_ms]
     if not starts or not instance.is_active:
         return False

@@ -1,4 +1,4 @@
-"""Configuration files and the tutorial's cluster configuration, as the scenarios install them."""
+"""The configuration files and the tutorial cluster configuration that the scenarios install."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ totem {
 
 
 CLUSTER_NAME = "debian"
-"""The cluster's name in a new corosync.conf of the dialects 2.1 and 3.0."""
+"""The cluster name in a newly created corosync.conf in dialects 2.1 and 3.0."""
 
 
 _SECOND_RING = """\

@@ -29,7 +29,7 @@ def parse_sections(text: str) -> ConfSection:
 def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
     """Interpret a file by the rules of the Corosync release that it was written for. Raises ConfError.
 
-    That release can differ from the dialect's: some distributions combine Pacemaker 2.1 with Corosync 2.
+    That release may not match the dialect, because some distributions combine Pacemaker 2.1 with Corosync 2.
     """
     tree = parse_sections(text)
     totem = tree.first("totem").keys
@@ -80,7 +80,7 @@ def _get_entry_name(keys: Mapping[str, str]) -> str:
 
 
 def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str, str]], cib: Cib | None) -> str:
-    """Return the text of the file for the simulated servers. `links` has their addresses on each network."""
+    """Return a corosync.conf for the simulated servers. `links` holds the server addresses on each network."""
     entries = []
     for node, entry in match_entries(conf, list(links[0]), cib).items():
         addresses = {f"ring{number}_addr": link[node] for number, link in enumerate(links[: conf.links])}
@@ -91,7 +91,7 @@ def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str
     if dialect.has_corosync_2 and conf.links > 1 and "rrp_mode" not in conf.tree.first("totem").keys:
         totem["rrp_mode"] = "passive"
     if not conf.nodes:
-        totem["token_coefficient"] = "0"  # Corosync extends the token only if the file has a nodelist.
+        totem["token_coefficient"] = "0"  # Corosync adds to the token timeout only if the file has a nodelist.
     tree = set_section_options(conf.tree, "totem", totem)
     others = [section for section in tree.sections if section.name not in ("nodelist", "quorum")]
     return format_conf(

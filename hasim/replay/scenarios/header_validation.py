@@ -194,7 +194,7 @@ def list_members(cib: Cib) -> list[str] | None:
 
 
 def list_remote_nodes(cib: Cib) -> tuple[str, ...]:
-    """Return the names of the Pacemaker Remote nodes that are configured, or were deleted but are still connected."""
+    """Return the names of the configured Pacemaker Remote nodes, including deleted nodes that are still connected."""
     names = [primitive.id for primitive in list_primitives(cib) if is_connection(primitive)]
     if any(is_remote(state) and state.get("uname") not in names for state in cib.status.all("node_state")):
         nodes = unpack_cluster(cib, read_timestamp(cib)).nodes

@@ -58,13 +58,13 @@ def get_agent_name(primitive: Element) -> str:
 
 
 def list_parameter_values(primitive: Element, *names: str) -> list[str]:
-    """Return all values of these parameters; rules can select among several."""
+    """Return all values of the named parameters. A parameter can have several values if rules select among them."""
     pairs = [pair for block in primitive.all("instance_attributes") for pair in block.all("nvpair")]
     return [(pair.get("value") or "").strip() for pair in pairs if pair.get("name") in names]
 
 
 class HostRequirements:
-    """The requirements of a configuration on its servers."""
+    """The software, addresses, and hosts that a configuration requires on its servers."""
 
     def __init__(self, cib: Cib) -> None:
         status = unpack_recorded_status(cib, read_timestamp(cib))
@@ -165,7 +165,7 @@ def _launches_guest(primitive: Element) -> bool:
 
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
-    """Return the addresses of an IPaddr2 resource, or None if one is not an IPv4 address."""
+    """Return the addresses of an IPaddr2 resource, or None if any of them is not IPv4."""
     nic = next(iter(list_parameter_values(primitive, "nic")), "")
     mask = next(iter(list_parameter_values(primitive, "cidr_netmask", "netmask")), "")
     addresses = []

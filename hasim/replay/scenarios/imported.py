@@ -145,7 +145,7 @@ def _add_unit(machine: Machine, name: str, now: float) -> Machine:
 
 
 def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:
-    """Add an interface that can hold a virtual IP address unless one exists."""
+    """Ensure that the machine has an interface that can hold a virtual IP address."""
     if virtual_ip.nic:
         if machine.find_interface(virtual_ip.nic) is None:
             return _add_interface(machine, virtual_ip.nic, ())

@@ -58,7 +58,7 @@ def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
 
 
 def find_agentless_resources(instances: list[RecordedInstance]) -> set[str]:
-    """Return the resources whose agent was missing on every node. The simulated servers have all agents."""
+    """Return the resources whose agent was missing on every recorded node. The simulated servers have all agents."""
     found = {item.resource.configured_id for item in instances if all(op.status != MISSING for op in item.operations)}
     return {instance.resource.configured_id for instance in instances} - found
 
@@ -100,7 +100,7 @@ class RecordedInstance:
 
     @property
     def name(self) -> str:
-        """The name in executor requests, which the instances of an anonymous clone share."""
+        """The name used in executor requests. All instances of an anonymous clone have the same name."""
         return self.resource.id if self.resource.unique else self.resource.configured_id
 
     @property

@@ -42,9 +42,9 @@ from hasim.replay.scenarios.recorded_status import (
 from hasim.replay.scenarios.running_cluster import adopt_config, commit_config, find_first_online
 
 START_DEADLINE_MS = -60_000
-"""The simulation time after which agents that are still starting are abandoned."""
+"""The simulation time in milliseconds after which unfinished start operations are abandoned."""
 LOSS_MARGIN_MS = 20
-"""The delay between the detection of a lost node and the session start."""
+"""The time in milliseconds between the detection of a lost node and the session start."""
 
 
 def find_recorded_dc(cluster: WorkingSet) -> str:
@@ -53,7 +53,7 @@ def find_recorded_dc(cluster: WorkingSet) -> str:
 
 
 def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
-    """Return `world` in the state recorded in `cib`, of which `cluster` is the unpacked form."""
+    """Return `world` in the state recorded in `cib`. `cluster` is the unpacked form of that CIB."""
     sim = Simulation(world)
     instances = list_recorded_instances(cluster)
     agentless = find_agentless_resources(instances)
@@ -187,7 +187,7 @@ def _restore_quorum(sim: Simulation, cib: Cib) -> None:
 def _find_persistent_failures(
     instances: list[RecordedInstance],
 ) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
-    """Yield the operations that failed and have not succeeded since, which are made to fail again."""
+    """Yield the operations that failed and have not succeeded since. The simulation makes them fail again."""
     for instance in instances:
         for operation in instance.failures:
             reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
@@ -263,7 +263,7 @@ def has_controller(sim: Simulation, node: str) -> bool:
 
 
 def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
-    """Return the status section and a node's state, adding the recorded state of a lost remote node."""
+    """Return the status section and a node's ``node_state``. A missing remote node is first added from `cib`."""
     current = [state for state in section.all("node_state") if state.get("uname") == name]
     if current:
         return section, current[0]
@@ -272,7 +272,7 @@ def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, El
 
 
 def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInstance]) -> None:
-    """Resume the recurring operations and continue the recorded call ids."""
+    """Resume the recurring operations and continue the call ID sequence from the recorded history."""
     calls = [operation.call_id for instance in instances for operation in instance.operations]
     daemon = sim.stacks[node].executor
     if daemon is not None:

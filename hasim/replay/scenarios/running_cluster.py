@@ -153,7 +153,7 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
 
 
 def find_first_online(sim: Simulation) -> str:
-    """Return the first node with a running CIB manager, or else the first node."""
+    """Return the first node with a running CIB manager, falling back to the first node."""
     return next((name for name in sim.nodes if sim.stacks[name].cib is not None), sim.nodes[0])
 
 
@@ -174,7 +174,7 @@ def commit_config(sim: Simulation, cib: Cib) -> None:
 
 
 def adopt_config(sim: Simulation, imported: Cib) -> Cib:
-    """Return the current CIB with the configuration of another, preserving the current node ids."""
+    """Return the current CIB with the configuration of `imported`, preserving the current node IDs."""
     current = get_cib(sim, find_first_online(sim))
     ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
     known = {node.get("uname") for node in imported.nodes.all("node")}

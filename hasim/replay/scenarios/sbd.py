@@ -22,21 +22,21 @@ from hasim.linux.storage.mount_table import with_device
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
 DEFAULT_DISK = next(iter(STORAGE_HOSTS))
-"""The disk for a fence device that does not specify one and relies on /etc/sysconfig/sbd."""
+"""The disk used if a fence device does not specify a disk and relies on /etc/sysconfig/sbd."""
 SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
 """The variables of /etc/sysconfig/sbd that an imported cluster can set."""
 
 
 @dataclass(frozen=True, slots=True)
 class SbdSetup:
-    """The SBD disks (none for diskless SBD), the watchdog timeout in seconds, and the other variables."""
+    """An SBD setup: the disks (empty for diskless SBD), the watchdog timeout in seconds, and other variables."""
 
     disks: tuple[str, ...] = ()
     timeout: int = DEFAULT_WATCHDOG_SECONDS
     variables: tuple[tuple[str, str], ...] = ()
 
     def needs_tie_breaker(self, nodes: int) -> bool:
-        """Return whether Corosync needs ``auto_tie_breaker`` for one half to survive an even split."""
+        """Return whether Corosync needs ``auto_tie_breaker`` so that one partition survives an even split."""
         return not self.disks and nodes % 2 == 0
 
     def build_disks(self) -> dict[str, SbdDisk]:

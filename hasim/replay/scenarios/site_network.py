@@ -38,9 +38,9 @@ class SiteNetwork:
     hardware_names: tuple[tuple[str, str], ...] = ()
     """The host names of fencing hardware, with their addresses."""
     second_interface: str = ""
-    """The interface of the second link, if the header names it."""
+    """The interface of the second link, if specified in the header."""
     second_addresses: tuple[IPv4Interface, ...] = ()
-    """The machines' addresses on the second link, if the header has them."""
+    """The machines' addresses on the second link, if specified in the header."""
 
     @property
     def second_prefix(self) -> int:
@@ -53,7 +53,7 @@ class SiteNetwork:
         return IPv4Interface(f"{self.addresses[0][1]}/{self.prefix}").network
 
     def get_second_address(self, address: str) -> str:
-        """Return a machine's address in the second network, which by default is the following subnet."""
+        """Return a machine's address on the second network, which defaults to the next subnet."""
         if self.second_addresses:
             return str(self.second_addresses[[own for _, own in self.addresses].index(address)].ip)
         return str(IPv4Address((int(IPv4Address(address)) + self.subnet.num_addresses) % 2**32))
@@ -225,7 +225,10 @@ def _parse_address(text: object, lang: str) -> IPv4Interface:
 
 
 def _parse_power_switch(given: object, count: int, lang: str) -> list[str]:
-    """Return the addresses or host names of the fencing hardware: none, a shared device, or one per machine."""
+    """Return the addresses or host names of the fencing hardware.
+
+    The list is empty, has a single shared device, or has one device per machine.
+    """
     if given is None:
         return []
     if not isinstance(given, str) and (not isinstance(given, Sequence) or len(given) != count):

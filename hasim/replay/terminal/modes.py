@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class PromptMode:
-    """The terminal reads a line after `prompt`, which has no line break. `echo` is False for a password."""
+    """The mode in which the terminal reads a line. `prompt` is a single line, and `echo` is False for a password."""
 
     prompt: str
     echo: bool = True
@@ -13,7 +13,7 @@ class PromptMode:
 
 @dataclass(frozen=True, slots=True)
 class RunningMode:
-    """A program runs until it is interrupted.
+    """The mode in which a program runs until it is interrupted.
 
     `screen` is the display of a full-screen program, or None if the program appends to `Terminal.text`.
     """
@@ -23,7 +23,7 @@ class RunningMode:
 
 @dataclass(frozen=True, slots=True)
 class EditorMode:
-    """An editor is open on `text`. After a rejected save, `text` is the rejected text and `error` the reason."""
+    """The mode in which an editor is open. After a failed save, `text` is the rejected text and `error` says why."""
 
     title: str
     text: str
@@ -32,7 +32,7 @@ class EditorMode:
 
 @dataclass(frozen=True, slots=True)
 class ClosedMode:
-    """The node is down. The terminal ignores input, and logs in again when the node is up."""
+    """The mode in which the node is down. The terminal ignores input and logs in again when the node is up."""
 
 
 TerminalMode = PromptMode | RunningMode | EditorMode | ClosedMode

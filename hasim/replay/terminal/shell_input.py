@@ -62,7 +62,7 @@ class LineCompletion:
 def complete_line(
     world: World, node: str, line: str, cursor: int, checkpoint: ReplCheckpoint | None = None
 ) -> LineCompletion:
-    """Complete the word that ends at the cursor, at the shell's prompt or that of a program."""
+    """Complete the word that ends at the cursor, at a shell prompt or a program's prompt."""
     from hasim.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
 
     before, after = line[:cursor], line[cursor:]

@@ -26,14 +26,14 @@ class NodeLogin:
 
 @dataclass(frozen=True, slots=True)
 class ForegroundJob:
-    """A command line that waits for the user, with the replies so far."""
+    """A command that is waiting for user input, together with the replies received so far."""
 
     login: NodeLogin
     line: str
     replies: tuple[Reply, ...] = ()
     wait: TerminalWait | None = None
     is_resumed: bool = False
-    """Whether `line` comes from a checkpoint, so that it is recorded only if it has side effects."""
+    """Whether `line` was restored from a checkpoint, in which case it is recorded only if it has side effects."""
     passwords: tuple[str, ...] = ()
 
     @property
@@ -58,7 +58,7 @@ class TerminalState:
     """The lines of a shell command that is not complete yet."""
     job: ForegroundJob | None = None
     before_drop: tuple[int, TerminalState] | None = None
-    """The length of the history when a connection was last lost, and the state before that."""
+    """The history length at the most recent connection loss, and the terminal state just before it."""
 
     @property
     def is_in_dialog(self) -> bool:
@@ -75,7 +75,7 @@ class TerminalState:
         return replace(self, scrollback=chunks)
 
     def count_connected(self, world: World) -> int:
-        """Return the number of logins, from the outermost, whose connection is intact."""
+        """Count the logins that are still connected, starting from the outermost."""
         for count, login in enumerate(self.logins):
             if not is_up(world, login):
                 return count

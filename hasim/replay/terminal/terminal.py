@@ -275,7 +275,7 @@ class Terminal:
         return text[-SCROLLBACK_LENGTH:].partition("\n")[2] if len(text) > SCROLLBACK_LENGTH else text
 
     def _get_recall(self) -> list[str]:
-        """Return the input history for the current type of prompt, which excludes answers to questions."""
+        """Return the input history for the current prompt. Answers to questions have no history."""
         job = self._state.job
         if job is None:
             return self._recall[""]
@@ -298,7 +298,7 @@ class Terminal:
                 self._update(replace(self._state, unfinished=(*state.unfinished, line)))
 
     def _mask(self, job: ForegroundJob, password: str) -> str:
-        """Return a placeholder that is equal for equal passwords, so that no real password is saved in the session."""
+        """Return a placeholder that keeps a password out of the session. Equal passwords share a placeholder."""
         passwords = (*job.passwords, password)
         self._state = replace(self._state, job=replace(job, passwords=passwords))
         return mask_password(password, passwords.index(password)) if password else ""
@@ -355,7 +355,7 @@ class Terminal:
         return replace(state, logins=state.logins[:-1] or state.logins)
 
     def _check_connections(self, state: TerminalState) -> TerminalState:
-        """End the logins and the job whose connection is lost, and log in again if the node is up."""
+        """End any logins and foreground job that have lost their connection, and log in again if the node is up."""
         world = self.session.world
         count = state.count_connected(world)
         lost = state.logins[count] if count < len(state.logins) else None
@@ -379,7 +379,7 @@ class Terminal:
 
 
 def _to_action(job: ForegroundJob, tty: Tty) -> Action:
-    """Return the session input for a run, without replies if it did not use the terminal."""
+    """Convert a job to a session action. Replies are included only if the job used the terminal."""
     request = job.wait and job.wait.request
     if isinstance(request, EditRequest) and _PLAIN_EDIT.fullmatch(job.line):
         reply = job.replies[-1]

@@ -37,7 +37,7 @@ class MemoryFiles:
         self.write(path, self._files.get(path, "") + text)
 
     def exists(self, path: str) -> bool:
-        """Return whether there is a file or a directory of that name."""
+        """Return whether a file or directory exists at the path."""
         return path in self._files or self.is_dir(path)
 
     def is_dir(self, path: str) -> bool:
@@ -62,10 +62,10 @@ class MemoryFiles:
 
 
 def bump_version(old: Cib, new: Cib) -> Cib:
-    """Return `new` with the version that the CIB manager assigns when it replaces `old`, or `old` if they are equal.
+    """Return `new` with the version that the CIB manager would assign when replacing `old`.
 
     A configuration change increments epoch and resets num_updates to 0. A status change only increments num_updates.
-    If `new` already has a higher version, that version is retained.
+    If `new` already has a higher version, that version is retained. If the CIBs are equal, `old` is returned.
     """
     if _get_content(old.root) == _get_content(new.root):
         return old

@@ -14,7 +14,7 @@ _PRIMES = {8: 7, 16: 13, 32: 31, 64: 61, 128: 127, 256: 251, 512: 509}
 
 
 def _hash(text: str) -> int:
-    """Return the 32-bit string hash of the real tools: value * 31 + byte for each byte. Inferred from their output."""
+    """Return the 32-bit string hash ``value * 31 + byte``, as inferred from the output of the real tools."""
     value = 0
     for byte in text.encode():
         value = (value * 31 + byte) & 0xFFFFFFFF
@@ -22,9 +22,9 @@ def _hash(text: str) -> int:
 
 
 def sort_in_hash_order(items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
-    """Return the items in the order in which GLib iterates over a hash table into which they were inserted one by one.
+    """Sort items in the iteration order of a GLib hash table, assuming that they were inserted in the given order.
 
-    `as_list` gives the order of `g_hash_table_get_values()` instead, which is the reverse.
+    With `as_list`, use the reverse order, as `g_hash_table_get_values()` does.
     """
     ordered = list(items)
     size = next(size for size in _PRIMES if len(ordered) * 3 <= size * 2 or size == max(_PRIMES))

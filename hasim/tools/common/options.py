@@ -66,7 +66,7 @@ class ParsedArgs:
         return [value for given, value in self.given if given == name and value is not None]
 
     def count(self, name: str) -> int:
-        """Return how often an option was given."""
+        """Return the number of times an option was given."""
         return sum(given == name for given, _ in self.given)
 
 

@@ -30,7 +30,7 @@ FORMAT = (
     Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
     Option("text-fancy", "", "text-fancy", help="text with additional colors", simulated=False),
 )
-"""The options for formatted output that many tools have in common."""
+"""The output format options that many tools share."""
 PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", simulated=True, ignored=True))
 """The output options for tools that print no lists, where `--text-fancy` has no effect."""
 _EARLY_OPTIONS = {
@@ -74,7 +74,7 @@ class ToolSpec:
     refused_forms: tuple[str, ...] = ()
     """Output formats of the real tool that are not simulated."""
     errors_to_stderr: bool = False
-    """Whether errors go to standard error even in formatted output, instead of into the document."""
+    """Whether errors are written to standard error instead of being included in the formatted output."""
 
     @property
     def usage(self) -> str:
@@ -120,14 +120,14 @@ def _list_release_options(name: str, dialect: Dialect) -> list[str]:
 
 
 def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
-    """Return whether an unambiguous prefix of a long option is accepted: getopt accepts it, GLib's parser does not."""
+    """Return whether long options may be abbreviated. getopt allows this, but GLib's parser does not."""
     return context.dialect.accepts_legacy_options or tool.parser_style is ParserStyle.C
 
 
 def report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageError) -> int:
     """Print a usage error in the tool's parser style, and return the exit status.
 
-    Raises Unsupported for a real option of another release.
+    Raises Unsupported if the option exists only in another Pacemaker release.
     """
     unknown = error.unknown if isinstance(error, OptionError) else ""
     if unknown in _list_release_options(tool.name, context.dialect):
@@ -149,9 +149,10 @@ Body = Callable[[ProgramContext, ParsedArgs], int]
 
 
 def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], Program]:
-    """Return a decorator that registers a function as the program `tool`, called with the parsed command line.
+    """Return a decorator that registers a function as the implementation of `tool`.
 
-    Unless `shadowed` is False, the program works on the shadow configuration that `CIB_shadow` names, if there is one.
+    The function receives the parsed command line. If `shadowed` is true and `CIB_shadow` is set, the program works on
+    that shadow CIB.
     """
 
     def register(body: Body) -> Program:

@@ -43,6 +43,6 @@ def get_tool(name: str) -> ToolSpec | None:
 
 
 def list_tools() -> list[ToolSpec]:
-    """Return all definitions, by name."""
+    """Return all tool definitions, sorted by name."""
     specs = (get_tool(name) for name in sorted(TOOL_MODULES))
     return [spec for spec in specs if spec is not None]

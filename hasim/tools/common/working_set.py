@@ -1,4 +1,4 @@
-"""Unpack a CIB into a `WorkingSet` for a tool, as the Pacemaker release of its dialect would."""
+"""Unpack a CIB into a `WorkingSet` in the same way as the Pacemaker release of a tool's dialect."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _OPERATIONS_NAMED_SINCE = (3, 0, 13)
 
 
 def has_legacy_failures(cib: Cib) -> bool:
-    """Return whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
+    """Return whether a CIB predates feature set 3.0.13 and has fail counts, none of which name an operation."""
     names = (element.get("name") or "" for element in cib.status.walk() if element.tag == "nvpair")
     counts = [name for name in names if is_fail_count(name)]
     return cib.feature_set < _OPERATIONS_NAMED_SINCE and bool(counts) and not any("#" in name for name in counts)
@@ -38,10 +38,10 @@ def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPoli
 
 
 def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = True) -> WorkingSet:
-    """Return the CIB's nodes, resources and histories, interpreted at `now` (epoch seconds); nothing is scheduled yet.
+    """Unpack the CIB's nodes, resources, and histories at time `now` (epoch seconds), without scheduling.
 
-    With `live`, the CIB is read as the scheduler of the simulated cluster (3.0) does; a file is read as the dialect's
-    release would read it.
+    If `live` is true, the rules of the simulated scheduler (Pacemaker 3.0) apply. Otherwise, the rules of the dialect's
+    release apply.
     """
     policy = make_unpack_policy(cib, dialect, live=live)
     if dialect.reads_legacy_histories:
@@ -50,11 +50,10 @@ def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = Tru
 
 
 def _upgrade_legacy_histories(cib: Cib) -> Cib:
-    """Rewrite history entries that only releases before 3.0 accept into the form that 3.0 understands.
+    """Convert legacy history entries, which Pacemaker 3.0 ignores, to a form that it accepts.
 
-    Up to 2.1 a pending operation may have the exit status -1, and an operation of any name (such as the `fail` that
-    reports a failure manually) counts for the state of its resource; 3.0 ignores such entries. The original values stay
-    in attributes of their own for listings.
+    Up to 2.1, a pending operation may have exit status -1, and an operation with any name (such as a manually reported
+    `fail`) affects the resource's state. The original values are saved in separate attributes for display.
     """
     for entry in [element for element in cib.status.walk() if element.tag == "lrm_rsc_op"]:
         changes: dict[str, str | None] = {}
@@ -69,7 +68,7 @@ def _upgrade_legacy_histories(cib: Cib) -> Cib:
 
 
 def add_constraints(cluster: WorkingSet) -> None:
-    """Unpack the location constraints, without applying them, and the ticket constraints."""
+    """Unpack the location and ticket constraints. Location constraints are not applied."""
     for element in cluster.cib.constraints.all("rsc_location"):
         unpack_location(cluster, element)
     for element in cluster.cib.constraints.all("rsc_ticket"):

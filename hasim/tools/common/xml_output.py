@@ -36,5 +36,5 @@ def render_xml_result(
 
 
 def _quote_word(word: str) -> str:
-    """Return a word of the command line, quoted where a shell would need it."""
+    """Quote a command-line word if a shell would require it."""
     return shlex.quote(word) if any(letter.isspace() for letter in word) else word

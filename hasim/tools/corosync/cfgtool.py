@@ -22,7 +22,7 @@ BRIEF = {"localhost": "n", "connected": "3", "disconnected": "1"}
 
 @program("corosync-cfgtool")
 def corosync_cfgtool(context: ProgramContext, arguments: list[str]) -> int:
-    """Print the local links (``-s``) or those of other nodes (``-n``, Corosync 3), or shut Corosync down (``-H``)."""
+    """Print the local links (``-s``) or the links to other nodes (``-n``, Corosync 3), or stop Corosync (``-H``)."""
     return _run(require_node_context(context), arguments)
 
 

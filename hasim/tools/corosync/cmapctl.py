@@ -26,7 +26,7 @@ Row = tuple[str, str, str]
 
 @program("corosync-cmapctl")
 def corosync_cmapctl(context: ProgramContext, arguments: list[str]) -> int:
-    """Print all keys, those that begin with a given prefix, or (``-g``) a single key."""
+    """Print all keys, the keys with a given prefix, or a single key (``-g``)."""
     return _run(require_node_context(context), arguments)
 
 
@@ -66,7 +66,7 @@ def _collect_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row
 
 
 def _iter_configured_keys(section: ConfSection, prefix: str) -> Iterator[Row]:
-    """Yield the keys that a section of corosync.conf and its subsections set."""
+    """Yield the keys defined in a corosync.conf section and its subsections."""
     for key, value in section.keys.items():
         yield f"{prefix}{key}", "u32" if key in _NUMBERS and value.isdecimal() else "str", value
     counts: dict[str, int] = {}

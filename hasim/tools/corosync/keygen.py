@@ -1,4 +1,4 @@
-"""corosync-keygen: create the key with which Corosync authenticates and encrypts its messages, if configured to."""
+"""corosync-keygen: create the key that Corosync uses to authenticate and encrypt messages."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ ENTROPY_SECONDS = 30
 
 @program("corosync-keygen")
 def corosync_keygen(context: ProgramContext, arguments: list[str]) -> int:
-    """Write a new key; ``-l`` reads /dev/urandom instead of /dev/random, ``-k`` names another file."""
+    """Write a new key. ``-l`` reads /dev/urandom instead of /dev/random, and ``-k`` sets the output file."""
     return _run(require_node_context(context), arguments)
 
 

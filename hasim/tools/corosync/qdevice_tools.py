@@ -30,7 +30,7 @@ def _parse_options(name: str, arguments: list[str], letters: str) -> dict[str, s
 
 
 def _format_rows(rows: Mapping[str, object], column: int, indent: int = 0) -> list[str]:
-    """Return ``label: value`` lines whose values are aligned at a column with tabs."""
+    """Return ``label: value`` lines, using tabs to align the values at `column`."""
     labels = {f"{' ' * indent}{label}:": value for label, value in rows.items()}
     return [label + "\t" * (column // 8 - len(label) // 8) + str(value) for label, value in labels.items()]
 
@@ -55,7 +55,7 @@ def _describe_algorithm(device: DeviceConf) -> dict[str, str]:
 
 @program("corosync-qdevice-tool")
 def corosync_qdevice_tool(context: ProgramContext, arguments: list[str]) -> int:
-    """Print this node's connection to qnetd (``-s``), with ``-v`` in more detail."""
+    """Print the status of this node's qnetd connection (``-s``). ``-v`` adds details."""
     context = require_node_context(context)
     options = _parse_options("corosync-qdevice-tool", arguments, "Hhsvp:")
     if "-s" not in options:
@@ -84,7 +84,7 @@ def corosync_qdevice_tool(context: ProgramContext, arguments: list[str]) -> int:
 
 @program("corosync-qnetd-tool")
 def corosync_qnetd_tool(context: ProgramContext, arguments: list[str]) -> int:
-    """Print the status of the local qnetd (``-s``) or its clients (``-l``), with ``-v`` in more detail."""
+    """Print the status of the local qnetd (``-s``) or list its clients (``-l``). ``-v`` adds details."""
     context = require_node_context(context)
     options = _parse_options("corosync-qnetd-tool", arguments, "Hhlsvc:p:")
     if not options.keys() & {"-s", "-l"}:

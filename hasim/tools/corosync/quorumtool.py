@@ -1,4 +1,4 @@
-"""corosync-quorumtool: votes and quorum as the local Corosync counts them."""
+"""corosync-quorumtool: show the votes and quorum state of the local Corosync."""
 
 from __future__ import annotations
 
@@ -165,9 +165,9 @@ def _format_members(context: NodeContext, corosync: CorosyncState, options: dict
 
 
 def _format_device_flags(context: NodeContext, node: str) -> str:
-    """Return the flags of the quorum device as a node sees it: A (alive), V or NV (votes or not), NMW (no master wins).
+    """Format the quorum device flags that a node reports.
 
-    NR means that no device is registered.
+    The flags are A (alive), V (voting), NV (not voting), NMW (no master wins), and NR (not registered).
     """
     corosync = context.sim.stacks[node].corosync
     if corosync is None or not is_registered(context.sim, node):

@@ -31,7 +31,7 @@ class CrmCommand:
     waits: bool = False
     help: str = ""
     newer: tuple[str, ...] = ()
-    """The names and aliases that crmsh lacks in dialect 1.1."""
+    """The command names and aliases that are not available in dialect 1.1."""
     simulated: bool = True
     """False for a real crm command that is not simulated."""
 
@@ -84,7 +84,7 @@ class CommandLevel:
         return register
 
     def get_entries(self, *, old: bool = False) -> dict[str, CrmCommand | CommandLevel]:
-        """Return the sublevels and commands by name and alias. With `old`, include only those in dialect 1.1."""
+        """Return the sublevels and commands by name and alias. With `old`, omit entries missing from dialect 1.1."""
         entries: dict[str, CrmCommand | CommandLevel] = {**self.levels}
         for command in self.commands.values():
             newer = command.newer if old else ()

@@ -1,4 +1,4 @@
-"""Commands and files on the local node and, through ssh, on other nodes."""
+"""Run commands and access files on the local node, or on other nodes through ssh."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def get_local_host(shell: CrmShell) -> Host:
 
 
 def connect(shell: CrmShell, name: str) -> Host:
-    """Return the host with a name or address. Raises CommandError if ssh cannot reach it."""
+    """Return the host with the given name or address. Raises CommandError if ssh cannot reach it."""
     local = get_local_host(shell)
     if name == local.name:
         return local
@@ -104,7 +104,7 @@ def connect(shell: CrmShell, name: str) -> Host:
 def list_cluster_nodes(shell: CrmShell) -> list[str]:
     """Return the cluster nodes in the CIB or, if the cluster is stopped, in corosync.conf.
 
-    Raises CommandError if neither has any.
+    Raises CommandError if no nodes are found.
     """
     names: list[str] = []
     try:

@@ -37,9 +37,9 @@ class _CommandLoop:
     shell: CrmShell
     terminal: Tty
     settings: list[Reply] = field(default_factory=list)
-    """Lines that changed the state of the ``cibstatus`` level, as typed at the top level."""
+    """The lines that changed the state of the ``cibstatus`` level, in a form that can be replayed at the top level."""
     staged: list[Reply] = field(default_factory=list)
-    """Lines that made the uncommitted changes, as typed at the ``configure`` level."""
+    """The lines that produced the uncommitted changes, in a form that can be replayed at the ``configure`` level."""
 
     @property
     def path(self) -> list[str]:

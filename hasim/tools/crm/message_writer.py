@@ -1,4 +1,4 @@
-"""Console output and column layout of crm. Errors go to standard error; in dialect 1.1 all messages do."""
+"""Console output and column layout for crm. Errors go to standard error, as do all messages in dialect 1.1."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class CrmMessageWriter:
         self.context = context
         self.colored = not context.dialect.has_crmsh_2 and not context.cluster.live
         self.recent: list[str] = []
-        """The messages since this list was last cleared."""
+        """The messages written since this list was last cleared."""
 
     def out(self, text: str) -> None:
         """Write a line to standard output."""

@@ -13,7 +13,7 @@ _COLORS = (
 )
 
 Check = Callable[[str], str]
-"""A function that returns an error message for an invalid value, or an empty string."""
+"""A validator that returns an error message for an invalid value and an empty string for a valid one."""
 
 
 def _check_any(value: str) -> str:
@@ -89,7 +89,7 @@ PREFERENCES: dict[str, Preference] = {
     "path.crm_daemon_user": Preference("hacluster"),
     "path.ocf_root": Preference("/usr/lib/ocf"),
 }
-"""All preferences as ``section.name``, as in crmsh 4.4.1, in the order in which they are listed."""
+"""All crmsh 4.4.1 preferences in display order, keyed by ``section.name``."""
 
 PACKAGE_DEFAULTS = {
     "core.debug": "false",
@@ -104,7 +104,7 @@ PACKAGE_DEFAULTS = {
 
 @dataclass
 class Preferences:
-    """The current values, set by options of the command line or by ``crm options``."""
+    """The current preference values, as set by command-line options or ``crm options``."""
 
     values: dict[str, str] = field(default_factory=lambda: dict(PACKAGE_DEFAULTS))
 

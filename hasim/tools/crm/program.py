@@ -1,4 +1,4 @@
-"""The command line of `crm`: its options, and the commands that it runs."""
+"""Parse the `crm` command line and run the commands that it specifies."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
 
 
 def _format_unpack_error(count: int) -> str:
-    """Return the Python error that crm shows when a value does not split into two parts, or an empty string."""
+    """Return Python's error message for unpacking `count` values into two, as crm shows it, or "" if `count` is 2."""
     few = f"not enough values to unpack (expected 2, got {count})"
     return "" if count == 2 else few if count < 2 else "too many values to unpack (expected 2)"
 
@@ -133,7 +133,7 @@ def _run(shell: CrmShell, words: list[str], file: str) -> int:
 
 
 def _quote_word(word: str) -> str:
-    """Quote a word that contains spaces, preferably with a quote character that it does not contain."""
+    """Quote a word that contains spaces, preferring a quote character that does not occur in the word."""
     if " " not in word:
         return word
     quote = "'" if '"' in word else '"'

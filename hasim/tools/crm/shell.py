@@ -23,7 +23,7 @@ from hasim.tools.crm.preferences import Preferences
 
 @dataclass
 class EditableCibStatus:
-    """A copy of the CIB whose status can be changed, its origin (``live``, a shadow or a file), and the changes."""
+    """An editable copy of the CIB's status, with its origin (``live``, a shadow, or a file) and the changes so far."""
 
     origin: str = ""
     cib: Cib | None = None
@@ -35,7 +35,7 @@ _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
 
 
 class QuitShell(Exception):
-    """Raised to exit crm, with a flag that is False if the last commit failed (exit status 1)."""
+    """Raised to exit crm. `succeeded` is False if the last commit failed, which results in exit status 1."""
 
     def __init__(self, succeeded: bool) -> None:
         super().__init__()
@@ -77,7 +77,7 @@ class CrmShell:
 
     @property
     def qualified_name(self) -> str:
-        """The running command with its levels: ``resource.move``."""
+        """The dotted name of the running command, such as ``resource.move``."""
         return ".".join([*(level.name for level in self.stack[1:]), self.command_name])
 
     def run_program(self, name: str, *arguments: str) -> int:
@@ -101,13 +101,13 @@ class CrmShell:
             self.use_shadow(self.shadow)
 
     def get_live_context(self) -> ProgramContext:
-        """Return the context with access to the cluster instead of a shadow configuration."""
+        """Return a context that is connected to the live cluster, even if a shadow CIB is in use."""
         return replace(self.context, cluster=self.live)
 
     def query_cib(self, *operation: str) -> Cib | None:
         """Query the CIB. Without a connection, print an error and return None.
 
-        The argument holds the extra options that crmsh passes to cibadmin, which the error message quotes.
+        `operation` holds the extra options that crmsh passes to cibadmin, which the error message quotes.
         """
         try:
             return self.context.cluster.query()
@@ -153,7 +153,7 @@ class CrmShell:
                 raise CommandError(presenter.fault)
 
     def report_missing_schema(self, name: str) -> None:
-        """Print the error about a schema that does not exist."""
+        """Print the error message for a nonexistent schema."""
         path = f"/usr/share/pacemaker/{name}.rng"
         self.console.error(f"Cannot read schema file '{path}': [Errno 2] No such file or directory: '{path}'")
 
@@ -276,13 +276,13 @@ class CrmShell:
         return succeeded
 
     def go_up(self) -> bool:
-        """Go to the level above, and stay there after the current line."""
+        """Move to the parent level, and stay there after the current line has run."""
         succeeded = self.pop_level()
         self.stay()
         return succeeded
 
     def stay(self) -> None:
-        """Stay at the current level after the current line, instead of returning to the previous one."""
+        """Stay at the current level after this line has run, instead of returning to the previous level."""
         self._mark = len(self.stack)
 
     def leave(self) -> bool:

@@ -17,12 +17,12 @@ __all__ = ["CommandLanguage", "ShellCommand", "is_equivalent_config", "translate
 def translate_change(
     before: Cib, after: Cib, dialect: Dialect = Dialect.V2_1
 ) -> Mapping[CommandLanguage, list[ShellCommand]]:
-    """Return, per language, the commands that make the configuration of `before` equivalent to that of `after`.
+    """Return the commands in each language that change the configuration of `before` to match `after`.
 
-    The commands have to be run in order, on a node or on a file by `CIB_file`. If a language has no command for a part
-    of the change, the low-level command takes its place and is marked as not native. The status section and versions
-    are ignored, except to find the node of a moved resource. If nothing changed, the lists are empty. The
-    dialect selects the release of pcs.
+    The commands must be run in order, either on a node or on a file named by `CIB_file`. If a language cannot express
+    part of the change, a low-level command is used instead and marked as not native. The status section and versions
+    are ignored, except to find the node of a moved resource. If nothing changed, the lists are empty. The dialect
+    selects the pcs release.
     """
     # Imported here so that the other functions of this package do not load the tools.
     from hasim.tools.equivalents.crm import CrmGenerator

@@ -64,7 +64,7 @@ class AttributeChange:
 
 
 def find_value_owner(cib: Cib, kind: AttributeKind, owner: str) -> Element | None:
-    """Return the element that contains the sets for this kind of value, or None if there is none."""
+    """Return the element that contains the attribute sets of this kind, or None if it does not exist."""
     if kind.section == "nodes":
         return next((node for node in cib.nodes.all("node") if node.id == owner), None)
     if owner:
@@ -136,7 +136,7 @@ class ConstraintClearing:
 
 @dataclass(frozen=True, slots=True)
 class ObjectReplacement:
-    """A change that replaces an object with another of the same ID, used if no smaller change applies."""
+    """A change that replaces an object with a new version of the same ID. Used if no smaller change applies."""
 
     section: str
     old: Element

@@ -39,7 +39,7 @@ class CommandGenerator(ABC):
         return commands
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
-        """Return the changes that need no command, because they are side effects of the other commands."""
+        """Return the changes that need no command because they are side effects of other commands."""
         return ()
 
     def generate(self, change: Change) -> list[ShellCommand]:
@@ -98,7 +98,7 @@ class CommandGenerator(ABC):
 
     @abstractmethod
     def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
-        """Generate the commands that dissolve a group or clone and keep its members."""
+        """Generate the commands that remove a group or clone but keep its members."""
 
     @abstractmethod
     def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:

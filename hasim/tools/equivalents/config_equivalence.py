@@ -1,15 +1,15 @@
-"""Semantic equivalence of configurations that different tools may have written.
+"""Semantic equivalence of configurations that may have been written by different tools.
 
-Tools that make the same change name its parts differently, so these differences are ignored:
+Different tools write different XML for the same change, so the following are ignored:
 
-* ids of name/value pairs and their sets, operations, rules and their parts, resource sets and fencing levels, as long
-  as nothing refers to them; how values are distributed over plain sets of the same kind; empty sets and sections;
-  comments;
-* the order of constraints, nodes, values and operations (the order of resources and of a group's members counts);
-* attributes that state a default: actions, kind and symmetry of an order, roles of a colocation, the type of an
-  expression;
-* a node's `standby` and `maintenance` that are off; a resource's `is-managed` that is true and `target-role` that is
-  Started, unless a resource default says otherwise or the resource is promotable, for which Started means not promoted.
+* Unreferenced IDs of nvpairs, attribute sets, operations, rules, expressions, resource sets, and fencing levels.
+* The distribution of values over plain sets of the same kind, as well as empty sets, empty sections, and comments.
+* The order of constraints, nodes, values, and operations. The order of resources and group members is significant.
+* Attributes that are set to their default: an order's actions, kind, and symmetry, a colocation's roles, and an
+  expression's type.
+* A node's `standby` and `maintenance` attributes if they are off.
+* `is-managed=true` and `target-role=Started`, unless a resource default differs or the resource is promotable (where
+  Started means not promoted).
 """
 
 from __future__ import annotations
@@ -113,7 +113,7 @@ class _ConfigNormalizer:
                 yield tag, (), tuple(sorted(values.items()))
 
     def _is_redundant(self, element: Element, tag: str, name: str) -> bool:
-        """Return whether a value in the element's sets only states a default."""
+        """Return whether a value in the element's attribute sets is redundant because it equals the default."""
         value = _get_plain_values(element, tag).get(name, "")
         if element.tag == "node" and tag == "instance_attributes" and name in ("standby", "maintenance"):
             return parse_boolean(value) is False
@@ -168,7 +168,7 @@ def _get_plain_values(element: Element, tag: str) -> dict[str, str]:
 
 
 def _iter_implied_attributes(element: Element) -> Iterator[tuple[str, str]]:
-    """Yield the attributes that an element has by default, with their values."""
+    """Yield the names and values of an element's default attributes."""
     if element.tag == "rsc_order":
         yield "then-action", element.get("first-action") or "start"
         yield "first-action", "start"

@@ -61,7 +61,8 @@ class CrmGenerator(HighLevelGenerator):
     def _unwrap(self, change: changes.ContainerRemoval) -> list[ShellCommand]:
         """Use `crm configure delete` only where it has the same effect.
 
-        It moves the members to the end of the resources, and changes constraints and tags that refer to the container.
+        That command moves the members to the end of the resources section, and changes constraints and tags
+        that refer to the container.
         """
         last = self.cib.resources.children[-1].id == change.element.id
         if self._is_referenced({change.element.id}) or not (change.at_end or last):
@@ -107,7 +108,7 @@ class CrmGenerator(HighLevelGenerator):
         return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
     def _find_meta_verb(self, change: changes.AttributeChange) -> str:
-        """Return the verb that sets this meta-attribute on only this resource, or an empty string."""
+        """Return the crm subcommand that sets this meta-attribute without affecting other resources, or ""."""
         if change.kind is not changes.AttributeKind.META:
             return ""
         value = change.new

@@ -37,7 +37,7 @@ _MEMBERS = ("primitive", "group")
 
 
 def diff_configurations(before: Cib, after: Cib) -> list[Change]:
-    """Return the changes that make the configuration of `before` equivalent to that of `after`."""
+    """Return the changes that transform the configuration of `before` into the configuration of `after`."""
     if before.configuration is after.configuration or before.configuration == after.configuration:
         return []
     names = [section.tag for section in (*before.configuration.children, *after.configuration.children)]
@@ -74,7 +74,7 @@ def _diff_section(before: Cib, after: Cib, name: str) -> list[Change]:
 
 
 def _extract_section(cib: Cib, name: str) -> Cib:
-    """Return the CIB reduced to one section and the resource defaults, on which the meaning of a value may depend."""
+    """Reduce the CIB to one section plus the resource defaults, which can affect the meaning of a value."""
     kept = [section for section in cib.configuration.children if section.tag in (name, "rsc_defaults")]
     return cib.with_section(cib.configuration.with_children(kept))
 
@@ -88,7 +88,7 @@ def _is_same_section(before: Cib, after: Cib, name: str) -> bool:
 
 
 def _reaches_target(before: Cib, after: Cib, changes: Sequence[Change], name: str) -> bool:
-    """Return whether these changes make the section of `before` equivalent to that of `after`."""
+    """Return whether applying `changes` to `before` makes the named section equivalent in both configurations."""
     reached = _extract_section(before, name)
     for change in changes:
         reached = change.apply(reached)
@@ -160,7 +160,7 @@ def _index_by_id(section: Element) -> dict[str, Element]:
 
 
 def _get_remainder(element: Element) -> tuple[object, ...]:
-    """Return an element without its plain attribute sets, operations and members."""
+    """Return the parts of an element other than its plain attribute sets, operations, and members."""
     inner = (*SET_TAGS, *_MEMBERS, "operations", "#comment")
     return (
         element.tag,
@@ -261,7 +261,7 @@ def _is_moved(changes: Sequence[Change], other: Element) -> bool:
 
 
 def _diff_resource(old: Element, new: Element) -> Iterator[Change]:
-    """Yield the changes within a resource that exists before and after."""
+    """Yield the changes to a resource that exists in both configurations."""
     if old == new:
         return
     values = _diff_values(old, new, _RESOURCE_KINDS, new.id)
@@ -293,7 +293,7 @@ def _diff_operations(old: Element, new: Element) -> list[Change] | None:
 
 
 def _index_operations(resource: Element) -> dict[tuple[str, str], Element] | None:
-    """Map (name, interval) to operations; return None if one is duplicated or has children."""
+    """Map (name, interval) to operations. Return None if any operation is duplicated or has children."""
     by_key: dict[tuple[str, str], Element] = {}
     for operations in resource.all("operations"):
         if operations.attributes:

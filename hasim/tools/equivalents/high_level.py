@@ -12,16 +12,16 @@ from hasim.tools.equivalents.language import ShellCommand
 from hasim.tools.equivalents.low_level import LowLevelGenerator
 
 META_DEFAULTS = {"target-role": "Started", "is-managed": "true"}
-"""The meta-attributes that have verbs (as `stop` and `unmanage`), with their default values."""
+"""The default values of the meta-attributes that have dedicated subcommands, such as `stop` and `unmanage`."""
 
 
 class HighLevelGenerator(CommandGenerator):
-    """Base class for crm and pcs, the tools that work on top of Pacemaker's own."""
+    """The base class of the generators for crm and pcs, which wrap Pacemaker's low-level tools."""
 
     NODE_VERBS: ClassVar[Mapping[tuple[str, bool], str]]
     """Maps (node attribute, on or off) to the verb that sets it."""
     WRITTEN: ClassVar[Mapping[str, str]]
-    """Maps each node attribute to the value that its verb writes to enable it."""
+    """Maps each node attribute to the value that the tool writes to enable it."""
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
         """Return the constraint deletions that crm and pcs perform implicitly when a resource is deleted."""
@@ -37,7 +37,7 @@ class HighLevelGenerator(CommandGenerator):
         return [change for change in changes if is_implied(change)]
 
     def _fall_back(self, change: Change) -> list[ShellCommand]:
-        """Return the low-level commands for a change that the language has no command for, marked as not native."""
+        """Return low-level commands, marked as not native, for a change that this language cannot express."""
         return [ShellCommand(command.line, native=False) for command in LowLevelGenerator(self.cib).generate(change)]
 
     def _find_node_verb(self, change: AttributeChange) -> str | None:

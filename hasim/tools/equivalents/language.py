@@ -22,7 +22,7 @@ class ShellCommand:
 
     line: str
     native: bool = True
-    """False if the language has no command for the change, so that a low-level tool or plain XML takes its place."""
+    """False if the language cannot express the change and a low-level tool or raw XML is used instead."""
 
     def __str__(self) -> str:
         return self.line

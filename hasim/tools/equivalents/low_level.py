@@ -21,7 +21,7 @@ _FLAGS = {
 
 
 def get_node_name(cib: Cib, id: str) -> str:
-    """Return the name of the node with this id; the id itself if there is none."""
+    """Return the name of the node with this ID, or the ID itself if the node does not exist."""
     return next((node.get("uname") or id for node in cib.nodes.all("node") if node.id == id), id)
 
 
@@ -143,7 +143,7 @@ class LowLevelGenerator(CommandGenerator):
 
 
 def _make_stub(element: Element) -> Element:
-    """Return the element with nothing but its id, which is enough to delete it."""
+    """Return a copy of the element with only its ID, which is sufficient for deleting it."""
     return Element(element.tag, {"id": element.id})
 
 

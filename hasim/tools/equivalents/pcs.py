@@ -46,7 +46,7 @@ class PcsGenerator(HighLevelGenerator):
         self._dialect = dialect
 
     def generate(self, change: changes.Change) -> list[ShellCommand]:
-        """Return the commands for one change, or the low-level ones if this release of pcs cannot make it."""
+        """Return the commands for one change, falling back to the low-level tools if this pcs release lacks support."""
         commands = [
             ShellCommand(adapt_pcs_command(command.line, self._dialect), command.native)
             for command in super().generate(change)
@@ -55,7 +55,7 @@ class PcsGenerator(HighLevelGenerator):
 
     def _change_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         value = f"{change.name}={change.new or ''}"
-        if change.new == "":  # pcs would delete the value instead
+        if change.new == "":  # pcs would delete the attribute instead of setting an empty value.
             return self._fall_back(change)
         if change.kind is changes.AttributeKind.PROPERTY:
             return [_set_property(change)]
@@ -94,7 +94,7 @@ class PcsGenerator(HighLevelGenerator):
         return [make_command("pcs", noun, "update", change.owner, value, *force)]
 
     def _find_meta_verb(self, change: changes.AttributeChange) -> str:
-        """Return the verb that sets this meta-attribute on only this resource, or an empty string."""
+        """Return the pcs subcommand that sets this meta-attribute without affecting other resources, or ""."""
         resource = self.get_resource(change.owner)
         if not self._affects_only_itself(change):
             return ""

@@ -32,7 +32,7 @@ def build_constraint_arguments(cib: Cib, element: Element) -> list[str]:
 
 
 def _protect_negative_scores(words: Sequence[str]) -> list[str]:
-    """Put `--` before a word such as -INFINITY, so that pcs does not read it as an option; options go before it."""
+    """Insert `--` so that pcs does not parse a score such as -INFINITY as an option. Real options precede the `--`."""
     dashed = [word for word in words if word.startswith("-") and not word.startswith("--")]
     if not dashed:
         return list(words)

@@ -1,4 +1,4 @@
-"""Rewrite generated pcs commands, which use the syntax of 0.11, for the release of a dialect."""
+"""Convert generated pcs commands from 0.11 syntax to the syntax of a dialect's pcs release."""
 
 from __future__ import annotations
 

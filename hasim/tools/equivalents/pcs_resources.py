@@ -21,7 +21,7 @@ def format_assignments(element: Element, without: Sequence[str]) -> list[str]:
 
 
 def _format_values(element: Element, tag: str) -> Mapping[str, str] | None:
-    """Return the values of the plain sets with this tag, or None if a set is not plain or a value is empty."""
+    """Return the values in the plain sets with this tag, or None if any set is not plain or any value is empty."""
     values: dict[str, str] = {}
     for nvset in element.all(tag):
         if not is_plain(nvset):
@@ -87,7 +87,7 @@ def _build_primitive_commands(element: Element) -> list[ShellCommand] | None:
 def _iter_fixup_commands(
     element: Element, utilization: Mapping[str, str], operations: Sequence[Element]
 ) -> Iterator[ShellCommand]:
-    """Yield the commands that remove the monitor that pcs adds by default, and that set utilization."""
+    """Yield the follow-up commands that remove pcs's default monitor and set utilization attributes."""
     if not any(operation.get("name") == "monitor" for operation in operations):
         yield make_command("pcs", get_pcs_noun(element), "op", "delete", element.id, "monitor")
     if utilization:
@@ -120,7 +120,7 @@ def build_container_commands(element: Element) -> list[ShellCommand] | None:
 
 
 def _get_force_option(clone: Element) -> list[str]:
-    """Return `--force` if an agent in the clone has no promote action, which pcs would otherwise reject."""
+    """Return `--force` if an agent in the clone has no promote action, because pcs would otherwise reject the clone."""
     agents = [get_resource_agent(descendant) for descendant in clone.walk() if descendant.tag == "primitive"]
     able = all(agent is not None and any(action.name == "promote" for action in agent.actions) for agent in agents)
     return [] if able else ["--force"]

@@ -85,7 +85,7 @@ ROWS: Sequence[Row] = (
     (["crm corosync show"], ["pcs cluster corosync"], ["cat /etc/corosync/corosync.conf"]),
     (["crm corosync reload"], ["pcs cluster reload corosync"], ["corosync-cfgtool -R"]),
 )
-"""The crm, pcs, and low-level forms of each command. All forms are recognized, and the first is displayed."""
+"""The crm, pcs, and low-level forms of each command. All forms are recognized, but only the first is displayed."""
 _IGNORED_OPTIONS = frozenset({"quiet", "quieter", "verbose", "force", "sync", "as-html"})
 """The options that are ignored when matching commands."""
 _TOOLS = ("crm_mon", "crm_resource", "crm_failcount", "crm_node", "crm_verify", "cibadmin", "stonith_admin")

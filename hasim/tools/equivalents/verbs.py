@@ -1,4 +1,4 @@
-"""The verb table: the crm, pcs and low-level command lines behind Session's verbs and the remedies.
+"""The crm, pcs, and low-level command templates for Session actions and suggested remedies.
 
 In a template, ``{target}`` is the node or resource and other placeholders are further arguments. A part in brackets is
 omitted if one of its arguments is empty.
@@ -20,7 +20,7 @@ _OPTIONAL = re.compile(r"\[([^\]]*)\]")
 
 @dataclass(frozen=True, slots=True)
 class Verb:
-    """An administrative action with one command template per family of tools; an empty template means none.
+    """An administrative action with one command template per tool family (empty if the family has no command).
 
     `legacy_forms` overrides templates for dialect 1.1. The pcs template has the syntax of pcs 0.11.
     """
@@ -32,7 +32,7 @@ class Verb:
     legacy_forms: Mapping[str, str] = field(default_factory=dict)
 
     def get_templates(self, dialect: str = "") -> dict[str, str]:
-        """Return the templates by family of tools, omitting families without one."""
+        """Return the non-empty templates, keyed by tool family."""
         templates = {CRM: self.crm, PCS: self.pcs, LOW: self.low, **(self.legacy_forms if dialect == "1.1" else {})}
         if dialect:
             templates[PCS] = adapt_pcs_command(templates[PCS], Dialect(dialect))
@@ -259,7 +259,7 @@ _REMEDY = (
 )
 
 VERBS: Final = {"node": _NODE, "resource": _RESOURCE, "promotable": _PROMOTABLE, "cluster": _CLUSTER, "remedy": _REMEDY}
-"""The verbs by scope. "promotable" moves the promoted role of a clone; "remedy" is used only by remedies."""
+"""The verbs by scope. The "promotable" verbs act on a clone's promoted role, and only remedies use "remedy"."""
 
 
 def get_verb(name: str) -> Verb:

@@ -15,10 +15,10 @@ _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets
 
 
 def find_node_id(cib: Cib, name: str) -> str | None:
-    """Return the id of the node with this name (ignoring case), or None if the CIB does not know it.
+    """Return the ID of the node with this name (ignoring case), or None if it is not in the CIB.
 
-    Remote and guest nodes that are not in the nodes section are found by their resources; their id is their name.
-    Cluster nodes that only the status section has are not found.
+    Remote and guest nodes missing from the nodes section are found through their resources, and their ID is their name.
+    Cluster nodes that appear only in the status section are not found.
     """
     states = [state for state in cib.status.all("node_state") if state.get("remote_node") in ("true", "1")]
     for element in [*cib.nodes.all("node"), *states]:
@@ -41,7 +41,7 @@ class AttributeLocation:
 
     scope: str
     node: str = ""
-    """The id of a node, for the scopes nodes and status."""
+    """The node ID, used if the scope is nodes or status."""
     utilization: bool = False
     set_id: str = ""
     pair_id: str = ""
@@ -85,13 +85,13 @@ class AttributeLocation:
 
     @property
     def new_set_id(self) -> str:
-        """The id of the set for new values."""
+        """The ID of the attribute set to which new values are added."""
         kind = f"{self.scope}-{self.node}" if self.node else f"{self.scope}-options"
         ending = "-utilization" if self.utilization else ""
         return self.set_id or _FIRST_SETS.get(self.scope, kind + ending)
 
     def _ensure_owner(self, cib: Cib) -> Cib:
-        """Return the CIB with the element that contains the sets, created if it is missing."""
+        """Return the CIB with the parent element of the attribute sets added if it is missing."""
         if self._find_owner(cib) is None and self.scope == "status":
             attributes = Element("transient_attributes", {"id": self.node})
             state = next(

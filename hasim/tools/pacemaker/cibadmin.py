@@ -170,7 +170,7 @@ def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> 
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
-    """Return the section that --scope names; an unknown one means the whole CIB."""
+    """Return the section selected by --scope. An unknown scope selects the whole CIB."""
     name = parsed.get("scope")
     return name if name in _SECTIONS else ""
 
@@ -225,7 +225,7 @@ def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
 
 
 def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
-    """Return the error for a refused request. On a live cluster, 2.1.5 also names the request."""
+    """Create the error for a rejected request. On a live cluster, Pacemaker 2.1.5 includes the request name."""
     if context.dialect.uses_legacy_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
         return _CibadminError(f"Call {call} failed (-6): {reason}", status)

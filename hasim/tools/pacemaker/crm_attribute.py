@@ -67,7 +67,7 @@ def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> ParsedArgs:
-    """Replace -p by -n with the name of the promotion score; the lifetime defaults to reboot.
+    """Expand -p to -n with the name of the promotion score attribute. The lifetime defaults to reboot.
 
     Raises _RequestError if no resource is named and the tool is not called by a resource agent.
     """
@@ -120,7 +120,7 @@ def _resolve_location(context: ProgramContext, parsed: ParsedArgs) -> tuple[Attr
 def _handle_missing_node_state(
     context: ProgramContext, parsed: ParsedArgs, place: AttributeLocation, command: str
 ) -> int:
-    """Handle a change on a node without a node_state in a CIB file: setting fails, deleting does nothing."""
+    """Handle a node that has no node_state in a CIB file. Setting a value fails, and deleting a value has no effect."""
     if command == "delete":
         return 0
     _report_unset(context, parsed.get("name"), parsed.get("update"), place, "No such device or address")
@@ -132,7 +132,7 @@ def _report_unset(context: ProgramContext, name: str, value: str, place: Attribu
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
-    """Return the scope that the options select, or an empty string for an unknown one."""
+    """Return the scope that the options select, or an empty string if the scope is unknown."""
     given = parsed.get("type") or parsed.get("lifetime")
     if given in _SCOPES:
         return _SCOPES[given]

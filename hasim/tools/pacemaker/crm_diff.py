@@ -1,4 +1,4 @@
-"""`crm_diff`: prints the difference between two configurations, or applies one to a configuration."""
+"""`crm_diff`: prints the differences between two configurations, or applies a patch to a configuration."""
 
 from __future__ import annotations
 

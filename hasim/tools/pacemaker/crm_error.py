@@ -22,7 +22,7 @@ TOOL = ToolSpec(
     ),
 )
 _NO_NUMBER = -(2**31)
-"""The value of an argument that is not a number."""
+"""The value used for a non-numeric argument."""
 
 
 @tool_program(TOOL)

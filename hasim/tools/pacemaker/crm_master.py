@@ -1,4 +1,4 @@
-"""`crm_master`: shows, sets and deletes a resource's promotion score; the older form of `crm_attribute -p`."""
+"""`crm_master`: shows, sets, and deletes promotion scores. It is the legacy form of `crm_attribute -p`."""
 
 from __future__ import annotations
 

@@ -75,7 +75,7 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 
 
 def _format_node_id(context: ProgramContext, member: ClusterMember) -> int:
-    """Return the id of a node as the tool prints it: 2.1.5 prints -1 for ids of more than 31 bits."""
+    """Return the node ID for display. Pacemaker 2.1.5 prints -1 for IDs that exceed 31 bits."""
     return -1 if context.dialect.misreads_large_node_ids and member.node_id > _INT32_MAX else member.node_id
 
 

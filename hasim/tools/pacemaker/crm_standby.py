@@ -60,7 +60,7 @@ def _delete(context: ProgramContext, words: list[str], single: bool) -> int:
 
 
 def _build_query_options(context: ProgramContext, node: str) -> list[str]:
-    """Build the options that query the permanent setting if it exists, else the transient one (default: off)."""
+    """Build the options that query the permanent value, falling back to the transient value (default: off)."""
     try:
         cib = context.cluster.query()
     except NotConnectedError:

@@ -111,7 +111,7 @@ def _list_attributes(ticket: Ticket) -> list[tuple[str, str]]:
 
 
 def _format_attribute(context: ProgramContext, name: str, value: str) -> str:
-    """Return the text for a ticket's attribute; a time is shown as a date."""
+    """Format a ticket attribute, showing timestamps as dates."""
     if name not in _TIMES:
         return value
     try:

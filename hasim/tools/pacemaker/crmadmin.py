@@ -1,4 +1,4 @@
-"""`crmadmin`: shows the DC, the states of controllers and of pacemakerd, and the nodes."""
+"""`crmadmin`: shows the DC, the controller and pacemakerd states, and the node list."""
 
 from __future__ import annotations
 

@@ -16,9 +16,9 @@ _WORDS = {"on": "unfencing", "off": "turning off"}
 
 @dataclass(frozen=True, slots=True)
 class FencingHistory:
-    """The fencing operations that the local fencer knows, newest first, and a function that formats their times.
+    """The local fencer's operations, newest first, together with a function that formats their times.
 
-    Unless ``full`` is set, only the latest of similar operations is shown.
+    Unless ``full`` is set, similar operations are collapsed to the most recent one.
     """
 
     operations: Sequence[FenceOperation] = ()
@@ -26,7 +26,7 @@ class FencingHistory:
     full: bool = False
 
     def select(self, *phases: FencePhase) -> list[FenceOperation]:
-        """Return the operations to show that are in one of these phases."""
+        """Return the displayed operations that are in any of the given phases."""
         chosen = self.operations if self.full else _deduplicate(self.operations)
         return [operation for operation in chosen if operation.phase in phases]
 
@@ -46,7 +46,7 @@ def _is_duplicate(operation: FenceOperation, other: FenceOperation) -> bool:
 
 
 def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool = False) -> FencingHistory:
-    """Return the local fencer's history, which is empty if it is not running. ``calendar`` selects legacy times."""
+    """Return the local fencer's history (empty if it is not running). ``calendar`` selects the legacy time format."""
     cluster = context.cluster
     if not isinstance(cluster, FencerClient):
         return FencingHistory()
@@ -73,7 +73,7 @@ def format_fencing_action(action: str) -> str:
 
 
 def format_fencing_summary(history: FencingHistory, operation: FenceOperation) -> str:
-    """Return the line for an operation in crm_mon since 2.0."""
+    """Format an operation as a crm_mon line in Pacemaker 2.0 and later."""
     by = f" by {operation.delegate}" if operation.delegate and operation.ended else ""
     last = "" if history.full else "last "
     text = (

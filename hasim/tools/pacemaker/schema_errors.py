@@ -1,7 +1,7 @@
 """Violations of the CIB's schema, with the error messages of libxml2's RelaxNG checker.
 
 Only errors that commands can cause are detected, and only the first is reported, since the checker stops there. The
-messages have the line of the element in the text that crm passes to crm_verify. The last message is about the first
+messages give the element's line number in the text that crm passes to crm_verify. The last message is about the first
 element of the section, which the checker reports as extra content.
 """
 
@@ -19,7 +19,7 @@ Fault = list[tuple[Element | None, str]]
 
 
 def format_schema_errors(cib: Cib) -> list[str]:
-    """Return the lines about the first error, or an empty list if none is found."""
+    """Return the message lines for the first schema error, or an empty list if there are no errors."""
     schema = CibSchema(cib.root.get("validate-with") or "")
     for section in (cib.resources, cib.constraints):
         for element in section.walk():

@@ -105,7 +105,7 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 def _print_counted(
     context: ProgramContext, parsed: ParsedArgs, names: list[str], noun: str, title: str, *, item: str = "device"
 ) -> int:
-    """Print a list and its length. In XML output, each line is an ``item`` element named by `item`."""
+    """Print a list of names followed by their count. In XML output, `item` is the ``name`` attribute of each item."""
     for name in names:
         context.out(f"{name}\n")
     context.out(f"{len(names)} {noun}{'' if len(names) == 1 else 's'} found\n")
@@ -142,7 +142,7 @@ def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _query_agent(context: ProgramContext, parsed: ParsedArgs, missing: str, say: Callable[[str], None]) -> int:
-    """Answer a query about a fence agent. Unknown agents fail, and the metadata of known agents is not bundled."""
+    """Handle a fence agent query. An unknown agent is an error, and a known agent raises Unsupported (no metadata)."""
     agent = parsed.get("agent")
     if not agent:
         return context.fail(f"Please specify an agent to query using -a,--agent [value]\n{TOOL.usage}", _USAGE)
@@ -222,7 +222,7 @@ def _get_client_name(context: ProgramContext, parsed: ParsedArgs) -> str:
 
 
 def _parse_time(parsed: ParsedArgs, name: str, default: str) -> int:
-    """Return the value of a time option in ms, where a number without a unit means seconds; -1 stays -1."""
+    """Return a time option in milliseconds. A number without a unit means seconds, and -1 is returned unchanged."""
     text = parsed.get(name, default)
     if text == "-1":
         return -1

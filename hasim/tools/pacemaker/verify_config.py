@@ -1,7 +1,7 @@
-"""The checks of crm_verify that do not depend on the status section.
+"""The crm_verify checks that do not depend on the status section.
 
-The lines are those of crm_verify of Pacemaker 2.1.5 with two -V; dialect 1.1 writes them in another form. The
-exit status 78 means that the configuration is not valid.
+The output matches ``crm_verify -VV`` in Pacemaker 2.1.5, with a different format in dialect 1.1. Exit status 78 means
+that the configuration is invalid.
 """
 
 from __future__ import annotations
@@ -198,7 +198,7 @@ def _collect_resource_ids(parent: Element) -> Iterator[str]:
 
 
 def _collect_history_ids(cib: Cib) -> Iterator[str]:
-    """Yield the ids of primitives with operations in the status section; this includes those inside clones."""
+    """Yield the IDs of primitives that have operations in the status section, including cloned primitives."""
     configured = {element.id for element in cib.resources.walk() if element.tag == "primitive"}
     for history in (element for element in cib.status.walk() if element.tag == "lrm_resource"):
         name = history.id.partition(":")[0]

@@ -1,7 +1,7 @@
-"""The checks of crm_verify for resource meta-attributes, with the messages of Pacemaker 2.1.5.
+"""The crm_verify checks for resource meta-attributes, with the messages of Pacemaker 2.1.5.
 
-The effective meta-attributes of each resource are checked: its own, its template's, those of its containers and the
-defaults. A clone is checked once, and the resources inside it once for each instance.
+Each resource's effective meta-attributes are checked, including values inherited from its template, its containers, and
+the defaults. A clone is checked once, and its members are checked once per instance.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def is_duration(value: str) -> bool:
 
 
 def check_number(value: str) -> Iterator[Issue]:
-    """Yield the warnings about a string that should be a number."""
+    """Yield warnings if a string is not a valid number."""
     rest = _NUMBER.sub("", value, count=1) if _NUMBER.match(value) else value
     if rest == value:
         yield "scan_ll", "warning", f"Could not parse integer from '{value}' (using 0 instead): No digits found"

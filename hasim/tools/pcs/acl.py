@@ -169,7 +169,7 @@ def delete_role(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_role(holder: Element, role: str, autodelete: bool) -> Element | None:
-    """Return the user or group without a role, or None if it has no role left and `autodelete` is set."""
+    """Remove a role from a user or group. Return None if no roles remain and `autodelete` is set."""
     kept = [child for child in holder.children if child.tag != "role" or child.id != role]
     removed = len(kept) < len(holder.children)
     if autodelete and removed and not any(child.tag == "role" for child in kept):
@@ -178,7 +178,7 @@ def _remove_role(holder: Element, role: str, autodelete: bool) -> Element | None
 
 
 def _parse_assignment(words: list[str], keyword: str) -> tuple[str, str, Callable[[Invocation, str], Element]]:
-    """Return the role, the name of the user or group, and the function that finds the latter."""
+    """Parse a role assignment into the role, the user or group name, and a function that looks up that name."""
     finders = {"user": _require_user, "group": _require_group}
     if len(words) == 2 or (len(words) == 3 and words[1] == keyword):
         return words[0], words[-1], _require_by_name

@@ -60,7 +60,7 @@ def _format_details(element: Element) -> list[str]:
 
 
 def _parse_arguments(words: list[str], names: tuple[str, ...]) -> tuple[dict[str, str], list[dict[str, str]]]:
-    """Return the options before the first keyword, and those after `options` and after `meta`."""
+    """Parse the arguments into general options, the `options` section, and the `meta` section."""
     groups = group_by_keyword(words, ("options", "meta"))
     flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     main = parse_assignments(flat.get("", []))

@@ -66,7 +66,7 @@ def group_by_keyword(
 
 
 def parse_operations(word_lists: Sequence[Sequence[str]]) -> list[dict[str, str]]:
-    """Return the operations after the keyword `op`, each as a mapping of its options with its name under `name`.
+    """Parse the operations after the `op` keyword into option mappings, with the operation name under `name`.
 
     Several operations may follow a single `op`.
     """

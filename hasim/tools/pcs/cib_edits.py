@@ -32,9 +32,9 @@ def get_value(element: Element, tag: str, name: str) -> str:
 
 
 def set_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: str = "") -> Cib:
-    """Write values to the holder's first set with this tag; an empty value deletes the name.
+    """Write values to the first attribute set of `holder` with this tag. An empty value deletes the attribute.
 
-    If the holder has no such set, one is added after its other children, unless there is nothing to write.
+    If there is no such set and there are values to write, a new set is appended.
     """
     present = holder.first(tag)
     if not pairs or (present is None and not any(value for _, value in pairs)):
@@ -74,7 +74,7 @@ def set_values_in_first_set(
 
 
 def update_nvset(attributes: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
-    """Write pairs to a set; an empty value deletes the name. The ids of new pairs are added to `used`."""
+    """Write pairs to an attribute set, where an empty value deletes the pair. New IDs are added to `used`."""
     for name, value in pairs:
         existing = next((pair for pair in attributes.all("nvpair") if pair.get("name") == name), None)
         if existing is not None:

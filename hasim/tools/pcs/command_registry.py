@@ -41,7 +41,7 @@ _OVERRIDES = {
     PcsRelease.V0_9: ("release_0_9.cluster", "release_0_9.resource", "release_0_9.settings"),
     PcsRelease.V0_12: ("release_0_12.constraint", "release_0_12.settings"),
 }
-"""The modules with the commands that only one release has, or that it implements differently."""
+"""The modules that define release-specific commands."""
 NOUNS: dict[str, tuple[str, ...]] = {
     "resource": (
         "resource.create",
@@ -112,7 +112,7 @@ def command(
     """Return a decorator that registers a command. The first paragraph of the function's docstring is the help text.
 
     The last word of the path may list alternatives (`a|b`). `default_of` makes this the default subcommand of that
-    path. A command is available in every release that does not lack it (see `PcsRelease.lacks`). If `only` lists
+    path. A command is available in all releases unless `PcsRelease.lacks` excludes it. If `only` lists
     releases, it is available only in those, where it overrides a general command of the same name.
     """
 
@@ -137,7 +137,7 @@ def _add(entry: PcsCommand, only: Collection[PcsRelease] = (), default_of: str |
 
 
 def register_deprecated(path: str, newer: str) -> None:
-    """Register a command's name in pcs 0.9 (`a|b` for alternatives), which 0.11 deprecates and 0.12 rejects."""
+    """Register a pcs 0.9 command name that 0.11 deprecates and 0.12 rejects. Use `a|b` for alternatives."""
     meant = _commands[PcsRelease.V0_11][tuple(newer.split())]
 
     def run_it(run: Invocation, words: list[str]) -> None:
@@ -166,7 +166,7 @@ def register_unsupported(path: str, help: str, options: str = "") -> None:
 
 
 def _load(noun: str, release: PcsRelease) -> dict[tuple[str, ...], PcsCommand]:
-    """Import the modules that define the commands of a noun, and return the release's commands by path."""
+    """Import the modules for a top-level command, and return the release's commands by path."""
     for module in (*NOUNS.get(noun, ()), *_OVERRIDES.get(release, ())):
         import_module(f"hasim.tools.pcs.{module}")
     return _commands[release]
@@ -178,12 +178,12 @@ def list_nouns(release: PcsRelease) -> list[str]:
 
 
 def list_commands(noun: str, release: PcsRelease = PcsRelease.V0_11) -> list[PcsCommand]:
-    """Return all commands of a noun, sorted by name."""
+    """Return all subcommands of a top-level command, sorted by name."""
     return [command for path, command in sorted(_load(noun, release).items()) if path[0] == noun]
 
 
 def find_command(words: Sequence[str], release: PcsRelease = PcsRelease.V0_11) -> tuple[PcsCommand | None, list[str]]:
-    """Return the command that the words begin with, and the words after it.
+    """Return the command that matches the start of `words`, and the remaining words.
 
     If no command matches, return None and the longest prefix of the words that can start a command.
     """
@@ -246,7 +246,7 @@ def format_main_usage(release: PcsRelease) -> str:
 
 
 def format_usage(path: Sequence[str], release: PcsRelease) -> str:
-    """Return the usage of the commands that start with `path`, falling back to all commands of its first word."""
+    """Return the usage text for the commands that start with `path`, falling back to its top-level command."""
     commands = list_commands(path[0], release)
     chosen = [command for command in commands if command.path[: len(path)] == tuple(path)] or commands
     title = " ".join(path) if len(path) > 1 and chosen and len(chosen) < len(commands) else path[0]

@@ -23,12 +23,12 @@ Texts = Callable[[Iterable[tuple[str, str]]], list[str]]
 
 
 def find_container(bundle: Element) -> Element | None:
-    """Return the element with the container options (docker, podman or rkt), or None for another container type."""
+    """Return a bundle's docker, podman, or rkt element, or None for any other container type."""
     return next(iter(bundle.all(*_CONTAINERS)), None)
 
 
 def _get_pairs(element: Element, names: Sequence[str]) -> Pairs:
-    """Return the options of these names that the element has, as (name, value) pairs."""
+    """Return (name, value) pairs for the named attributes that are set on the element."""
     pairs: Pairs = []
     for name in names:
         value = element.get(name)
@@ -97,7 +97,7 @@ _OPERATION = (
 
 
 def indent_lines(lines: Iterable[str], step: int = 2) -> list[str]:
-    """Return the lines indented by `step` spaces; empty ones stay empty."""
+    """Indent all non-empty lines by `step` spaces."""
     return [" " * step + line if line else line for line in lines]
 
 
@@ -115,7 +115,7 @@ def _get_no_state(_rule: Element) -> str:
 def format_nvset(
     label: str, attributes: Element, *, with_ids: bool = False, pair_ids: bool = False, state: State = _get_no_state
 ) -> list[str]:
-    """Return an attribute set under its heading; `state` returns a note on a rule, such as "expired", or ""."""
+    """Format an attribute set with its heading. `state` maps a rule to a note such as "expired", or to ""."""
     rule = attributes.first("rule")
     note = state(rule) if rule is not None else ""
     head = f"{label} ({note}):" if note else f"{label}:"
@@ -146,7 +146,7 @@ def _convert_master(master: Element) -> Element:
 
 
 def format_resource(element: Element, *, dense: bool = False) -> list[str]:
-    """Return the lines for a resource and everything in it; `dense` puts the options of an operation on one line."""
+    """Format a resource and its members as lines. With `dense`, each operation's options share one line."""
     element = _convert_master(element) if element.tag == "master" else element
     description = element.get("description")
     output = [f"Description: {description}"] if description else []

@@ -24,5 +24,5 @@ def format_missing_options(names: Collection[str], kind: str = "") -> str:
 
 
 def format_invalid_value(name: str, value: str, hint: str) -> str:
-    """Return the message for an invalid value; `hint` describes the valid ones."""
+    """Return the message for an invalid value. `hint` describes the valid values."""
     return f"'{value}' is not a valid {name} value" + (f", use {hint}" if hint else "")

@@ -1,4 +1,4 @@
-"""The exceptions that end a run of pcs."""
+"""The exceptions that terminate a pcs command."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ class PcsExit(Exception):
 class PcsUsageError(Exception):
     """Raised when a command's arguments are invalid.
 
-    Without a message, the command's usage is printed. Otherwise, the message and any hint are printed instead, or in
-    addition if `both` is true.
+    Without a message, the command's usage is printed. Otherwise, the message and any hint are printed, and the usage
+    is included only if `both` is true.
     """
 
     def __init__(self, message: str = "", hint: str = "", *, both: bool = False) -> None:

@@ -40,7 +40,7 @@ def make_unique_id(wanted: str, used: Collection[str]) -> str:
 
 
 def find_id_error(text: str, description: str = "id") -> str:
-    """Return why a string is not a valid ID, or an empty string if it is valid."""
+    """Return the reason why a string is not a valid ID, or an empty string if it is valid."""
     if not text:
         return f"{description} cannot be empty"
     if _INVALID_FIRST_CHARACTER.match(text[0]):

@@ -1,4 +1,4 @@
-"""One run of pcs: its options, access to the CIB, its output, and its errors."""
+"""The state of a pcs invocation, including its options, CIB access, output, and error reporting."""
 
 from __future__ import annotations
 
@@ -82,19 +82,19 @@ class Invocation:
 
     @property
     def on_file(self) -> bool:
-        """Whether the run works on a CIB file and not on a cluster."""
+        """Whether the command works on a CIB file rather than on a live cluster."""
         return not self.context.cluster.live
 
     @property
     def cib(self) -> Cib:
-        """The current CIB. Raises PcsError if the cluster does not answer."""
+        """The current CIB. Raises PcsError if the cluster does not respond."""
         try:
             return self.context.cluster.query()
         except NotConnectedError as error:
             raise PcsError(_format_cib_error(error)) from error
 
     def store(self, cib: Cib) -> None:
-        """Store a changed CIB. Raises PcsError if it violates the schema or the cluster does not answer."""
+        """Store a changed CIB. Raises PcsError if it violates the schema or the cluster does not respond."""
         if find_schema_violations(cib) or has_unknown_attributes(cib):
             raise PcsError(f"Unable to update cib\n{_number_lines(bump_version(self.cib, cib))}\n{_REFUSED}\n\n")
         try:
@@ -107,7 +107,7 @@ class Invocation:
         self.context.out(text + "\n")
 
     def err(self, text: str, end: str = "\n") -> None:
-        """Write a message to standard error. Before 0.11, only errors go there."""
+        """Write a message to standard error. Before pcs 0.11, messages other than errors go to standard output."""
         is_output = self.release is PcsRelease.V0_9 and not text.startswith("Error: ")
         (self.context.out if is_output else self.context.err)(text + end)
 
@@ -121,7 +121,7 @@ class Invocation:
             self.err(f"Deprecation Warning: {text}")
 
     def deprecate_command(self, newer: str) -> None:
-        """Warn that the command `newer` replaces this one, or in 0.12 raise PcsError."""
+        """Warn that this command is replaced by `newer`. In pcs 0.12, raise PcsError instead."""
         if self.release is PcsRelease.V0_12:
             raise PcsError(f"This command has been replaced with 'pcs {newer}'. See 'man pcs' -> Changes in pcs-0.12.")
         self.warn_deprecated(f"This command is deprecated and will be removed. Please use 'pcs {newer}' instead.")
@@ -136,7 +136,7 @@ class Invocation:
         raise PcsError(text)
 
     def error_unless_forced(self, text: str) -> None:
-        """Report an error, or with `--force` only a warning."""
+        """Report an error, which `--force` downgrades to a warning."""
         if self.force:
             self.warn(text)
         else:
@@ -153,17 +153,17 @@ class Invocation:
             self.error_unless_forced(text)
 
     def exit_if_failed(self) -> None:
-        """Abort if an error was reported, without a further message."""
+        """Abort without a further message if any error has been reported."""
         if self.failed:
             raise PcsExit
 
     def abort_unless_forced(self, text: str) -> None:
-        """Report an error and end the run immediately; with `--force`, only write a warning."""
+        """Report an error and abort. With `--force`, print a warning and continue instead."""
         self.error_unless_forced(text)
         self.exit_if_failed()
 
     def confirm(self, danger: str) -> None:
-        """End the run unless `--yes` or `--force` is given or the user agrees on the terminal."""
+        """Abort unless `--yes` or `--force` is given or the user confirms on the terminal."""
         prefers_yes = self.release is PcsRelease.V0_12
         if prefers_yes and self.force and "--yes" not in self.options:
             self.warn_deprecated(
@@ -180,7 +180,7 @@ class Invocation:
             raise PcsExit(0)
 
     def raise_if_failed(self) -> None:
-        """Abort if an error was reported, with pcs's closing message."""
+        """Abort with pcs's final error message if any error has been reported."""
         if self.failed and self.release is not PcsRelease.V0_9:
             self.err(f"Error: {CANNOT_CONTINUE}")
         self.exit_if_failed()

@@ -23,7 +23,7 @@ def find_any_resource(cib: Cib, id: str) -> Element | None:
 
 
 def find_parent(cib: Cib, element: Element) -> Element | None:
-    """Return the resource that directly contains this one, or None if there is none."""
+    """Return the direct parent of a resource, or None for a top-level resource."""
     for candidate in cib.resources.walk():
         if candidate.tag in RESOURCE_TAGS and any(child is element for child in candidate.children):
             return candidate
@@ -31,7 +31,7 @@ def find_parent(cib: Cib, element: Element) -> Element | None:
 
 
 def _find_ancestor(cib: Cib, element: Element, tags: tuple[str, ...]) -> Element | None:
-    """Return the innermost container with one of these tags around a resource."""
+    """Return the resource's nearest ancestor that has one of the given tags."""
     ancestor = find_parent(cib, element)
     while ancestor is not None and ancestor.tag not in tags:
         ancestor = find_parent(cib, ancestor)
@@ -49,7 +49,7 @@ def find_parent_bundle(cib: Cib, element: Element) -> Element | None:
 
 
 def list_members(element: Element) -> list[Element]:
-    """Return the resources directly inside this one."""
+    """Return the direct members of a resource."""
     return element.all(*RESOURCE_TAGS)
 
 
@@ -68,7 +68,7 @@ def find_node(cib: Cib, name: str) -> Element | None:
 
 
 def get_guest_name(primitive: Element) -> str:
-    """Return the guest node that a resource launches, or an empty string if it launches none."""
+    """Return the name of the guest node that a resource launches, or an empty string."""
     pairs = (pair for block in primitive.all("meta_attributes") for pair in block.all("nvpair"))
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") == "remote-node"), "")
 
@@ -102,7 +102,7 @@ def format_type_names(tags: Collection[str]) -> str:
 
 
 def has_other_type(cib: Cib, id: str, tags: Collection[str]) -> bool:
-    """Return whether the id belongs to an element with another tag."""
+    """Return whether the ID belongs to an element whose tag is not in `tags`."""
     element = find_defining_element(cib, id)
     return element is not None and element.tag not in tags
 

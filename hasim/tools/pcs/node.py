@@ -38,7 +38,7 @@ def clear_maintenance(run: Invocation, words: list[str]) -> None:
 
 
 def _switch(run: Invocation, words: list[str], name: str, value: str) -> None:
-    """Set or delete a node attribute for the nodes that the words and options name."""
+    """Set or delete a node attribute on the nodes selected by the arguments and options."""
     all_nodes = "--all" in run.options
     if words and all_nodes:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")

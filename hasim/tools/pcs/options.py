@@ -72,7 +72,7 @@ OPTIONS = (
 TOTEM_OPTIONS = ("token", "token_coefficient", "join", "consensus", "miss_count_const", "fail_recv_const", "netmtu")
 QUORUM_OPTIONS = ("wait_for_all", "auto_tie_breaker", "last_man_standing", "last_man_standing_window")
 RING_OPTIONS = tuple(f"{name}{ring}" for ring in "01" for name in ("addr", "mcast", "mcastport", "ttl"))
-"""The settings of Corosync that `cluster setup` takes as options in 0.9."""
+"""The per-ring Corosync settings that `cluster setup` accepts as options in pcs 0.9."""
 _ADDED = {
     PcsRelease.V0_9: (
         Option("-V", "V", "", help="show details, for cluster verify"),
@@ -100,7 +100,7 @@ def list_options(release: PcsRelease) -> list[Option]:
 def split_options(arguments: Sequence[str], release: PcsRelease) -> tuple[dict[str, str], list[str]]:
     """Split the arguments into options (name -> value) and all other words.
 
-    Raises getopt.GetoptError for an unknown option, and PcsError for one that is given twice. A negative number counts
+    Raises getopt.GetoptError for an unknown option, and PcsError for a repeated option. A negative number counts
     as a word, although the real pcs warns that future versions will require `--` before it.
     """
     if release is PcsRelease.V0_9 and "create" in arguments:  # These options are old spellings of keywords.

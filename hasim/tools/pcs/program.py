@@ -82,7 +82,7 @@ def _run_on_target(context: ProgramContext, options: dict[str, str], words: list
 
 
 def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]) -> int:
-    """Find and run the command, and print the error that ends it."""
+    """Find and run the command, printing the error message if it fails."""
     if words and words[0] in command_registry.UNSUPPORTED_NOUNS:
         raise Unsupported(f"pcs {words[0]}")
     release = PcsRelease.from_dialect(context.dialect)

@@ -42,7 +42,7 @@ def list_known_properties() -> list[str]:
 def _find_value_error(name: str, value: str) -> str:
     """Return a description of a property's valid values if `value` is invalid, or else an empty string.
 
-    Properties without a list of values are checked for the type of their default.
+    If a property has no list of valid values, `value` must have the same type as the default.
     """
     default = PROPERTIES.get(name) or ""
     if name in _TEXT:
@@ -84,7 +84,7 @@ def unset_properties(run: Invocation, words: list[str]) -> None:
 
 
 def change_properties(run: Invocation, given: dict[str, str]) -> None:
-    """Set properties; an empty value deletes one. Errors end the run."""
+    """Set cluster properties, aborting on any error. An empty value deletes the property."""
     cib = run.cib
     present = cib.crm_config.first("cluster_property_set")
     attributes = present or Element("cluster_property_set", {"id": "cib-bootstrap-options"})

@@ -12,7 +12,7 @@ _ORDER = ("rsc_colocation", "rsc_location", "rsc_order", "rsc_ticket")
 
 
 def find_referring_constraints(cib: Cib, id: str) -> tuple[list[str], list[str]]:
-    """Return the ids of the constraints that name a resource directly, and of those that name it in a set.
+    """Return the IDs of a resource's constraints as two lists: direct references and references in sets.
 
     For a cloned primitive, the constraints that refer to its clone are included.
     """

@@ -14,12 +14,12 @@ class PcsRelease(StrEnum):
 
     V0_9 = "0.9.168"
     V0_11 = "0.11.5"
-    """Also accepts the syntax that later 0.11 releases added, which guides for EL 9 use."""
+    """pcs 0.11.5, extended with the syntax of later 0.11 releases that guides for EL 9 use."""
     V0_12 = "0.12.0"
 
     @classmethod
     def from_dialect(cls, dialect: Dialect) -> PcsRelease:
-        """Return the release that is distributed with a release of Pacemaker."""
+        """Return the pcs release that is distributed with a dialect's Pacemaker version."""
         return {Dialect.V1_1: cls.V0_9, Dialect.V2_1: cls.V0_11, Dialect.V3_0: cls.V0_12}[dialect]
 
     @property
@@ -85,7 +85,7 @@ _MISSING: Final[dict[PcsRelease, dict[str, str]]] = {
         r"constraint rule": "",
     },
 }
-"""For each release, patterns of the commands that it lacks, with its own spelling if it has one.
+"""For each release, maps patterns of unavailable commands to the release's equivalent spelling, if any.
 
-A pattern that matches the name of a command removes the command from the release. Others only provide a hint.
+A pattern that matches a command name removes that command from the release. Other patterns only provide a hint.
 """

@@ -16,14 +16,14 @@ def modernize_role(role: str) -> str:
 
 
 def restore_legacy_roles(text: str) -> str:
-    """Replace the newer role names in a listing of constraints with the older ones."""
+    """Replace Promoted and Unpromoted with the legacy role names in a constraint listing."""
     return re.sub(
         r"(role[:=] ?|^  )(Promoted|Unpromoted)\b", lambda match: match[1] + _OLDER[match[2]], text, flags=re.M
     )
 
 
 def format_attribute_value(name: str, value: str) -> str:
-    """Return the value of an attribute as pcs prints it: a role under its newer name, anything else unchanged."""
+    """Format an attribute value as pcs does, converting legacy role names to their current names."""
     return modernize_role(value) if name in ("role", "rsc-role", "with-rsc-role") else value
 
 

@@ -34,11 +34,11 @@ _DATE_PARTS = ("hours", "monthdays", "weekdays", "yeardays", "months", "weeks", 
 _LIMITS = {"hours": (0, 23), "monthdays": (0, 31), "weekdays": (1, 7), "yeardays": (1, 366), "months": (1, 12)}
 _LIMITS |= {"weeks": (1, 53), "weekyears": (1, 53), "moon": (0, 7)}
 _DATE_PART_TAGS = {"date_spec": ("date_spec", "datespec"), "in_range": ("duration", "duration")}
-"""The tag and id suffix of the element that holds the date parts, by operation."""
+"""Maps each date operation to the tag and ID suffix of the element that holds the date parts."""
 
 
 class RuleSyntaxError(Exception):
-    """A rule is invalid. Location rules give a message; defaults give the offset `at` of the error."""
+    """Raised for an invalid rule. Location rules set a message, and defaults rules set the error offset `at`."""
 
     def __init__(self, message: str = "", at: int = 0) -> None:
         super().__init__(message)
@@ -97,7 +97,7 @@ class _RuleParser(ABC):
 
 
 class _LocationRuleParser(_RuleParser):
-    """Reads words, and stops at the first error. A word that is not an expression has the tag "literal"."""
+    """A word-based parser that stops at the first error. A word that is not an expression gets the tag "literal"."""
 
     def __init__(self, words: Sequence[str]) -> None:
         self.words = [token for word in words for token in re.findall(r"[()]|[^()]+", word) or [word]]
@@ -210,7 +210,7 @@ def _flatten(rule: RuleNode) -> RuleNode:
 
 
 class _DefaultsRuleParser(_RuleParser):
-    """Reads characters and backtracks. The longest reading of an expression wins, and so does the furthest error."""
+    """A character-based backtracking parser. It prefers the longest match and reports the rightmost error."""
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -312,7 +312,7 @@ class _DefaultsRuleParser(_RuleParser):
 
 
 def parse_date_range(value: str) -> list[int]:
-    """Return the numbers of ``N`` or of an ascending range ``N-M``; empty if the value is neither."""
+    """Parse ``N`` or an ascending range ``N-M`` into a list of numbers, which is empty for an invalid value."""
     numbers = list(map(int, value.split("-"))) if re.fullmatch(r"\d+(-\d+)?", value) else []
     return numbers if len(numbers) < 2 or numbers[0] < numbers[1] else []
 
@@ -328,7 +328,7 @@ def build_defaults_rule(rule: RuleNode, parent_id: str, used: set[str]) -> Eleme
 
 
 def build_location_rule(words: Sequence[str], id: str, used: set[str]) -> Element:
-    """Return the element, without a score, of a location rule. Its ids are added to `used`. Raises PcsError."""
+    """Build a location rule element without a score, and add its IDs to `used`. Raises PcsError."""
     if not words:
         raise PcsError("no rule expression was specified")
     try:

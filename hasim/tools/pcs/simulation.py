@@ -1,4 +1,4 @@
-"""Simulates what the cluster would do with a configuration, by running crm_simulate on this node."""
+"""Simulate the cluster's response to a configuration by running crm_simulate on this node."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _REPORTED_OPERATIONS = ("start", "stop", "promote", "demote", "migrate_from", "m
 class SimulatedOperation:
     """An operation that the simulated cluster executes.
 
-    `name` is the name of the resource's instance, `resource` that of the primitive.
+    `name` identifies the resource instance, and `resource` identifies the primitive.
     """
 
     resource: str

@@ -34,7 +34,7 @@ _SHORT_OPTIONS = {
     "m": "method",
     "t": "timeout",
 }
-"""The parameter that each short option with a value sets."""
+"""Maps each short option that takes a value to its agent parameter."""
 _SHORT_FLAGS = "Pqvxz46"
 _LONG_FLAGS = ("lanplus", "quiet", "verbose", "ssh", "ssl", "ssl_insecure", "ssl_secure", "notls", "use_sudo")
 _SUCCESS = {"on": "Powered ON", "off": "Powered OFF", "reboot": "Rebooted"}

@@ -1,4 +1,4 @@
-"""Access to the running cluster, and the program context, for a tool on a simulated node."""
+"""The live cluster connection and program context for tools that run on a simulated node."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class LiveClusterConnection(LiveCluster):
         return PacemakerdStatus(self.launcher_state(), self.sim.now)
 
     def members(self) -> list[ClusterMember]:
-        """Return all nodes that the local membership layer has ever seen, by id."""
+        """Return all nodes that the local membership layer has ever seen, sorted by ID."""
         return [
             ClusterMember(number, name, "member" if is_member else "lost")
             for number, name, is_member in self.list_known_peers()

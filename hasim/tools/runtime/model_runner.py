@@ -1,4 +1,4 @@
-"""The program behind the file of a packaged resource agent, which runs hasim's model of that agent."""
+"""The program that runs hasim's model of a packaged resource agent when the agent's file is executed."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _PARAMETER_PREFIX = "OCF_RESKEY_"
 
 
 def run_model(host: MachineHost, arguments: list[str], streams: CommandStreams, environment: Mapping[str, str]) -> int:
-    """Run ``hasim-agent ocf:PROVIDER:TYPE ACTION`` with the OCF variables in `environment`, or a fence agent."""
+    """Run a fence agent, or run ``hasim-agent ocf:PROVIDER:TYPE ACTION`` with the OCF variables in `environment`."""
     name, action = (*arguments, "", "")[:2]
     if name == "--unsupported":
         raise Unsupported(f"{action} of the OCF shell library")

@@ -41,7 +41,7 @@ _EXEC_FAILED = f"{EXIT_REASON_PREFIX}Child process was unable to execute file\n"
 _ENDLESS = "not simulated by hasim: a script that runs this many commands; treating it as an endless loop"
 
 _WRAPPERS = frozenset(["bash", "env", "nohup", "service", "sh", "sleep", "su", "sudo", "timeout", "xargs"])
-"""Programs that only wait or run other commands. They are run again, and those commands are journaled."""
+"""Programs that only wait or run other commands. They are rerun on resume, and only their subcommands are journaled."""
 _NETWORK_CLIENTS = frozenset(["curl", "ping", "scp", "ssh", "wget"])
 """Programs whose waits can be deferred until they exit, because their result is known before they wait."""
 _LOCAL_PROGRAMS = _WRAPPERS | frozenset({
@@ -54,7 +54,7 @@ _LOCAL_PROGRAMS = _WRAPPERS | frozenset({
 
 
 class _Entry(NamedTuple):
-    """A journal entry: an effect's result or exception, and the files and time (ms) after it."""
+    """A journal entry with an effect's result or exception, and the resulting files and time in milliseconds."""
 
     label: str
     value: Any
@@ -64,10 +64,10 @@ class _Entry(NamedTuple):
 
 
 class _Continuation(NamedTuple):
-    """The journal of a waiting script and its remaining steps.
+    """The saved state of a suspended script, consisting of its journal and its remaining step budget.
 
-    ``polls`` is 0 if the script sleeps. Otherwise it counts the attempts to finish a systemctl command, whose effects
-    so far are in ``unfinished``.
+    ``polls`` is 0 if the script is sleeping. Otherwise, it counts the attempts to finish a systemctl command, and
+    ``unfinished`` holds that command's effects so far.
     """
 
     entries: tuple[_Entry, ...]
@@ -86,7 +86,7 @@ class _Suspended(Exception):
 
 @dataclass
 class _Journal:
-    """The effects of a script or a program, and the position up to which the current run has repeated them."""
+    """The recorded effects of a script or program, and the current replay position."""
 
     sim: Simulation
     node: str
@@ -119,10 +119,10 @@ class _Journal:
 
 @dataclass
 class _RunState:
-    """The state that all hosts of one run share.
+    """The state that all hosts share during one script run.
 
-    ``programs`` is the stack of running programs other than wrappers, and ``delay`` the time in ms that they took.
-    ``unfinished`` has the effects of the outermost one.
+    ``programs`` is the stack of running programs other than wrappers, and ``delay`` is their elapsed time in
+    milliseconds. ``unfinished`` holds the effects of the outermost program.
     """
 
     journal: _Journal

@@ -1,4 +1,4 @@
-"""Runs command lines on a simulated node, in a login shell whose state the machine keeps between lines.
+"""Run command lines on a simulated node, in a login shell whose state persists between lines.
 
 The shell interpreter itself is `hasim.linux.shell`; this module gives it a machine with the cluster's tools.
 """
@@ -98,7 +98,7 @@ _READS_INPUT = frozenset(
         *("base64", "dd", "md5sum", "sha1sum", "sha256sum", "sha512sum"),
     }
 )
-"""Programs that consume all of their standard input; others leave it to the next command."""
+"""Programs that consume all of their standard input. Other programs leave it for the next command."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,17 +171,17 @@ def _tee(sink: Sink, pieces: list[str]) -> Sink:
 
 
 def _list_components(sim: Simulation) -> list[object]:
-    """Return the immutable parts of a world, at least one of which is replaced by any change."""
+    """Return the immutable components of the simulation. Any state change replaces at least one of them."""
     parts = (*sim.machines.values(), *sim.stacks.values(), *sim.disks.values())
     return [sim.time, sim.event_count, sim.network, sim.storage, *parts]
 
 
 class _PreviewCluster(Simulation):
-    """A disposable world in which programs start instantly, so that they show the current moment."""
+    """A temporary simulation in which programs start instantly, so that their output reflects the current time."""
 
 
 def render_live_output(world: World, wait: TerminalWait) -> str:
-    """Return the whole output, up to `world`, of a program that runs until it is interrupted."""
+    """Return all output that a continuously running program has produced up to the state in `world`."""
     assert isinstance(wait.request, FollowRequest)
     assert wait.process is not None
     sim, process = _PreviewCluster(world), wait.process
@@ -221,10 +221,10 @@ def format_connection_lost(host: str) -> str:
 def run_text(
     sim: Simulation, node: str, text: str, state: ShellState, streams: CommandStreams, *, is_login: bool = False
 ) -> int:
-    """Run shell text with the given state and streams, on a machine that is on; return the exit status.
+    """Run shell code on a running machine with the given state and streams, and return the exit status.
 
-    If the text uses something that is not modeled, or a configuration that no cluster could use, it ends with a
-    message and the exit status `REFUSED` or `UNUSABLE`.
+    If the code uses a feature that is not simulated, it prints a message and exits with `REFUSED`. An unusable
+    configuration results in `UNUSABLE`.
     """
     shell = ShellInterpreter(MachineHost(sim, node), state)
     try:
@@ -364,7 +364,7 @@ class MachineHost:
             self.pause(seconds)
 
     def write(self, path: str, text: str, *, append: bool) -> None:
-        """Write to a file. Raises OSError if that is impossible."""
+        """Write to a file. Raises OSError on failure."""
         disk = MachineFiles(self.sim, self.node)
         self.run_once(path, partial(disk.append if append else disk.write, path, text))
 
@@ -373,7 +373,7 @@ class MachineHost:
         return self.run_once("&", partial(start_background, self.sim, self.node, arguments))
 
     def explain_missing(self, command: str) -> str:
-        """Return a hint for a command that was not found; raise Unsupported for a real program that hasim lacks."""
+        """Return a hint for an unknown command. Raises Unsupported for a real program that is not simulated."""
         return explain_missing_command(self.sim.machines[self.node], command)
 
     def run_text(self, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
@@ -388,7 +388,7 @@ class MachineHost:
         environment: Mapping[str, str],
         state: ShellState,
     ) -> int:
-        """Run the file at `path` as a shell script or, if it is empty, as the registered program."""
+        """Run the file at `path` as a shell script. If the file is empty, run the registered program with its name."""
         real = self.tree.resolve(path)
         text = self.tree.read(real)
         if text:
@@ -457,7 +457,7 @@ class MachineHost:
         return NodeContext(**fields)
 
     def _connect(self, environment: Mapping[str, str], state: ShellState, stdin: str) -> tuple[ClusterConnection, str]:
-        """Return the cluster access and the path in `CIB_file`, which is empty for the running cluster."""
+        """Return the cluster connection and the `CIB_file` path. The path is empty for a live cluster."""
         if not environment.get("CIB_file"):
             return LiveClusterConnection(self.sim, self.node), ""
         path = normalize_path(environment["CIB_file"], state.cwd)

@@ -50,7 +50,7 @@ def format_nodes(names: Iterable[str], lang: str, max_names: int = MAX_NAMES) ->
 
 def abbreviate(text: str) -> str:
     """Put a name or value on one line and limit its length."""
-    text = " ".join(text.split()).replace("|", "¦")  # "|" separates the remark of a clause.
+    text = " ".join(text.split()).replace("|", "¦")  # "|" is reserved as the separator between a clause and its remark.
     return text if len(text) <= MAX_NAME_LENGTH else f"{text[: MAX_NAME_LENGTH - 1]}…"
 
 

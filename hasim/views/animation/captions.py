@@ -27,7 +27,7 @@ SAME_CHANGE_MS = 100
 
 
 class MembershipTracker:
-    """Tracks the members that each running Corosync sees."""
+    """A tracker for the membership that each running Corosync instance reports."""
 
     def __init__(self, world: World) -> None:
         rings = {name: stack.corosync for name, stack in world.stacks.items()}
@@ -71,7 +71,7 @@ class MembershipTracker:
 
 
 CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
-"""Caption priorities. A step links a cause to its result; a minor caption repeats what the diagram shows."""
+"""Caption priorities. STEP links a cause to its result, and MINOR repeats what the diagram already shows."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +138,7 @@ class EventCaptioner:
             if instance.state == "dead":
                 self.running[instance.resource.id].discard(instance.node.name)
         self.has_dc = any(node.dc for node in view.nodes)
-        # A resource that leaves one of these nodes fails over; otherwise it moves.
+        # If a resource leaves one of these nodes, it is reported as a failover rather than a move.
         self.lost_nodes = {node.name for node in view.nodes if node.state in ("off", "booting", "unclean")}
         self.faulty_nodes = {item.node.name for item in view.instances if item.state in ("dead", "failed", "blocked")}
         self.faulty_nodes |= {node for node, _ in view.unreachable}
@@ -207,7 +207,7 @@ class EventCaptioner:
         return Caption("killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values)
 
     def on_fault(self, record: records.FaultRecord) -> None:
-        """Track a power failure. `input_captions` captions the fault itself."""
+        """Track a power failure. The caption for the fault itself comes from `input_captions`."""
         if record.fault in ("power-off", "broken"):
             self._mark_off(record.node)
         elif record.fault in ("unreachable", "disk-lost"):
@@ -245,7 +245,7 @@ class EventCaptioner:
         return Caption("attribute", HINT, (), (record.node,), {"name": name, "value": value})
 
     def on_dc_elected(self, record: records.DcElectionRecord) -> Caption | None:
-        """Caption the first DC, or a new one unless a node is leaving.
+        """Caption a DC election. Elections after the first are omitted while a node is leaving.
 
         A rebooting node that is elected before it has seen another node is reported as up again.
         """
@@ -278,7 +278,7 @@ class EventCaptioner:
         return Caption("fenced.alive", RESULT, (), (record.node,))
 
     def on_client(self, record: records.ClientRecord) -> Caption | None:
-        """Request a frame without text when the client is not served."""
+        """Add a caption without text, so that a frame is shown when a client request fails."""
         return Caption("", MINOR) if record.seen != OK else None
 
     def on_operation_begin(self, record: records.OperationStartRecord) -> Caption | None:
@@ -358,7 +358,7 @@ def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:
 
 START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
 SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
-"""The keys of captions after which a node leaves the cluster cleanly."""
+"""The caption keys for events that cause a node to leave the cluster cleanly."""
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 """The operations whose failure is captioned. Failed probes and monitors appear as fail counts."""
 
@@ -367,7 +367,7 @@ RESET_REASONS: Final[Mapping[str, str]] = {
     "disks": "disks",
     **dict.fromkeys(("corosync", "pacemaker", "killed"), "software"),
 }
-"""The message key suffix for each reason for a watchdog reset by sbd."""
+"""Maps each reason for an sbd watchdog reset to its message key suffix."""
 
 _HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Caption | None]] = {
     records.KillRecord: EventCaptioner.on_killed,

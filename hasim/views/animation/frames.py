@@ -27,7 +27,7 @@ MAX_KEYFRAMES: Final = 8
 MINOR_MERGE_MS: Final = 300
 """The simulated time within which a minor caption shares a neighboring keyframe."""
 LONG_GAP_MS: Final = 1000
-"""The minimum duration of a stop with its own keyframe, and the maximum delay between a hint and its effect."""
+"""The threshold for a long gap. A slower stop gets its own keyframe, and a hint's effect must follow sooner."""
 MERGE_WINDOW_MS: Final = 3000
 """The simulated time within which similar captions are merged."""
 MAX_SEPARATE_STARTS: Final = 3
@@ -36,7 +36,7 @@ MAX_SEPARATE_STARTS: Final = 3
 
 @dataclass(frozen=True, slots=True)
 class Keyframe:
-    """Captions that share one frame, which shows the world at the last of them."""
+    """A group of captions that share one frame. The frame shows the state at the last caption."""
 
     captions: tuple[Caption, ...]
 
@@ -114,7 +114,7 @@ def _merge_starts(captions: list[Caption], starts: Sequence[Caption]) -> list[Ca
 
 
 def _drop_isolated_hints(captions: Sequence[Caption]) -> Iterator[Caption]:
-    """Drop hints without a prompt consequence, unless there are no steps or results at all."""
+    """Drop hints that are not promptly followed by another caption. Keep them if there is no STEP or RESULT caption."""
     keep_all = not any(caption.priority in (STEP, RESULT) for caption in captions)
     for index, caption in enumerate(captions):
         following = next((other for other in captions[index + 1 :] if other.priority != HINT), None)
@@ -124,7 +124,7 @@ def _drop_isolated_hints(captions: Sequence[Caption]) -> Iterator[Caption]:
 
 
 def _group_by_time(captions: Sequence[Caption]) -> list[Keyframe]:
-    """Group simultaneous captions. Minor ones join a neighbor or are dropped."""
+    """Group simultaneous captions into keyframes. Minor captions are added to an adjacent keyframe or dropped."""
     keyframes: list[Keyframe] = []
     pending_stop: Caption | None = None
     for index, caption in enumerate(captions):
@@ -152,7 +152,7 @@ def _group_by_time(captions: Sequence[Caption]) -> list[Keyframe]:
 
 
 def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
-    """Drop keyframes until `MAX_KEYFRAMES` remain: low priorities and repetitions first, then the shortest gaps."""
+    """Keep at most `MAX_KEYFRAMES`, dropping low-priority and repeated keyframes first, then closely spaced ones."""
     while len(keyframes) > MAX_KEYFRAMES:
         gaps = [0, *(b.time - a.time for a, b in pairwise(keyframes))]
         keys = [tuple(caption.key for caption in keyframe.captions) for keyframe in keyframes]
@@ -166,11 +166,11 @@ def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
 
 
 STEP_END_MS: Final = 300
-"""The simulated time before the end of a step within which its last keyframe shows the final state."""
+"""If a step's last keyframe is within this simulated time of the step's end, it shows the final state."""
 MIN_REPORTED_GAP_MS: Final = 1500
-"""The minimum simulated time since the previous frame that a caption mentions."""
+"""The minimum simulated time between two frames for the gap to be mentioned in a caption."""
 MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
-"""The limits for the duration of a frame. The last applies when clients are served again."""
+"""The minimum and maximum frame duration, and the minimum for a frame in which service is restored."""
 MAX_REPLAYED_EVENTS: Final = 600
 """The maximum number of events to replay for one animation, which takes under a second with 16 nodes."""
 MAX_ANIMATION_MS: Final = 10_000
@@ -296,7 +296,7 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
 
 
 def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> AnimationFrame:
-    """Build only the first frame of an animation. To save a replay, it shows the end of a short command."""
+    """Build only the first frame of an animation. For a short command, the final state is used to avoid a replay."""
     narrative = build_narrative(before, steps)
     for keyframe in select_keyframes(narrative.captions)[:1]:
         step = steps[keyframe.step]
@@ -457,7 +457,7 @@ def _format_events(captions: Sequence[Caption], narrative: Narrative, lang: str)
 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
-    """Keep inactive resources in the intermediate frames, at the place where they last ran."""
+    """Add stopped resources to the intermediate frames, on the node where they last ran."""
     result = frames[:1]
     for frame in frames[1:-1]:
         present = {instance.key for instance in frame.view.instances}
@@ -474,7 +474,7 @@ def estimate_reading_time(text: str, lang: str) -> int:
 
 
 def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[AnimationFrame]:
-    """Give each frame its reading time, scaled down to the limit for the whole animation."""
+    """Set each frame's duration to its reading time, scaled down if the animation would exceed its time limit."""
     was_served, durations = True, []
     for frame in frames:
         is_served = _is_served(frame.view)

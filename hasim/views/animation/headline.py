@@ -41,7 +41,7 @@ MONITOR_KEYS: Final = {
     "detected.no_threshold": "failure.no_threshold",
     "detected.threshold": "failure.threshold",
 }
-"""The shorter messages with which a headline reports a failed monitor."""
+"""The keys of the shorter messages that headlines use for failed monitors."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +82,7 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
 
 
 def compose_headline(narrative: Narrative, lang: str) -> Headline:
-    """Return the most detailed headline that fits and has all essential clauses, or else the most compact one."""
+    """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
     causes, results = _list_causes(narrative), list_results(narrative)
     if not causes and not results:
         return Headline("", (), ())
@@ -143,7 +143,7 @@ def _list_causes(narrative: Narrative) -> list[Caption]:
 
 
 def _rank_events(narrative: Narrative) -> Iterator[Caption]:
-    """Yield the captions that may explain the result. A symptom is a cause only if nothing else precedes it."""
+    """Yield the captions that may explain the result. A symptom counts as a cause only if nothing precedes it."""
     has_cause = False
     down: set[str] = set()
     for caption in narrative.captions:

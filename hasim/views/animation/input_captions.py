@@ -1,4 +1,4 @@
-"""Caption the effects of an input that produce no event: faults and changes to configuration, software or power.
+"""Caption input effects that emit no event, such as faults and configuration, software, or power changes.
 
 The worlds before and after the input are compared. Commands are never interpreted.
 """
@@ -87,7 +87,7 @@ def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]
 
 
 def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
-    """Return whether a fault changed anything. Plugging in a connected cable does not."""
+    """Return whether a fault changed the state. For example, plugging in a connected cable has no effect."""
     if fault.kind in ("disk-lost", "disk-found"):
         return before.storage != after.storage
     if fault.kind not in ("power-off", "power-on", "broken"):

@@ -60,7 +60,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
 
 
 def _move_to_shutdown(caption: Caption, shutdowns: Mapping[str, Caption]) -> Caption:
-    """Move the caption of a reboot or shutdown to the time when the node announced it."""
+    """Change the time of a reboot or shutdown caption to the moment when the node announced its shutdown."""
     shutdown = shutdowns.get(caption.nodes[0]) if caption.key in ("machine.restarted", "machine.off") else None
     if shutdown is None:
         return caption

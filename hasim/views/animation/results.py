@@ -1,6 +1,6 @@
 """Describe how the state after a sequence of steps differs from the state before it.
 
-Every statement is read from the final state. Events only choose between words, such as "moved" and "failed over".
+Every statement is read from the final state. Events affect only the wording, such as "moved" and "failed over".
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
 PROMOTED_ROLES: Final = ("Promoted", "Master")
 ResourceStatus = tuple[str, tuple[str, ...]]
-"""A message key, "running" or "pending", and the nodes to which it applies."""
+"""A resource's status as a pair of a message key ("running" or "pending") and the nodes to which it applies."""
 
 
 def list_results(narrative: Narrative) -> list[Caption]:
@@ -179,7 +179,7 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
     unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
     # The resources on these nodes are reported as waiting instead.
     unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}
-    # A running node of another partition is UNCLEAN only from one point of view.
+    # A running node in another partition appears UNCLEAN only to the nodes outside that partition.
     if absent := tuple(node.name for node in nodes if node.name in unclean and node.quorate is None):
         yield Caption("result.unclean", HINT, nodes=absent, time=narrative.last.time)
     inquorate = tuple(node.name for node in nodes if node.quorate is False)
@@ -231,7 +231,7 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
 
 
 def describe_client_impact(narrative: Narrative, lang: str) -> str:
-    """Return a remark on how long the client was not served, or that it is not served now."""
+    """Return a remark that gives the duration of the client's outage, or states that the outage is ongoing."""
     old, new = narrative.first.client, narrative.last.client
     if new is None or any(instance.state == "dead" for instance in narrative.last.instances):
         return ""

@@ -1,4 +1,4 @@
-"""Join captions into sentences that fit into the caption of the diagram."""
+"""Join captions into sentences that fit in the diagram's caption area."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hasim.views.animation.captions import Caption
 MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""
 CJK_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9fff\uff00-\uffef])")
-"""A space between two CJK characters, left by a template that expected a Latin name."""
+"""Matches a space between two CJK characters, which occurs if a template expected a name in Latin script."""
 
 
 def select_fitting(

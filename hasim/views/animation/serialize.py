@@ -40,7 +40,7 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
 
 
 def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> str:
-    """Explain why no node can run a resource, or return "" unless the view shows a reason for every node."""
+    """Explain why no node can run a resource. Return "" if the reason is unknown for any node."""
     reasons: dict[str, list[str]] = {}
     for node in view.nodes:
         if node.state in cluster.ABSENT_STATES:

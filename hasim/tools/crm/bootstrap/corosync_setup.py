@@ -28,7 +28,7 @@ def load_conf(host: Host) -> CorosyncConf:
 
 
 def apply_conf(conf: CorosyncConf, hosts: list[Host], *, reload: bool = True) -> None:
-    """Update the votes for the node list, write the file to all hosts, and reload it through the first host."""
+    """Update the vote settings, write corosync.conf to all hosts, and trigger a reload from the first host."""
     nodes, has_device = conf.count("nodelist.node"), bool(conf.count("quorum.device"))
     if nodes:
         votes = (nodes - 1 if conf.get_all("quorum.device.net.algorithm") == ["lms"] else 1) if has_device else 0
@@ -72,7 +72,7 @@ def list_default_addresses(dialog: Dialog) -> list[str]:
 
 
 def ask_ring_address(dialog: Dialog, ring: int, used: list[str]) -> str:
-    """Return the local address for a ring, which differs from those in `used`."""
+    """Ask for the local address of a ring. Addresses in `used` are not accepted."""
     free = [address for address in list_default_addresses(dialog) if address not in used]
     if not free:
         raise CommandError(f"No value for ring{ring}")

@@ -108,7 +108,7 @@ _REQUIRED_OPTIONS = {
     "admin": (("admin-ip",), "Stage admin needs an address (use -A option)"),
     "qdevice": (("qnetd-hostname",), "Option --qnetd-hostname is required if want to configure qdevice"),
 }
-"""For each stage, the options of which one is required in non-interactive mode, and the error if all are missing."""
+"""Maps each stage to the options that satisfy it in non-interactive mode, and the error shown if none is given."""
 
 
 def init_cluster(shell: CrmShell, arguments: list[str]) -> bool:

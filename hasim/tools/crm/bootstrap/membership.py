@@ -79,7 +79,7 @@ def _copy_configuration(dialog: Dialog, hosts: list[Host], cib: Cib) -> None:
 
 
 def _add_local_node(dialog: Dialog, hosts: list[Host], cib: Cib) -> None:
-    """Add this node, which is the last of `hosts`, to the cluster of the first one."""
+    """Add this node (the last item of `hosts`) to the cluster that runs on the first host."""
     seed, local = hosts[0], dialog.local
     conf = load_conf(seed)
     if not conf.count("nodelist.node"):

@@ -61,7 +61,7 @@ def _require_package(host: Host, package: str) -> None:
 
 
 def _find_qnetd_machine(local: Host, name: str) -> str:
-    """Return the machine with a name or address, or "" for an external host, which is assumed to be ready."""
+    """Return the machine with the given name or address, or "" for an external host (assumed to be ready)."""
     return find_machine(local.context.sim, local.name, resolve(local.context.sim, local.name, name) or "")
 
 

@@ -19,7 +19,7 @@ QDEVICE_WATCHDOG_SECONDS = 35
 """The diskless SBD watchdog timeout in seconds, which must exceed the quorum device's 30-second timeout."""
 _RESOURCE = "stonith-sbd"
 _WATCHDOG_SECONDS, _DELAY_MAX_SECONDS, _STONITH_TIMEOUT_SECONDS, _UNIT_TIMEOUT_SECONDS = 15, 30, 60, 90
-"""The defaults in seconds for the watchdog and pcmk_delay_max (crmsh), fencing (Pacemaker), and units (systemd)."""
+"""Default times in seconds. The first two come from crmsh, the third from Pacemaker, and the last from systemd."""
 
 
 def init_sbd(dialog: Dialog) -> None:
@@ -87,7 +87,7 @@ def validate_disks(host: Host, paths: list[str]) -> None:
 
 
 def load_watchdog(host: Host, choice: str = "") -> None:
-    """Load a watchdog driver now and at boot, unless there is a watchdog. `choice` is a device or a driver."""
+    """Load a watchdog driver now and at boot if the host has no watchdog. `choice` is a device or driver name."""
     if choice not in ("", WATCHDOG, *WATCHDOGS) or (choice == WATCHDOG and not has_watchdog(host.machine)):
         raise CommandError("Should provide valid watchdog device or driver name by -w option")
     if not has_watchdog(host.machine):

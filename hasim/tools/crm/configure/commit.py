@@ -23,7 +23,7 @@ _OLD_DEFAULT_TIMEOUT = "20s"
 
 
 def commit_draft(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
-    """Verify the changed objects and store the configuration. Return whether it was stored. `force` ignores errors."""
+    """Verify the changed objects, commit the draft, and return whether it was stored. `force` ignores errors."""
     if not draft.has_changed:
         shell.console.info("apparently there is nothing to commit")
         shell.console.info("try changing something first")
@@ -55,7 +55,7 @@ def leave_configure(shell: CrmShell) -> bool:
 
 
 def _format_verify_line(line: str, indent: int) -> str:
-    """Shorten a line of crm_verify as crm does; schema errors keep only the last digit of the line number."""
+    """Reformat a line of crm_verify output as crm does. In schema errors, only the line number's last digit is kept."""
     match = _FAULT.match(line)
     return f"{' ' * indent}{match[2]} ({match[1]}): {match[3]}" if match else line
 

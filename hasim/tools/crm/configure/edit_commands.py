@@ -21,7 +21,7 @@ from hasim.tools.crm.shell import CrmShell
 
 
 def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:
-    """Set the recommended timeouts of a primitive; missing operations such as start and stop are added."""
+    """Set a primitive's timeouts to the recommended values, adding missing operations such as start and stop."""
     item = draft.inventory.find_resource(id_)
     if item is None:
         messages.error(f"object {id_} does not exist")

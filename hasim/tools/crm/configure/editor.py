@@ -1,4 +1,4 @@
-"""The command ``crm configure edit``."""
+"""The ``crm configure edit`` command."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def edit(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _apply(shell: CrmShell, arguments: list[str], text: str) -> bool:
-    """Replace the selected objects. If a commit would follow, commit now so that an error reopens the editor."""
+    """Replace the selected objects. If crm would commit afterward, commit now so that an error reopens the editor."""
     shell.console.recent.clear()
     draft = shell.require_draft()
     succeeded = replace_objects(draft, selection.select_objects(draft.inventory, arguments, draft), text)
@@ -48,7 +48,7 @@ def _apply(shell: CrmShell, arguments: list[str], text: str) -> bool:
 
 
 def _merge(original: str, edited: str, current: str) -> str:
-    """Apply the statements that were edited to the current text, which others may have changed in the meantime."""
+    """Merge the user's edits into the current text, which may have changed while the editor was open."""
     if current == original:
         return edited
     before, after = split_logical_lines(original), split_logical_lines(edited)

@@ -1,4 +1,4 @@
-"""The level ``crm configure``, with the commands that create, show, change and commit objects."""
+"""The ``crm configure`` level, whose commands create, show, change, and commit objects."""
 
 from __future__ import annotations
 
@@ -52,10 +52,10 @@ _OBJECTS: dict[str, str] = {
     "tag": "define a tag for several resources: tag ID RESOURCE...",
     "alert": (f"define an alert agent: alert ID PATH [select WHAT...] [attributes {_PAIRS}] [to RECIPIENT]..."),
 }
-"""The keywords that create an object, each with its help text."""
+"""Maps each keyword that creates an object to its help text."""
 _ALIASES = {"primitive": ("resource",), "colocation": ("collocation",)}
 _HIDDEN = ("passw*",)
-"""Patterns for the names of parameters whose values `show` hides."""
+"""Patterns for the parameter names whose values `show` masks."""
 
 
 def _register_statement(keyword: str) -> Function:

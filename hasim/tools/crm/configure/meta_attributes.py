@@ -54,7 +54,7 @@ def set_resource_meta(shell: CrmShell, draft: DraftCib, pattern: str, name: str,
 def _clear_member_overrides(shell: CrmShell, target: Element, name: str) -> Element:
     """Remove a meta-attribute from the members of a possibly cloned group, if the user confirms.
 
-    The value of a member overrides the group's. crm asks for each member; without a terminal the answer is no, unless
+    A member's value overrides the group's value. crm asks for each member. Without a terminal the answer is no, unless
     --force is given.
     """
     if target.tag == "clone":

@@ -1,4 +1,4 @@
-"""Selecting objects of the configuration: by id with wildcards, ``type:``, ``tag:``, ``related:`` and ``changed``."""
+"""Select configuration objects by ID (with wildcards), ``type:``, ``tag:``, ``related:``, or ``changed``."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class UnknownObjectError(Exception):
 
 
 def format_selection(shell: CrmShell, draft: DraftCib, words: list[str], hidden: tuple[str, ...]) -> tuple[str, bool]:
-    """Format the selection as statements or XML, and return it with a flag that is False if an object is unknown."""
+    """Format the selected objects as statements or XML. Return the text and whether all objects were found."""
     xml = bool(words) and words[0] == "xml"
     presenter = shell.make_formatter(draft)
     succeeded = True
@@ -36,7 +36,7 @@ def format_selection(shell: CrmShell, draft: DraftCib, words: list[str], hidden:
 
 
 def select_objects(inventory: ObjectIndex, words: list[str], draft: DraftCib) -> list[CibObject]:
-    """Select objects by the arguments, or all if there are none. Raises UnknownObjectError."""
+    """Return the objects that `words` selects, or all objects if `words` is empty. Raises UnknownObjectError."""
     if not words:
         return list(inventory.items)
     chosen: list[CibObject] = []
@@ -104,7 +104,7 @@ def _is_related(item: CibObject, resource: str) -> bool:
 
 
 def build_partial_cib(draft: DraftCib, chosen: list[CibObject], hidden: tuple[str, ...]) -> Element:
-    """Build a CIB without status that has only the selected objects and their containers."""
+    """Build a CIB that contains only the selected objects and their containers, with no status."""
     sections = {name: Element(name) for name in _REQUIRED_SECTIONS}
     for item in dict.fromkeys(item.top for item in draft.list_objects(chosen)):
         name = item.kind.section

@@ -49,7 +49,7 @@ class AgentParameter:
 
 @dataclass(frozen=True, slots=True)
 class AgentAction:
-    """An action of an agent, and the values that the agent recommends for it: timeout, interval, role, depth."""
+    """An agent action with its recommended timeout, interval, role, and depth."""
 
     name: str
     advised: Mapping[str, str]
@@ -65,11 +65,11 @@ class AgentMetadata:
 
     @property
     def class_(self) -> str:
-        """The class of the agent: ocf, stonith, systemd, ..."""
+        """The agent class, such as ocf, stonith, or systemd."""
         return self.name.split(":", 1)[0]
 
     def get_advised(self, action: str, attribute: str, role: str | None = None, depth: str | None = None) -> str | None:
-        """Return a recommended value of an action (for a monitor, by role or depth), or None."""
+        """Return the recommended value of an action's attribute, or None. `role` and `depth` select among monitors."""
         named = [candidate for candidate in self.actions if candidate.name == action]
         if not named:
             return None
@@ -143,9 +143,10 @@ def list_agent_names() -> list[str]:
 
 
 def query_script_metadata(name: str) -> str | None:
-    """Return the output of a script's ``meta-data`` action: "" if it fails, None if the agent is not a script.
+    """Return the output of a script's ``meta-data`` action.
 
-    Raises Unsupported if the script uses something that is not simulated.
+    Return "" if the action fails, or None if the agent is not a script. Raises Unsupported if the script uses a feature
+    that is not simulated.
     """
     machine, (standard, *names) = _get_machine(), name.split(":")
     if machine is None or standard != "ocf" or len(names) != 2 or not read_agent_script(machine.files, *names):
@@ -166,7 +167,7 @@ def get_agent(name: str) -> AgentMetadata | None:
 
 
 def get_packaged_agent(name: str) -> AgentMetadata | None:
-    """Return the metadata that hasim has for an agent, ignoring scripts on the node."""
+    """Return the built-in metadata for an agent, ignoring scripts on the node."""
     if name in _list_init_scripts():
         return _make_service_metadata(name, timeout="15", interval="15")
     simulated = _list_simulated_agents().get(name)

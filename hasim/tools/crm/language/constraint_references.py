@@ -42,7 +42,7 @@ def refers_to(constraint: Element, resource: str) -> bool:
 
 
 def rename_reference(constraint: Element, old: str, new: str) -> Element:
-    """Return the constraint with the resource `old` replaced by `new`; in sets duplicates are removed."""
+    """Return the constraint with the resource `old` renamed to `new`, removing any duplicates from its sets."""
     names = [name for name in CONSTRAINT_REFERENCES if constraint.get(name) == old]
     if names:
         return constraint.with_attributes(dict.fromkeys(names, new))
@@ -73,7 +73,7 @@ def _map_set_members(constraint: Element, change: Callable[[Element], list[Eleme
 
 
 def _remove_duplicates(constraint: Element) -> Element:
-    """Return the constraint with each resource only at its last position in the sets."""
+    """Remove duplicate resources from a constraint's sets, keeping the last occurrence of each."""
     counts: dict[str, int] = {}
     for member in _list_set_members(constraint):
         counts[member.id] = counts.get(member.id, 0) + 1
@@ -131,7 +131,7 @@ def _flatten_sets(constraint: Element) -> Element:
 
 
 def is_degenerate(constraint: Element, resource: str) -> bool:
-    """Return whether a constraint has no effect: too few resources are left, or `resource` is related to itself."""
+    """Return whether a constraint has no effect because it has too few resources or relates `resource` to itself."""
     alone = constraint.tag in ("rsc_location", "rsc_ticket")
     members = _list_set_members(constraint)
     if members:
@@ -143,7 +143,7 @@ def is_degenerate(constraint: Element, resource: str) -> bool:
 
 
 def resolve_members(container: Element, find: Callable[[str], Element | None]) -> tuple[Element, list[str]]:
-    """Return the container with references replaced by its members, and the ids of members that do not exist."""
+    """Replace a container's references with its members. Return the container and the IDs of missing members."""
     children: list[Element] = []
     missing: list[str] = []
     for child in container.children:

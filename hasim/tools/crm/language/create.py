@@ -72,7 +72,7 @@ def _check_references(draft: DraftCib, constraint: Element) -> bool:
 
 
 def get_object_id(element: Element) -> str:
-    """Return the id of a parsed object, or a node's name; empty if it has none."""
+    """Return the ID of a parsed object (the name for a node), or an empty string if it has no ID."""
     if element.tag in object_kinds.DEFAULTS_TAGS:
         element = element.children[0]
     if element.tag == "fencing-topology":
@@ -81,7 +81,7 @@ def get_object_id(element: Element) -> str:
 
 
 def ensure_id(draft: DraftCib, element: Element) -> Element | None:
-    """Give the element its kind's default id if it has none. For an invalid id, add an error and return None."""
+    """Assign the default ID to an element that has no ID. If the ID is invalid, report an error and return None."""
     kind = object_kinds.BY_TAG[element.tag]
     id_ = get_object_id(element)
     if not id_ and kind.default_id is not None:
@@ -113,7 +113,7 @@ def _report_missing(draft: DraftCib, missing: list[str], owner: str) -> None:
 
 
 def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Element) -> bool:
-    """Add an object; a container takes over its members and their constraints. Return False on failure."""
+    """Add an object and return False on failure. For a container, move its members and their constraints to it."""
     present = draft.inventory.find(id_)
     if present is not None and [kind.keyword, present.kind.keyword].count("node") != 1:
         if draft.dialect.has_crmsh_2:
@@ -237,7 +237,7 @@ def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
 
 
 def _set_values(draft: DraftCib, kind: object_kinds.ObjectKind, element: Element) -> bool:
-    """Add values to a set of properties or defaults, which is created if it does not exist."""
+    """Add values to a set of properties or defaults, creating the set if necessary."""
     item = draft.inventory.find(element.id)
     if item is None:
         draft.append(kind, element.with_children(()))
@@ -274,7 +274,7 @@ def _is_replacement(new: Element, old: Element) -> bool:
 
 
 def merge_elements(old: Element, new: Element) -> Element:
-    """Return the element `old` with the attribute sets and operations of `new` merged in; the rest is kept."""
+    """Return `old` with the attribute sets and operations of `new` merged into it."""
     children = list(old.children)
     for incoming in new.children:
         position = next(
@@ -290,7 +290,7 @@ def merge_elements(old: Element, new: Element) -> Element:
 
 
 def merge_pairs(old: Element, new: Element, tag: str) -> Element:
-    """Merge another set's nvpairs or operations into a set. Overwritten elements keep their IDs."""
+    """Merge the nvpairs or operations of `new` into `old`. Overwritten elements keep their IDs."""
     children = list(old.children)
     for incoming in new.all(tag):
         position = next(
@@ -305,7 +305,7 @@ def merge_pairs(old: Element, new: Element, tag: str) -> Element:
 
 
 def _add_operation(draft: DraftCib, operation: Element) -> bool:
-    """Apply the statement ``monitor``: add an operation to an existing primitive."""
+    """Apply a ``monitor`` statement, which adds an operation to an existing primitive."""
     resource = operation.get("rsc") or ""
     item = draft.inventory.find_resource(resource)
     if item is None:

@@ -12,7 +12,7 @@ from hasim.tools.crm.language.object_kinds import CONSTRAINT_TAGS, CONTAINER_TAG
 
 
 def delete(draft: DraftCib, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:
-    """Delete objects and their dependents. Return False if one is running or, unless `force`, does not exist."""
+    """Delete objects and their dependents. Return False if an object is running, or is missing and `force` is false."""
     succeeded = True
     chosen: list[CibObject] = []
     for id_ in ids:
@@ -49,7 +49,7 @@ def _find_template_users(
 
 
 def _delete_with_parent(draft: DraftCib, item: CibObject, quiet: bool) -> None:
-    """Delete an object, and its container if it is the only member."""
+    """Delete an object. If it is the only member of a container, delete the container too."""
     if item.parent is not None and len(draft.list_members(item.parent)) == 1:
         name = item.id
         _delete_with_parent(draft, item.parent, quiet)
@@ -147,7 +147,7 @@ def rename(draft: DraftCib, old: str, new: str, *, live: bool = False) -> bool:
 def erase(draft: DraftCib, *, force: bool = False) -> bool:
     """Delete everything except the nodes. If a resource is running, nothing is deleted and the result is False.
 
-    An object that was already removed with another one, such as a tag with no members left, is reported as missing
+    An object that was already removed as a side effect, such as a tag with no members left, is reported as missing
     unless `force` is set.
     """
     objects = [

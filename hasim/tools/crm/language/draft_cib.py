@@ -17,7 +17,7 @@ from hasim.tools.crm.language.parser.cursor import ParseContext
 from hasim.tools.crm.language.schema import CibSchema
 
 Key = tuple[bool, str]
-"""The key of an object: whether it is a node, and its id."""
+"""An object's key as an ``(is_node, id)`` pair."""
 
 
 def _is_never_running(_: str) -> bool:
@@ -36,7 +36,7 @@ class DraftCib:
         self.cib = cib
         self.messages = DiagnosticList()
         self.changed: dict[Key, None] = {}
-        """The objects that were added or changed, in that order."""
+        """The keys of added or changed objects, in the order in which they were modified."""
         self.removed = False
         """Whether an object was removed."""
         self.is_running = is_running
@@ -98,13 +98,13 @@ class DraftCib:
             self.touch(item.parent)
 
     def list_objects(self, items: Iterable[CibObject]) -> list[CibObject]:
-        """List the objects in crm's order: those of the original CIB, then new ones in order of creation."""
+        """Sort objects as crm does: existing objects first, then new objects in creation order."""
         before = {(item.is_node, item.id) for item in ObjectIndex(self.base.configuration).items}
         born = {key: place for place, key in enumerate(self.changed) if key not in before}
         return sorted(items, key=lambda item: born.get((item.is_node, item.id), -1))
 
     def append(self, kind: ObjectKind, element: Element) -> None:
-        """Add an element at the end of the section of its kind, which is created if it is missing."""
+        """Append an element to the section for its kind, creating the section if necessary."""
         configuration = self.cib.configuration
         if kind.section == "configuration":
             self.cib = self.cib.with_section(configuration.with_child(element))
@@ -113,7 +113,7 @@ class DraftCib:
         self.cib = self.cib.with_section(section.with_child(element))
 
     def detach(self, item: CibObject) -> None:
-        """Remove an object's element with everything in it."""
+        """Remove an object's element and its descendants."""
         self.cib = self.cib.edit(item.element, None)
 
     def find_constraints(self, resource: str) -> list[CibObject]:
@@ -121,7 +121,7 @@ class DraftCib:
         return [item for item in self.inventory.items if constraint_references.refers_to(item.element, resource)]
 
     def can_delete(self, id_: str) -> bool:
-        """Return whether an object may be deleted: everything except running, managed resources other than groups."""
+        """Return whether an object may be deleted. A running, managed resource may be deleted only if it is a group."""
         item = self.inventory.find_resource(id_)
         if item is None or item.element.tag not in RESOURCE_TAGS:
             return True
@@ -142,14 +142,14 @@ class DraftCib:
         return True
 
     def redirect(self, constraint: CibObject, old: str, new: str) -> None:
-        """Replace the resource `old` by `new` in a constraint, with a message."""
+        """Replace the resource `old` with `new` in a constraint, and report the change."""
         element = constraint_references.rename_reference(constraint.element, old, new)
         if element is not constraint.element:
             self.replace(constraint, element)
             self.messages.info(f"modified {constraint} from {old} to {new}")
 
     def find_missing_references(self, item: CibObject) -> list[str]:
-        """Return the resources that a constraint names but that do not exist."""
+        """Return the IDs of nonexistent resources that a constraint refers to."""
         if item.element.tag not in CONSTRAINT_TAGS:
             return []
         return [
@@ -159,7 +159,7 @@ class DraftCib:
         ]
 
     def list_members(self, item: CibObject) -> list[str]:
-        """Return the ids of the resources directly in a container."""
+        """Return the IDs of a container's direct members."""
         return [child.id for child in list_child_resources(item.element)]
 
 

@@ -21,7 +21,7 @@ _MICROSECONDS = {
 
 
 def parse_milliseconds(text: str | None) -> int:
-    """Parse a duration in milliseconds, or return -1 if it is invalid. A number without a unit means seconds."""
+    """Convert a duration to milliseconds, or return -1 if it is invalid. A number without a unit means seconds."""
     match = _TIME.match(text or "")
     if match is None or (match[2] or "").lower() not in _MICROSECONDS:
         return -1

@@ -1,7 +1,7 @@
 """Generate IDs for elements that were entered without them.
 
-A changed element keeps its earlier ids. A new id is made from the parent's id, the name and, for an operation, the
-interval; a number is added if it is already in use.
+A changed element keeps its existing IDs. A new ID consists of the parent's ID, the name and, for an operation, the
+interval. A number is appended if the ID is already in use.
 """
 
 from __future__ import annotations
@@ -50,11 +50,11 @@ _IDENTITY = {
     "alert": ("path",),
     "recipient": ("value",),
 }
-"""The attributes that identify an element among its earlier siblings; for other elements the tag is enough."""
+"""The attributes used to match an element to its previous version, by tag. Other elements are matched by tag alone."""
 
 
 def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
-    """Return whether `new` is a version of `old`; ids are compared if `with_id` is set and `new` has one."""
+    """Return whether `new` is a version of `old`. With `with_id`, an ID on `new` must also match."""
     names = _IDENTITY.get(new.tag, ())
     if with_id and new.id:
         names = (*names, "id")
@@ -62,7 +62,7 @@ def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
 
 
 def make_id(element: Element, prefix: str, used: set[str]) -> str:
-    """Return an unused id for an element whose parent has the id `prefix`; it is added to `used`."""
+    """Generate an unused ID for an element and add it to `used`. `prefix` is the parent's ID."""
     if prefix.isdecimal() and element.tag != "node":
         prefix = f"num-{prefix}"
     if element.tag == "nvpair":
@@ -82,7 +82,7 @@ def make_id(element: Element, prefix: str, used: set[str]) -> str:
 
 
 def assign_ids(element: Element, old: Element | None, used: set[str]) -> Element:
-    """Assign all missing ids, reusing those of `old` where possible. New ids are added to `used`."""
+    """Assign all missing IDs, reusing the IDs in `old` where possible. New IDs are added to `used`."""
     return _IdAssigner(used).apply(element, old, _FIRST_PREFIX.get(element.tag, ""))
 
 

@@ -1,4 +1,4 @@
-"""Load a text of statements or XML into a draft."""
+"""Load statements or XML into a draft."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ METHODS = ("update", "replace", "push")
 
 
 def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = False) -> bool:
-    """Load a text into the draft.
+    """Load statements or XML into the draft.
 
     The ``update`` method adds and changes objects, ``replace`` first deletes all objects, and ``push`` deletes those
     that are not in the text. If the text has an error, none of it is applied and False is returned. As in crmsh 4.4.1,
@@ -44,7 +44,7 @@ def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = Fals
 
 
 def load_statements(draft: DraftCib, text: str) -> bool:
-    """Apply a string like `load`, but merge repeated property and defaults statements as the crm prompt does."""
+    """Load statements like `load`, but merge repeated property and defaults statements as the crm prompt does."""
     elements = _read(draft, text, repeat_sets=True)
     if elements is None:
         return False
@@ -107,7 +107,7 @@ def _attach_comments(element: Element, comments: list[Element]) -> Element:
 
 
 def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool:
-    """Return whether the last object's id is valid and unique, after giving it the default id if it has none."""
+    """Return whether the last element's ID is valid and unique. A missing ID is first set to the default."""
     named = create.ensure_id(draft, elements[-1])
     if named is None:
         return False

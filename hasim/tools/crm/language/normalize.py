@@ -15,7 +15,7 @@ _DEFAULTS = {
 
 
 def normalize_element(element: Element) -> Element:
-    """Return the element without attributes that have the default value, and with the members of a container last."""
+    """Remove attributes that have their default value, and move a container's members after its other children."""
     children = [normalize_element(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)
@@ -26,7 +26,7 @@ def normalize_element(element: Element) -> Element:
 
 
 def normalize_for_storage(element: Element) -> Element:
-    """Return the element with the changes that crm makes to the whole configuration whenever it stores anything.
+    """Apply the normalization that crm performs on the whole configuration at every commit.
 
     crm puts the members of every container after its attribute sets, and removes the default type from expressions
     of rules. An element that needs no change is returned as the same object.
@@ -89,7 +89,7 @@ def _make_line_break(depth: int) -> str:
 
 
 def format_xml_lines(element: Element, depth: int) -> list[str]:
-    """Return an object as lines of XML. An element with a comment has no line breaks except after the comment.
+    """Format an object as lines of XML. If an element contains a comment, its only line break follows that comment.
 
     `depth` is the object's depth in its document, which determines the whitespace after comments.
     """
@@ -150,7 +150,7 @@ def _format_rows(element: Element, depth: int, object_tag: str) -> list[tuple[El
 
 
 def _get_object_tag(parent: Element, child: Element) -> str:
-    """Return the tag of a child that is an object of the configuration, else an empty string."""
+    """Return the child's tag if it is a configuration object, or an empty string otherwise."""
     if parent.tag in DEFAULTS_TAGS or (child.tag in BY_TAG and child.tag not in DEFAULTS_TAGS):
         return child.tag
     return ""

@@ -1,4 +1,4 @@
-"""The objects of a configuration that statements of crmsh can describe."""
+"""An index of the configuration objects that crmsh statements can describe."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class CibObject:
 
     @property
     def top(self) -> CibObject:
-        """The outermost resource that contains it, or the object itself."""
+        """The outermost resource that contains this object, or the object itself."""
         return self.parent.top if self.parent is not None else self
 
     def __str__(self) -> str:
@@ -46,7 +46,7 @@ class CibObject:
 
 
 def list_cib_objects(configuration: Element) -> list[CibObject]:
-    """Return all objects sorted by the rank of their kind, within a rank in document order."""
+    """Return all objects, sorted by the rank of their kind and then in document order."""
     return sorted(_collect(configuration, (), None), key=lambda item: item.kind.rank)
 
 
@@ -66,7 +66,7 @@ def _collect(parent: Element, path: tuple[Element, ...], container: CibObject | 
 
 
 def _get_names(item: CibObject) -> set[str]:
-    """Return the names by which an object can be found: its id, and for a node also its name."""
+    """Return the lookup keys for an object, which are its ID and, for a node, its name."""
     return {item.id, item.element.get("uname") or item.id} if item.is_node else {item.id}
 
 
@@ -87,7 +87,7 @@ class ObjectIndex:
                 self._named.setdefault(name, []).append(item)
 
     def find_matching(self, pattern: str) -> list[CibObject]:
-        """Return the objects whose id (for nodes: or name) matches a pattern with ``*`` and ``?``."""
+        """Return the objects whose ID or node name matches a pattern with ``*`` and ``?`` wildcards."""
         if not any(sign in pattern for sign in "*?["):
             return self._named.get(pattern, [])
         return [item for item in self.items if any(fnmatchcase(name, pattern) for name in _get_names(item))]
@@ -110,7 +110,7 @@ class ObjectIndex:
         return [item for item in self.items if item.kind.keyword in keywords]
 
     def list_children(self, item: CibObject) -> list[CibObject]:
-        """Return the resources directly in a container."""
+        """Return the direct members of a container."""
         return [candidate for candidate in self.items if candidate.parent is item]
 
     @property
@@ -124,7 +124,7 @@ class ObjectIndex:
         return frozenset(element.id for element in self.configuration.walk() if element.id)
 
     def copy_ids(self) -> set[str]:
-        """Return a new set of all ids in use, to which the caller may add."""
+        """Return a mutable copy of the set of IDs in use."""
         return set(self.known_ids)
 
     def has_id(self, id_: str) -> bool:
@@ -132,7 +132,7 @@ class ObjectIndex:
         return id_ in self.known_ids
 
     def get_property(self, name: str) -> str | None:
-        """Return the value of a cluster property, from the first set that has it."""
+        """Return the value of a cluster property from the first set that defines it."""
         for item in self.select("property"):
             for pair in item.element.all("nvpair"):
                 if pair.get("name") == name:

@@ -9,7 +9,7 @@ from hasim.cib import Element
 
 @dataclass(frozen=True, slots=True)
 class ObjectKind:
-    """A kind of object: its keyword, its XML tag, its section of the CIB, its rank in listings, its default id."""
+    """A type of configuration object, with its keyword, XML tag, CIB section, sort rank, and default ID."""
 
     keyword: str
     tag: str
@@ -56,7 +56,7 @@ SET_TAGS = ("meta_attributes", "instance_attributes", "utilization")
 SET_KEYWORDS = ("property", "rsc_defaults", "op_defaults")
 
 REFERENCE_TAG = "crmsh-ref"
-"""The tag of a reference to a member in a parsed container; it is later replaced by the member's element."""
+"""The tag of a placeholder in a parsed container, which is later replaced by the member that it refers to."""
 COMMENT_TAG = "#comment"
 
 TERMINATORS = ("params", "meta", "utilization", "operations", "op", "op_params", "op_meta", "rule", "attributes")
@@ -90,7 +90,7 @@ def is_container(element: Element) -> bool:
 
 
 def list_child_resources(element: Element) -> list[Element]:
-    """Return the resources directly in a container."""
+    """Return the direct members of a container."""
     return element.all(*CHILD_TAGS)
 
 

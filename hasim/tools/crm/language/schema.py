@@ -1,4 +1,4 @@
-"""The differences between versions of the CIB's schema that matter for statements."""
+"""The differences between CIB schema versions that affect statements."""
 
 from __future__ import annotations
 
@@ -45,8 +45,7 @@ _FIRST_VERSION = {
 class CibSchema:
     """The schema that a CIB names in ``validate-with``, such as ``pacemaker-3.9``.
 
-    A CIB without a schema, or with one that is not a released version (such as ``none`` or ``pacemaker-next``), is read
-    as one with the newest.
+    A missing or unreleased schema, such as ``none`` or ``pacemaker-next``, is treated as the newest version.
     """
 
     name: str = "pacemaker-3.9"
@@ -58,7 +57,7 @@ class CibSchema:
 
     @property
     def op_attributes(self) -> tuple[str, ...]:
-        """The names that become XML attributes of an operation; any other pair becomes an instance attribute of it."""
+        """The names that are stored as XML attributes of an operation. Other names become instance attributes."""
         return tuple(name for name in _OP_ATTRIBUTES if name != "requires" or self.version < (3, 0))
 
     @property
@@ -88,17 +87,17 @@ class CibSchema:
 
     @property
     def acl_permissions(self) -> bool:
-        """Whether ACL roles contain ``acl_permission`` elements; before 2.0 they contain an element for each right."""
+        """Whether ACL roles use ``acl_permission`` elements. Schemas before 2.0 have a separate tag for each right."""
         return self.version >= (2, 0)
 
     def get_allowed_values(self, attribute: str) -> tuple[str, ...]:
-        """Return the possible values of an operation's attribute; empty if any value is allowed."""
+        """Return the allowed values of an operation attribute, or an empty tuple if any value is allowed."""
         return (
             list_allowed_values("op", attribute, self.version) if attribute in ("role", "requires", "on-fail") else ()
         )
 
     def has_tag(self, tag: str) -> bool:
-        """Return whether this version has objects with this tag."""
+        """Return whether this schema version supports objects with the given tag."""
         if tag == "acl_user" and self.version >= (2, 0):
             return False
         return self.version >= _FIRST_VERSION.get(tag, (0, 0))

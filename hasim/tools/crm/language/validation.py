@@ -27,7 +27,7 @@ _AUTOMATIC = ("action", "port")
 def check_objects(
     draft: DraftCib, messages: DiagnosticList, chosen: Collection[Key], default_timeout: str | None = None
 ) -> int:
-    """Check the objects `chosen` and return the worst result. For `default_timeout` see `ObjectValidator`."""
+    """Validate the `chosen` objects and return the worst result. See `ObjectValidator` for `default_timeout`."""
     checker = ObjectValidator(draft, messages, default_timeout)
     items = [item for item in draft.inventory.items if (item.is_node, item.id) in chosen]
     worst = checker.check_unique_parameters([item for item in items if item.kind.keyword == "primitive"])
@@ -52,9 +52,9 @@ def expand_template(draft: DraftCib, primitive: Element) -> Element | None:
 
 
 class ObjectValidator:
-    """Checks the objects of a draft and adds messages about them.
+    """A validator that checks the objects of a draft and reports problems as messages.
 
-    `default_timeout` is the timeout of operations without one, if no op_defaults are configured.
+    `default_timeout` applies to operations without a timeout if no op_defaults are configured.
     """
 
     def __init__(self, draft: DraftCib, messages: DiagnosticList, default_timeout: str | None = None) -> None:
@@ -88,7 +88,7 @@ class ObjectValidator:
         return 1
 
     def find_agent(self, element: Element) -> AgentMetadata | None:
-        """Return the agent of a primitive. If it is not installed, adds an error and returns None."""
+        """Return the agent of a primitive. If it is not installed, report an error and return None."""
         name = get_agent_name(element)
         metadata = get_agent(name)
         if metadata is None:
@@ -98,7 +98,7 @@ class ObjectValidator:
         return metadata
 
     def check_unique_parameters(self, primitives: list[CibObject]) -> int:
-        """Check that no two resources have the same value of a unique parameter, if one of them is in `primitives`."""
+        """Check that no resource in `primitives` shares the value of a unique parameter with another resource."""
         if not primitives:
             return 0
         users: dict[tuple[str, str, str], list[str]] = {}

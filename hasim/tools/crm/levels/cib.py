@@ -1,4 +1,4 @@
-"""The level ``crm cib``: shadow configurations."""
+"""The ``crm cib`` level, which manages shadow CIBs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The level ``crm cibstatus``: changes a copy of the status section, to simulate what the cluster would do."""
+"""The ``crm cibstatus`` level, which edits a copy of the status section to simulate the cluster's response."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _TRUE, _FALSE = ("yes", "true", "on", "1"), ("no", "false", "off", "0")
 
 
 def _get_scratch_status(shell: CrmShell) -> EditableCibStatus:
-    """Return the scratch status, loading it on first use. An unmodified copy of the live CIB is reloaded."""
+    """Return the editable status, loading it on first use. An unmodified copy of the live CIB is always reloaded."""
     state = shell.scratch_status
     if not state.origin:
         state.origin = f"shadow:{shell.shadow}" if shell.shadow else "live"

@@ -1,4 +1,4 @@
-"""The level ``crm cluster``: bootstraps a cluster, controls its services, and runs commands on its nodes."""
+"""The ``crm cluster`` level, which bootstraps a cluster, controls its services, and runs commands on its nodes."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _select_hosts(shell: CrmShell, arguments: list[str]) -> list[Host]:
-    """Return the reachable hosts for ``--all`` or node names, by default this node."""
+    """Return the reachable hosts selected by ``--all`` or by name. The default is this node."""
     if arguments in ([], [shell.context.node]):
         return [get_local_host(shell)]
     if "--all" in arguments and len(arguments) > 1:

@@ -1,6 +1,6 @@
-"""The level ``crm corosync``: the state of Corosync, and its configuration file.
+"""The ``crm corosync`` level, which shows Corosync's state and edits its configuration file.
 
-The file is written in crm's own layout: a tab for each level, an empty line after each section and before comments.
+The file is written in crm's layout, with tab indentation and an empty line after each section and before comments.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _VALUE = re.compile(r"(\w+):\s*([\S ]+)")
 
 @dataclass(frozen=True, slots=True)
 class ConfToken:
-    """A comment, section start, section end, or value. `path` is dotted, and is empty for comments and section ends."""
+    """A comment, section start, section end, or value. `path` is the dotted key of a section start or value."""
 
     kind: str
     path: str = ""
@@ -70,7 +70,7 @@ class CorosyncConf:
         self.pieces = list(_tokenize(text))
 
     def get_all(self, path: str) -> list[str]:
-        """Return all values with a path such as ``totem.token``."""
+        """Return all values at a dotted path such as ``totem.token``."""
         return [token.value for token in self.pieces if token.kind == "value" and token.path == path]
 
     def count(self, path: str) -> int:
@@ -111,7 +111,7 @@ class CorosyncConf:
         self.pieces[index] = replace(self.pieces[index], value=value)
 
     def add_section(self, path: str, values: dict[str, str]) -> None:
-        """Append a section with these values to the file, or to the first section that is its parent."""
+        """Append a section with the given values to its first matching parent section, or to the top level."""
         parent, _, name = path.rpartition(".")
         pieces = [ConfToken("value", f"{path}.{key}", key, value) for key, value in values.items()]
         pieces = [ConfToken("begin", path, name), *pieces, ConfToken("end")]
@@ -283,7 +283,7 @@ def _list_members(shell: CrmShell) -> list[str]:
 
 
 def _update_two_node(conf: CorosyncConf) -> None:
-    """Set quorum.two_node: 1 for exactly two nodes without a quorum device, else 0."""
+    """Set quorum.two_node to 1 if there are exactly two nodes and no quorum device, and to 0 otherwise."""
     both = conf.count("nodelist.node") == 2 and conf.get_all("quorum.device.model") != ["net"]
     conf.set("quorum.two_node", "1" if both else "0")
 

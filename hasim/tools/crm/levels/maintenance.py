@@ -1,4 +1,4 @@
-"""The level ``crm maintenance``: maintenance mode of the cluster or of a resource."""
+"""The ``crm maintenance`` level, which controls maintenance mode for the cluster or a resource."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The level ``crm node``: standby, maintenance, fencing, removal and attributes of nodes."""
+"""The ``crm node`` level, which manages standby, maintenance, fencing, removal, and attributes of nodes."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def _print_node(shell: CrmShell, element: Element, offline: bool) -> None:
 
 
 def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
-    """Return the reachable named nodes, or the local node by default. Raises CommandError for an unknown name."""
+    """Return the named nodes that are reachable (default: the local node). Raises CommandError for an unknown name."""
     all_nodes = "--all" in arguments
     names = [argument for argument in arguments if argument != "--all"]
     if all_nodes and names:
@@ -166,7 +166,7 @@ def _apply_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
 
 
 def _set_entry_standby(entry: Element, reboot: bool, used: set[str]) -> Element:
-    """Return a ``node`` element (or with `reboot`, a ``node_state``) with its standby attribute set to on."""
+    """Set the standby attribute to on in a ``node`` element, or in a ``node_state`` element if `reboot` is true."""
     if reboot:
         existing = entry.first("transient_attributes")
         holder = existing or Element(
@@ -214,7 +214,7 @@ def _remove_standby(attributes: Element) -> Element:
 
 
 def _edit_entry(cib: Cib, section: str, id_: str, change: Callable[[Element], Element]) -> Cib:
-    """Return the CIB with `change` applied to a node's entry in a section: `node` in nodes, `node_state` in status."""
+    """Return the CIB with `change` applied to a node's `node` or `node_state` element, depending on `section`."""
     tag = "node" if section == "nodes" else "node_state"
     holder = cib.section(section)
     children = [change(child) if child.tag == tag and child.id == id_ else child for child in holder.children]

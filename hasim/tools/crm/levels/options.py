@@ -1,4 +1,4 @@
-"""The level ``crm options``: the preferences of crm itself."""
+"""The ``crm options`` level, which manages crm's own preferences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The level ``crm ra``: lists resource agents and shows their parameters."""
+"""The ``crm ra`` level, which lists resource agents and shows their parameters."""
 
 from __future__ import annotations
 

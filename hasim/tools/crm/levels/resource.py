@@ -1,4 +1,4 @@
-"""The level ``crm resource``: starting, stopping, moving and cleaning up resources, and changing their attributes."""
+"""The ``crm resource`` level, which starts, stops, moves, and cleans up resources and changes their attributes."""
 
 from __future__ import annotations
 

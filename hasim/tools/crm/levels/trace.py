@@ -1,4 +1,4 @@
-"""The commands ``crm resource trace`` and ``untrace``, which switch the tracing of a resource agent on and off."""
+"""The ``crm resource trace`` and ``untrace`` commands, which enable and disable resource agent tracing."""
 
 from __future__ import annotations
 

@@ -29,19 +29,19 @@ def build_failed_fencing(report: StatusReport) -> list[str] | None:
 
 
 def build_fencing_history(report: StatusReport) -> list[str] | None:
-    """Return the section of pending and, if asked for, successful operations, or None if there are none."""
+    """Return the section for pending operations (and successful ones if requested), or None if it is empty."""
     title, operations = _list_others(report)
     lines = [f"  * {format_fencing_summary(report.fencing, operation)}" for operation in operations]
     return [f"{title}:", *lines] if lines else None
 
 
 def format_legacy_failed_fencing(report: StatusReport) -> Iterator[str]:
-    """Yield the lines of `build_failed_fencing` in the form of Pacemaker 1.1."""
+    """Yield the failed fencing section in Pacemaker 1.1 format."""
     yield from _format_legacy_section("Failed Fencing Actions", report, _list_failed(report))
 
 
 def format_legacy_fencing_history(report: StatusReport) -> Iterator[str]:
-    """Yield the lines of `build_fencing_history` in the form of Pacemaker 1.1."""
+    """Yield the fencing history section in Pacemaker 1.1 format."""
     yield from _format_legacy_section(*_build_section(report))
 
 

@@ -1,4 +1,4 @@
-"""The text output of crm_mon in the form of Pacemaker 1.1."""
+"""The text output of crm_mon in Pacemaker 1.1 format."""
 
 from __future__ import annotations
 

@@ -43,7 +43,7 @@ _DEFAULT: tuple[Section, ...] = (
     "fencing-failed",
     "fencing-pending",
 )
-"""The sections that are shown without any option."""
+"""The sections that are shown by default."""
 
 _OPTIONS = (
     Option("once", "1", "one-shot", help="show the status once and exit"),
@@ -116,7 +116,7 @@ _SECTION_OPTIONS = {
 
 
 class SectionError(UsageError):
-    """--include or --exclude names an unknown section."""
+    """Raised when --include or --exclude names an unknown section."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +131,7 @@ class MonitorOptions:
 
     @property
     def target(self) -> str:
-        """The file for the output, or - for standard output."""
+        """The output file, or "-" for standard output."""
         return self.parsed.get("output-to", "-")
 
     def has_section(self, section: Section) -> bool:

@@ -1,4 +1,4 @@
-"""The program `crm_mon`."""
+"""The `crm_mon` entry point."""
 
 from __future__ import annotations
 

@@ -43,14 +43,14 @@ class StatusReport:
     fencing: FencingHistory = field(default_factory=FencingHistory)
 
     counts: ResourceCounts = field(default_factory=lambda: ResourceCounts(0, 0, 0))
-    """The numbers of resource instances, counted before constraints are unpacked, which may block resources."""
+    """The resource instance counts. They are computed before unpacking constraints, which can block resources."""
     quiet: bool = False
     checked: str = ""
     """The time at which pacemakerd reported its state, or an empty string if the dialect omits it."""
 
 
 def format_dc(report: StatusReport) -> str:
-    """Return the DC, its version, and whether its partition has quorum."""
+    """Format the DC's name and version, and the quorum state of its partition."""
     dc = next((node for node in report.cluster.nodes if node.is_dc), None)
     if dc is None:
         return "NONE"
@@ -65,23 +65,23 @@ def format_dc(report: StatusReport) -> str:
 
 
 def format_pacemakerd_status(state: str, checked: str) -> str:
-    """Return the first line of 2.1.5's output on a live cluster."""
+    """Format the pacemakerd status line, which Pacemaker 2.1.5 prints first on a live cluster."""
     return f"Status of pacemakerd: '{state}' (last updated {checked})"
 
 
 def get_unique_value(cluster: WorkingSet, name: str) -> str:
-    """Return the value of the nvpair with this name, or an empty string unless the CIB has exactly one."""
+    """Return the value of the named nvpair if it occurs exactly once in the CIB, or an empty string otherwise."""
     pairs = [element for element in cluster.cib.root.walk() if element.tag == "nvpair" and element.get("name") == name]
     return pairs[0].get("value", "") or "" if len(pairs) == 1 else ""
 
 
 def has_no_dc(report: StatusReport) -> bool:
-    """Return whether no DC is known, which is shown even if the section is not selected."""
+    """Return whether the cluster has no DC. crm_mon reports this even if the DC section is not selected."""
     return not any(node.is_dc for node in report.cluster.nodes)
 
 
 def format_last_change(cluster: WorkingSet) -> str:
-    """Return the time, user, client and node of the last change of the configuration, as far as they are recorded."""
+    """Format the time, user, client, and node of the last configuration change, omitting any that are not recorded."""
     root = cluster.cib.root
     words = (("by", "update-user"), ("via", "update-client"), ("on", "update-origin"))
     more = [f" {word} {value}" for word, name in words if (value := root.get(name)) is not None]
@@ -102,7 +102,7 @@ def format_management_warning(cluster: WorkingSet) -> list[str]:
 
 
 def build_node_tree(report: StatusReport) -> list[ListEntry]:
-    """Return the entries of the node list; when grouped by node, each with its resources."""
+    """Return the entries of the node list. If the output is grouped by node, each entry includes its resources."""
     if not report.style.by_node:
         return build_node_entries(report.cluster, report.style)
     shown = (node for node in report.cluster.nodes if report.style.is_node_visible(node.name))
@@ -126,7 +126,7 @@ def format_no_resources(style: DisplayOptions) -> str:
 
 
 def build_attribute_tree(report: StatusReport) -> list[ListEntry]:
-    """Return the entries of the nodes with their attributes below."""
+    """Return one entry per node, with the node's attributes as child entries."""
     nodes = list_attribute_nodes(report.cluster, report.style)
     lines = {node: format_attributes(node, report.style) for node in nodes}
     return [
@@ -162,7 +162,7 @@ def _select_nodes(name: str, cluster: WorkingSet) -> frozenset[str]:
 
 
 def _select_resources(name: str, cluster: WorkingSet) -> frozenset[str]:
-    """Return the IDs that --resource selects by ID or tag. For unique instances, only the first match counts."""
+    """Return the IDs that --resource selects by ID or tag. A match on a unique resource selects only that one."""
     parts = [part for top in cluster.resources for part in top.walk()]
     match = next((part for part in parts if name in (part.id, part.configured_id)), None)
     return frozenset([match.id]) if match is not None and match.unique else _list_tagged(name, cluster)

@@ -1,4 +1,4 @@
-"""The text output of crm_mon in the form of Pacemaker 2.1 and later, and the line for monitoring systems (-s)."""
+"""The text output of crm_mon for Pacemaker 2.1 and later, and the one-line status for monitoring systems (-s)."""
 
 from __future__ import annotations
 

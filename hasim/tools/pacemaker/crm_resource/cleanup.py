@@ -1,4 +1,4 @@
-"""The commands --cleanup, --refresh and --fail, which send requests to the daemons and wait for their replies."""
+"""``crm_resource --cleanup``, ``--refresh``, and ``--fail``, which send daemon requests and wait for replies."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def refresh(run: Invocation) -> int:
 
 
 def _list_primitives(run: Invocation) -> list[Primitive]:
-    """List the primitives under the named resource's top-level ancestor or, with --force, under the resource."""
+    """List the primitives to act on. Without --force, this covers the named resource's entire top-level ancestor."""
     resource = run.require_resource()
     if not run.force:
         resource = resource.top
@@ -105,7 +105,7 @@ def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> i
 
 
 def _select_nodes(part: Resource, run: Invocation) -> list[Node]:
-    """Return the online nodes that have a history for a resource or, if there are none, its allowed nodes."""
+    """Return the online nodes that have a history for a resource, falling back to the resource's allowed nodes."""
     read = dict.fromkeys(history.node for history in run.cluster.histories if history.resource is part)
     known = [node for node in read if node in part.known_on] or list(part.scores) or run.cluster.nodes
     return [node for node in sort_in_hash_order(known, lambda node: node.id, as_list=True) if node.online]

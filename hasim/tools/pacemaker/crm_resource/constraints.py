@@ -1,4 +1,4 @@
-"""The command --constraints: the location and colocation constraints of a resource."""
+"""``crm_resource --constraints``, which shows a resource's location and colocation constraints."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from hasim.tools.pacemaker.status_format.list_entry import ListEntry, render_ent
 
 
 def show_constraints(run: Invocation, *, recursive: bool) -> int:
-    """Print the constraints of a resource's outermost ancestor or, with --force, of the resource itself."""
+    """Print the constraints of a resource's outermost ancestor. With --force, print the resource's own constraints."""
     resource = run.require_resource()
     add_constraints(run.cluster)
     for element in run.cib.constraints.all("rsc_colocation"):
@@ -37,7 +37,7 @@ def show_constraints(run: Invocation, *, recursive: bool) -> int:
 
 
 class _ColocationWalker:
-    """Follows colocations to dependents or to primaries; a resource that was visited before is marked as a loop."""
+    """A traversal of colocations toward dependents or primaries. Revisited resources are marked as loops."""
 
     def __init__(self, run: Invocation, recursive: bool, dependents: bool) -> None:
         self.run, self.recursive, self.dependents = run, recursive, dependents

@@ -1,4 +1,4 @@
-"""The command --digests: hashes of a resource's parameters, by which the cluster detects that they were changed."""
+"""``crm_resource --digests``, which shows the hashes that the cluster uses to detect parameter changes."""
 
 from __future__ import annotations
 
@@ -46,9 +46,10 @@ def show_digests(run: Invocation) -> int:
 
 
 def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -> HistoryEntry | None:
-    """Find the recorded operation to compare with, preferring a start, then one with a restart digest.
+    """Find the recorded operation to compare digests with.
 
-    The fallback is the newest operation. An anonymous clone instance has none, because its history name differs.
+    A start is preferred, then an operation with a restart digest, then the newest operation. Nothing is found for an
+    anonymous clone instance, because its history is stored under a different name.
     """
     histories = (
         element for state in run.cib.status.all("node_state") if state.id == node.id for element in state.walk()
@@ -101,7 +102,7 @@ def _collect_parameters(
 
 
 def _filter_public(values: dict[str, str], operation: HistoryEntry | None) -> dict[str, str]:
-    """Remove the private parameters, as listed in the history entry or else recognized by name."""
+    """Remove private parameters, using the history entry's list if available and the parameter names otherwise."""
     private = _PRIVATE if operation is None else tuple((operation.other.get("op-secure-params") or "").split())
     return {name: text for name, text in values.items() if name not in (*private, "CRM_meta_timeout")}
 

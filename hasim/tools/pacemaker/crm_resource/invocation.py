@@ -37,7 +37,7 @@ def make_not_found_error(noun: str, name: str, dialect: Dialect) -> ToolError:
 
 @dataclass
 class Invocation:
-    """One run of crm_resource: its context and its command line."""
+    """A single crm_resource invocation, with its program context and parsed arguments."""
 
     context: ProgramContext
     parsed: ParsedArgs
@@ -59,7 +59,7 @@ class Invocation:
 
     @property
     def resource_id(self) -> str:
-        """The resource named with -r, or an empty string for none."""
+        """The resource ID given with -r, or an empty string."""
         return self.parsed.get("resource")
 
     @property
@@ -117,7 +117,7 @@ class Invocation:
 
 
 def list_active_nodes(resource: Resource) -> list[Node]:
-    """List the nodes where a resource is active, preferring clean online ones if it does not require fencing."""
+    """List the nodes where a resource is active. If it does not require fencing, clean online nodes are preferred."""
     nodes = resource.current_nodes
     clean = [node for node in nodes if node.online and not node.unclean]
     return nodes if resource.needs_fencing or not clean else clean
@@ -145,7 +145,7 @@ def reject_operands(parsed: ParsedArgs) -> None:
 
 
 def parse_overrides(run: Invocation) -> dict[str, str]:
-    """Parse the overrides, in the order in which the real tool handles them. Raises ToolError for an invalid one."""
+    """Parse the ``name=value`` overrides in the same order as the real tool. Raises ToolError if any is invalid."""
     overrides: dict[str, str] = {}
     for word in run.parsed.words:
         name, _, value = word.partition("=")

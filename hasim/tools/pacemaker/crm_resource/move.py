@@ -1,4 +1,4 @@
-"""The commands --move, --ban and --clear: location constraints that the tool adds and removes."""
+"""``crm_resource --move``, ``--ban``, and ``--clear``, which add and remove location constraints."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _INVALID_CONFIGURATION = 78
 
 
 def move(run: Invocation) -> int:
-    """Prefer a node, and with --force also ban the current node (``--move``). Without a node, only add the ban."""
+    """Add a constraint that prefers a node (``--move``). With --force or without a node, ban the current node."""
     resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
@@ -129,7 +129,7 @@ def _resolve_promoted_scope(run: Invocation, resource: Resource) -> tuple[bool, 
 
 
 def _find_current_node(resource: Resource, promoted: bool) -> tuple[Node | None, int]:
-    """Return the node where a resource is active (or promoted), None if there are several, and the node count."""
+    """Return the node where a resource is active or promoted (None if there are several), and the number of nodes."""
     instances = list_promoted_instances(resource)
     if instances or promoted:
         return (instances[-1].current_node if len(instances) == 1 else None), len(instances)
@@ -162,7 +162,7 @@ def _make_move_error(run: Invocation, resource: Resource, active: int, promoted:
 
 
 def _get_base_id(resource: Resource) -> str:
-    """Return the id for constraints, which has no instance number."""
+    """Return the resource ID without an instance number, for use in constraints."""
     return resource.configured_id
 
 
@@ -205,7 +205,7 @@ def _build_constraint(run: Invocation, id: str, resource_id: str, node: Node, un
 
 
 def _add(run: Invocation, constraint: Element) -> None:
-    """Store a constraint; like the CIB manager, merge it into an existing one with the same id."""
+    """Store a constraint. As in the CIB manager, it is merged into any existing constraint with the same ID."""
     cib = _merge_element(run.cib, constraint)
     if find_schema_violations(cib):
         text = "Error performing operation: Invalid configuration"
@@ -234,7 +234,7 @@ def _find_bans(cib: Cib, resource_id: str, node: str) -> list[Element]:
 
 
 def _find_preferences(cib: Cib, resource_id: str, node: str | None, *, force: bool) -> list[Element]:
-    """Find the --move constraint of a resource; unless `force` is set, it must prefer the given node."""
+    """Find a resource's --move constraint. Unless `force` is set, only a constraint for the given node matches."""
     constraints = [
         constraint for constraint in cib.constraints.all("rsc_location") if constraint.id == f"cli-prefer-{resource_id}"
     ]

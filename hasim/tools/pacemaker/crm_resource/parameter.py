@@ -19,7 +19,7 @@ def _get_set_tag(run: Invocation) -> str:
 
 
 def get_parameter(run: Invocation) -> int:
-    """Print the effective value, including inherited ones (``--get-parameter``)."""
+    """Print a parameter's effective value, which may be inherited (``--get-parameter``)."""
     resource, name = run.require_resource(), run.parsed.get("get-parameter")
     value = _get_value(run, resource, name)
     if value is None:
@@ -61,7 +61,7 @@ def _find_owner(cib: Cib, resource: Resource) -> Element:
 
 
 def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str) -> list[Resource]:
-    """Return the resources whose attribute is changed, which may differ from the named one.
+    """Return the resources on which to change an attribute, which may differ from the named resource.
 
     A clone's child that lacks the attribute resolves to the clone. A clone resolves to its child if the child has the
     meta-attribute. A group includes the members that have it. With --force, only the named resource is changed.
@@ -102,7 +102,7 @@ def _get_inherited_tags(doing: str) -> tuple[str, ...]:
 
 
 def _reject_meta_name_clash(run: Invocation, resource: Resource, name: str) -> None:
-    """Raise ToolError for a parameter with the name of a meta-attribute of the outermost resource, unless forced."""
+    """Raise ToolError, unless forced, if a parameter name clashes with a meta-attribute of the outermost resource."""
     if _get_set_tag(run) != "instance_attributes" or run.force:
         return
     only = {"set_id": run.parsed.get("set-name"), "pair_id": run.parsed.get("nvpair")}
@@ -129,7 +129,7 @@ def set_parameter(run: Invocation) -> int:
 
 
 def _validate(cib: Cib) -> Cib:
-    """Return the CIB, if it is valid. Raises ToolError otherwise."""
+    """Return the CIB unchanged, or raise ToolError if it is invalid."""
     if find_schema_violations(cib):
         raise ToolError("crm_resource: Error performing operation: Invalid configuration", _INVALID)
     return cib
@@ -176,7 +176,7 @@ def delete_parameter(run: Invocation) -> int:
 
 
 def _find_pairs(run: Invocation, target: Resource, name: str) -> list[NvpairMatch]:
-    """Find the matching pairs of a resource, and report them as ambiguous if its parent has the same name."""
+    """Find a resource's matching nvpairs, and report an ambiguity if its parent defines the same attribute."""
     set_id, pair_id, tag = run.parsed.get("set-name"), run.parsed.get("nvpair"), _get_set_tag(run)
 
     def pairs(candidate: Resource) -> list[NvpairMatch]:

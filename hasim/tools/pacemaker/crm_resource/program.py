@@ -1,4 +1,4 @@
-"""The options of `crm_resource`, and the function for each of its commands."""
+"""The `crm_resource` entry point, with its options and command table."""
 
 from __future__ import annotations
 
@@ -200,7 +200,7 @@ def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
-    """Raise ToolError for options that exclude each other."""
+    """Raise ToolError if mutually exclusive options are given."""
     if not all(all(word.partition("=")) for word in parsed.get_all("option")):
         raise invocation.ToolError("crm_resource: Error parsing option --option", invocation.USAGE)
     if command not in invocation.COMMANDS_WITH_OPERANDS:

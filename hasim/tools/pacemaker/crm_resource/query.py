@@ -47,7 +47,7 @@ def list_raw(run: Invocation) -> int:
 
 
 def list_locations(resource: Resource) -> list[tuple[Node, Role]]:
-    """List the (node, role) pairs of a resource in the order of --locate: a clone's last instance first."""
+    """List a resource's (node, role) pairs in --locate order, which starts with a clone's last instance."""
     top = resource.top
     if isinstance(resource, Clone):
         instances: list[Resource] = resource.children
@@ -198,7 +198,7 @@ def _show_why_one(run: Invocation, resource: Resource, node: Node | None) -> Non
 
 
 def _print_reasons(run: Invocation, resource: Resource) -> Element:
-    """Print the settings that keep a resource stopped or unmanaged, under the name of its outermost resource."""
+    """Print the settings that keep a resource stopped or unmanaged, labeled with its outermost ancestor's name."""
     name = resource.top.configured_id
     facts = {"id": name}
     if Role.parse(resource.meta.get("target-role", "")) is Role.STOPPED:

@@ -1,4 +1,4 @@
-"""The commands --restart and --wait."""
+"""``crm_resource --restart`` and ``--wait``."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _DEFAULT_TIMEOUT_SECONDS = 3600.0
 
 
 def wait_until_stable(run: Invocation) -> int:
-    """Return when the scheduler has no actions left (``--wait``).
+    """Wait until the scheduler has no actions left (``--wait``).
 
     With a CIB file, no action is ever executed, so the timeout error is printed immediately.
     """
@@ -65,7 +65,7 @@ def make_timeout_error(run: Invocation) -> ToolError:
 
 
 def parse_time_limit(run: Invocation) -> float:
-    """Return the number of seconds to wait, from --timeout; negative for an invalid value."""
+    """Return the --timeout value in seconds, or a negative number if it is invalid."""
     if "timeout" not in run.parsed:
         return _DEFAULT_TIMEOUT_SECONDS
     given = read_duration(run.parsed.get("timeout"))
@@ -78,7 +78,7 @@ _STOP_TIMEOUT_MS = 20_000
 
 
 def restart(run: Invocation) -> int:
-    """Stop a resource by its target-role, wait until it has stopped, and start it again (``--restart``).
+    """Stop a resource by setting its target-role, wait until it has stopped, and start it again (``--restart``).
 
     The scheduler predicts which other resources stop and start with it. An instance of a clone on a single node
     (--node) is stopped by a ban, without output. Steps and timeouts follow the source of the real tool.
@@ -114,7 +114,7 @@ def restart(run: Invocation) -> int:
 
 
 def _require_running(run: Invocation) -> tuple[Resource, Node | None]:
-    """Return the named resource and node. Raises ToolError if the resource does not run (on that node)."""
+    """Return the named resource and node. Raises ToolError if the resource is not running (on that node, if given)."""
     resource, node = run.require_resource(), run.get_node()
     if node is not None and isinstance(resource.top, Clone) and node not in resource.active_on:
         same = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
@@ -128,7 +128,7 @@ def _require_running(run: Invocation) -> tuple[Resource, Node | None]:
 
 
 def _list_active(resources: Sequence[Resource], node: Node | None) -> list[str]:
-    """List the ids of active resources in CIB order, with groups expanded to their members but clones not."""
+    """List the IDs of active resources in CIB order. Groups are expanded to their members, but clones are not."""
     active: list[str] = []
     for resource in resources:
         if isinstance(resource, Group):
@@ -143,7 +143,7 @@ def _query_active(run: Invocation) -> WorkingSet:
 
 
 def _predict_active(run: Invocation, node: Node | None) -> list[str]:
-    """Return the ids of the resources that will be active after the next transition, which is simulated."""
+    """Simulate the next transition and return the IDs of the resources that are active afterward."""
     cib, now = run.context.cluster.query(), int(run.context.now)
     decision = schedule(cib, now)
     leaves = decision.cluster.leaves()
@@ -200,7 +200,7 @@ def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], u
 
 
 def _stop(run: Invocation, resource: Resource) -> Callable[[], None]:
-    """Set target-role to stopped (on the clone, for a clone's child), and return a function that undoes this."""
+    """Set target-role to stopped and return a function that undoes the change. For a clone's child, stop the clone."""
     owner = resource.in_clone or resource
     cib, name = run.context.cluster.query(), owner.configured_id
     holder = cib.by_id(name)

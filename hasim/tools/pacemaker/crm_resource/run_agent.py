@@ -1,4 +1,4 @@
-"""The commands --validate and --force-..., which run a resource agent directly, without the cluster.
+"""``crm_resource --validate`` and ``--force-*``, which run a resource agent directly, without the cluster.
 
 On a simulated node, the agent runs locally. With a CIB file, no agent can run, so only the real tool's errors are
 reproduced and everything else is reported as not simulated.
@@ -37,7 +37,7 @@ AGENT_OPTIONS = ("class", "agent", "provider")
 
 @dataclass(frozen=True, slots=True)
 class _AgentCall:
-    """The agent to run, with its parameters, its timeout in ms, and the id of its resource (empty for none)."""
+    """An agent invocation, with its parameters, timeout in milliseconds, and resource ID (which may be empty)."""
 
     resource: str
     standard: str
@@ -79,7 +79,7 @@ def _parse_check_level(run: Invocation, command: str) -> None:
 
 
 def _make_call_from_options(run: Invocation) -> _AgentCall:
-    """Return the agent that --class, --provider and --agent name, with the parameters from --option."""
+    """Build an agent call from --class, --provider, and --agent, with the parameters from --option."""
     if run.resource_id:
         raise ToolError("crm_resource: --resource cannot be used with --class, --agent, and --provider", USAGE)
     standard, provider, type_ = (run.parsed.get(name) for name in ("class", "provider", "agent"))
@@ -142,7 +142,7 @@ def _is_installed(machine: Machine, standard: str, provider: str, type_: str) ->
 
 
 def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult:
-    """Run the agent while simulated time passes, or return the error that prevents it."""
+    """Run the agent, advancing simulated time. If the agent cannot run, return an error result."""
     old = run.dialect.uses_legacy_messages
     if agent.standard in _CLUSTER_ONLY_CLASSES:
         if old:

@@ -95,7 +95,7 @@ def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> s
 
 
 def _get_style(action: Action, *, all_actions: bool) -> str | None:
-    """Return the DOT attributes of an action, or None if it is left out."""
+    """Return the DOT attributes of an action, or None if the action is omitted from the graph."""
     font = "orange" if action.flags & PSEUDO else "black"
     if action.flags & IN_GRAPH:
         return _format_attributes("bold", "green", font)

@@ -80,12 +80,12 @@ TOOL = ToolSpec(
 
 @dataclass(slots=True)
 class SimulateOptions:
-    """The given options: `flags` without a value, and `values` in the order given, both by long name."""
+    """The parsed options, keyed by long name. `flags` holds options without a value, and `values` holds the others."""
 
     flags: set[str] = field(default_factory=set)
     values: dict[str, list[str]] = field(default_factory=dict)
     source: str = ""
-    """The last given option that names the source of the CIB (such as ``xml-file``)."""
+    """The last option that specifies the CIB source, such as ``xml-file``."""
 
     @classmethod
     def from_parsed(cls, parsed: ParsedArgs) -> SimulateOptions:
@@ -111,7 +111,7 @@ class SimulateOptions:
 
     @property
     def injections(self) -> Injections:
-        """The changes to make in the status before scheduling, such as a node that fails."""
+        """The status changes to inject before scheduling, such as a node failure."""
         values = self.values
         return Injections(
             quorum=self.get_last("quorum") or "",

@@ -1,6 +1,6 @@
-"""The program ``crm_simulate``: shows what the cluster would do, and its state afterwards.
+"""The ``crm_simulate`` program, which shows what the cluster would do and the resulting state.
 
-The output is that of Pacemaker 3.0 in every dialect.
+The output matches Pacemaker 3.0 in every dialect.
 """
 
 from __future__ import annotations
@@ -111,7 +111,7 @@ def _profile(context: ProgramContext, options: SimulateOptions, folder: str, con
 
 @dataclass(slots=True)
 class _Simulation:
-    """One simulation with one CIB."""
+    """A single crm_simulate run on one CIB."""
 
     context: ProgramContext
     options: SimulateOptions
@@ -125,7 +125,7 @@ class _Simulation:
         return self.options.has("quiet")
 
     def run(self) -> int:
-        """Print the status, apply the requested changes, schedule, and execute the transition, as far as requested."""
+        """Run the requested stages: print the status, inject changes, schedule, and execute the transition."""
         self._print_date()
         cluster = self.unpack(self.cib)
         self._print_state(cluster)
@@ -152,7 +152,7 @@ class _Simulation:
 
     @property
     def now(self) -> int:
-        """The time for the scheduler: from --set-datetime, from the CIB's execution-date, or the current time."""
+        """The scheduler's time, from --set-datetime, the CIB's execution-date, or the clock (in that order)."""
         given = self.options.get_last("set-datetime")
         if given is not None:
             moment = parse_date(given, self.context.timezone)

@@ -37,7 +37,7 @@ class StatusSections:
 
 
 def format_status(cluster: WorkingSet, shown: StatusSections, calendar: Callable[[float], str]) -> Sequence[str]:
-    """Return the lines below the title; `calendar` turns epoch seconds into text."""
+    """Format the cluster status without its title. `calendar` converts epoch seconds to text."""
     style = DisplayOptions(Dialect.V3_0, inactive=True, pending=shown.pending)
     lines: list[str] = []
     if cluster.nodes:
@@ -70,7 +70,7 @@ def _format_section(title: str, entries: Sequence[ListEntry]) -> list[str]:
 
 
 def format_steps(steps: Iterable[SimulatedAction]) -> Iterator[tuple[str, bool]]:
-    """Yield the lines about the executed steps: (text, whether it is a list item)."""
+    """Yield a (text, is list item) pair for each line that describes the executed steps."""
     for step in steps:
         yield _format_step(step), True
         if step.failed is not None:

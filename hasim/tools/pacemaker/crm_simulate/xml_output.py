@@ -1,6 +1,6 @@
 """The XML output of crm_simulate: the status before and after, the requested changes, and the transition.
 
-The names of the scheduler's functions are those of Pacemaker 3.0, like everything that this tool prints.
+The names of the scheduler's functions match Pacemaker 3.0, like the rest of this tool's output.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from hasim.tools.pacemaker.status_format.labels import format_role
 
 
 def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, context: ProgramContext) -> Element:
-    """Return the status of a cluster, in the form of this dialect's crm_mon."""
+    """Build the cluster status element in the format that crm_mon uses in this dialect."""
     sections: set[Section] = {"nodes", "resources"}
     if shown.attributes:
         sections.add("attributes")
@@ -38,7 +38,7 @@ def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, 
 
 
 def build_modifications_element(injections: Iterable[InjectedChange]) -> Element:
-    """Return the changes that were made in the CIB before scheduling."""
+    """Build the element that lists the changes injected into the CIB before scheduling."""
     attributes, elements = {}, []
     for injection in injections:
         if injection.kind in ("quorum", "watchdog"):
@@ -59,7 +59,7 @@ def _build_attribute(name: str, value: str, node: str) -> Element:
 
 
 def build_actions_element(summary: TransitionSummary, context: ProgramContext) -> Element:
-    """Return the planned actions of the transition."""
+    """Build the element that lists the transition's planned actions."""
     elements = []
     for fence in summary.fencing:
         node = fence.node + (f" (resource: {fence.launcher})" if fence.launcher else "")
@@ -100,7 +100,7 @@ def _get_role_attributes(row: ResourceRow) -> tuple[tuple[str, Role], tuple[str,
 
 
 def build_steps_element(steps: Iterable[SimulatedAction]) -> Element:
-    """Return the executed steps of the transition."""
+    """Build the element that lists the transition's executed steps."""
     return Element("transition", {}, tuple(element for step in steps for element in _build_step(step)))
 
 

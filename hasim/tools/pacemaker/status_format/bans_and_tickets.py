@@ -28,7 +28,7 @@ class Ban:
 def list_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> Iterator[Ban]:
     """Yield the bans of all location constraints whose id begins with `prefix`, one for each resource and node.
 
-    The last constraint comes first. The constraints must have been unpacked before.
+    Constraints are listed in reverse order and must already be unpacked.
     """
     for location in reversed(cluster.locations):
         resource = location.resource
@@ -58,7 +58,7 @@ def format_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") ->
 
 
 def sort_tickets(cluster: WorkingSet) -> list[Ticket]:
-    """Return the tickets in the order in which the real tools list them, which is that of a hash table."""
+    """Return the tickets in hash table order, as the real tools list them."""
     return sort_in_hash_order(cluster.tickets.values(), lambda ticket: ticket.id)
 
 
@@ -80,6 +80,6 @@ def format_tickets(
 
 
 def get_grant_time(attributes: dict[str, str]) -> int:
-    """Return when a ticket was last granted, in epoch seconds, or -1 for never, 0 for an invalid value."""
+    """Return a ticket's last grant time in epoch seconds (-1 if it was never granted, 0 if the value is invalid)."""
     text = attributes.get("last-granted")
     return -1 if text is None else min(parse_integer(text) or 0, INFINITY**2)

@@ -21,8 +21,8 @@ from hasim.tools.pacemaker.status_format.primitive import (
 def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
     """Return the entry of a bundle with its replicas, or None if no replica is shown.
 
-    Each replica is one line, or with details a line for each of its parts. Unless the bundle itself is `chosen`, only
-    chosen parts are shown.
+    Each replica takes one line, or one line per part if details are shown. If `chosen` is false, only the parts that
+    are selected by name are shown.
     """
     if not list_visible_replicas(bundle, style):
         return None
@@ -48,7 +48,7 @@ def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool)
 
 
 def list_visible_replicas(bundle: Bundle, style: DisplayOptions) -> list[Replica]:
-    """Return the replicas whose container is inactive or on a node that is shown."""
+    """Return the replicas whose container is inactive or runs on a visible node."""
     if style.nodes is None:
         return bundle.replicas
     return [
@@ -171,7 +171,7 @@ def _format_inactive_flag(group: Group, style: DisplayOptions) -> list[str]:
 
 @dataclass
 class _CloneSummary:
-    """The data for a clone's entry: the individually listed instances, and the other instances' nodes by state."""
+    """A clone's instances, split into those listed individually and the rest, whose nodes are grouped by state."""
 
     clone: Clone
     style: DisplayOptions
@@ -266,7 +266,7 @@ class _CloneSummary:
 
 
 def _get_target_role(clone: Clone) -> Role:
-    """Return the target-role of a clone, or else of its first instance."""
+    """Return the target-role of a clone, falling back to the target-role of its first instance."""
     owners = [clone, *clone.children[:1]]
     return Role.parse(next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), ""))
 

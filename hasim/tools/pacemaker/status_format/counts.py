@@ -20,7 +20,7 @@ class ResourceCounts:
 
 
 def count_resources(cluster: WorkingSet) -> ResourceCounts:
-    """Count resource instances, without inactive ones that were removed from the configuration."""
+    """Count resource instances, excluding inactive instances that were removed from the configuration."""
     counted = list(_iter_leaves(cluster))
     return ResourceCounts(len(counted), sum(map(is_disabled, counted)), sum(leaf.blocked for leaf in counted))
 

@@ -17,7 +17,7 @@ _DONE = 0
 
 
 def is_masked_probe(operation: HistoryEntry) -> bool:
-    """Return whether a failure is a probe on a node where the agent is unusable, which 2.0 and later do not list."""
+    """Return whether a failure is a probe of an unusable agent. Pacemaker 2.0 and later do not list such failures."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     return is_probe and (operation.rc in (2, 5) or operation.status == 7)
 
@@ -30,7 +30,7 @@ def get_recorded_value(failure: FailedOperation, name: str) -> str | None:
 def list_failures(cluster: WorkingSet, style: DisplayOptions) -> list[FailedOperation]:
     """Return the failures to list, in the order in which they were found, one per operation key and node.
 
-    Entries of very old clusters have no key; of these only the first on each node is listed, as in the real tools.
+    Entries from very old clusters have no key. As in the real tools, only the first such entry per node is listed.
     """
     failures: dict[tuple[str | None, str], FailedOperation] = {}
     for failure in cluster.failures:
@@ -113,7 +113,7 @@ def _format_task(operation: HistoryEntry, style: DisplayOptions) -> str:
 
 
 def _split_operation_key(operation: HistoryEntry) -> tuple[str, str]:
-    """Return the resource and the task in an operation key `<resource>_<task>_<interval>`; a task may contain a `_`."""
+    """Split a `<resource>_<task>_<interval>` key into the resource and the task. The task may contain underscores."""
     stem = _get_operation_key(operation).rpartition("_")[0]
     for task in ("migrate_to", "migrate_from"):
         if stem.endswith(f"_{task}"):

@@ -7,7 +7,7 @@ from hasim.core.scheduler.model import Primitive, Role
 
 RECORDED_RC = "recorded-rc-code"
 RECORDED_TASK = "recorded-operation"
-"""Additional attributes with the original values of history entries that `common.working_set` has rewritten."""
+"""The attribute that holds the original operation name of a history entry that `common.working_set` has rewritten."""
 _EXITS = {
     0: "ok",
     1: "error",
@@ -62,7 +62,7 @@ def get_recorded_rc(operation: HistoryEntry) -> int:
 
 
 def get_recorded_task(operation: HistoryEntry) -> str:
-    """Return the name of the operation for a listing; a monitor without an interval is a probe."""
+    """Return the operation name for display. A monitor without an interval is called a probe."""
     if operation.operation == "monitor" and operation.interval_ms == 0:
         return "probe"
     return operation.other.get(RECORDED_TASK, operation.operation)
@@ -98,7 +98,7 @@ def format_role(role: Role, dialect: Dialect) -> str:
 
 
 def format_agent(resource: Primitive, dialect: Dialect) -> str:
-    """Return the agent in parentheses: `(ocf:heartbeat:apache)`, in 1.1 `(ocf::heartbeat:apache)`."""
+    """Format the agent name as `(ocf:heartbeat:apache)`, or as `(ocf::heartbeat:apache)` in Pacemaker 1.1."""
     colons = "::" if dialect.uses_legacy_status_format else ":"
     provider = colons + resource.provider if resource.provider else ""
     return f"({resource.agent_class}{provider}:{resource.type})"

@@ -22,7 +22,7 @@ _LISTS = (
 
 
 def build_node_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
-    """Return the node list: a line for each node in an unusual state, then a line per state for the rest."""
+    """Return the node list. Nodes in an unusual state get their own line, and the others are grouped by state."""
     shown = [node for node in cluster.nodes if style.is_node_visible(node.name)]
     single = [
         ListEntry(format_node_line(node, cluster, style)) for node in shown if _needs_own_line(node, cluster, style)
@@ -60,7 +60,7 @@ def get_node_health(node: Node, cluster: WorkingSet) -> int:
 
 
 def _get_health_sign(value: str) -> int:
-    """Return the sign of a health value. A score counts as red if it is -INFINITY, else as green."""
+    """Return the sign of a health value. A numeric score is red if it is -INFINITY, and green otherwise."""
     colors = {"red": -1, "yellow": 0, "green": 1}
     if value.lower() in colors:
         return colors[value.lower()]
@@ -84,7 +84,7 @@ def format_node_status(node: Node) -> str:
 
 
 def format_node_name(node: Node, style: DisplayOptions) -> str:
-    """Return a node's name; with details also its id, and for a guest node its host."""
+    """Format a node's name. With details, the node ID and a guest node's host are included."""
     if not style.detail:
         return node.name
     name = node.name
@@ -95,12 +95,12 @@ def format_node_name(node: Node, style: DisplayOptions) -> str:
 
 
 def format_node_heading(node: Node, style: DisplayOptions) -> str:
-    """Return the heading of a node's section: `Node: node1`, in 1.1 `Node node1`."""
+    """Format a node's section heading as `Node: node1`, or as `Node node1` in Pacemaker 1.1."""
     return f"Node{'' if style.dialect.uses_legacy_status_format else ':'} {format_node_name(node, style)}"
 
 
 def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> str:
-    """Return a node's name and state, with its health if it is not green, and with details its feature set."""
+    """Format a node's name and state, adding its health if not green and its feature set if details are shown."""
     status = format_node_status(node)
     if not style.dialect.uses_legacy_status_format:
         health = get_node_health(node, cluster)
@@ -117,7 +117,7 @@ def format_feature_set(node: Node, style: DisplayOptions) -> str:
 
 
 def get_node_feature_set(node: Node) -> str:
-    """Return the feature set that the node's controller reported; nodes older than 3.15.1 report none."""
+    """Return the feature set that the node's controller reported. Feature sets before 3.15.1 are not reported."""
     return node.attributes.get("#feature-set", "<3.15.1")
 
 
@@ -150,7 +150,7 @@ def format_attributes(node: Node, style: DisplayOptions) -> list[str]:
 
 
 def _pad(text: str, width: int) -> str:
-    """Return the text padded with spaces to a width in bytes, as the real tools do it."""
+    """Pad text with spaces to a width measured in bytes, as the real tools do."""
     return text + " " * (width - len(text.encode()))
 
 

@@ -34,7 +34,7 @@ def has_history(cluster: WorkingSet, style: DisplayOptions) -> bool:
 def list_resource_histories(
     node: Node, cluster: WorkingSet, style: DisplayOptions
 ) -> list[tuple[str, Resource, ResourceHistory]]:
-    """Return the resource histories of a node, each with its name in the status section and its resource."""
+    """Return a node's resource histories, each with its recorded name and the matching resource."""
     histories = []
     for history in cluster.histories:
         name = history.element.id
@@ -45,7 +45,11 @@ def list_resource_histories(
 
 
 def _is_selected(resource: Resource, style: DisplayOptions) -> bool:
-    """Return whether a resource is selected: in a group by its or the group's name, else by any ancestor's name."""
+    """Return whether a resource is selected.
+
+    A group member must be selected by its own name or its group's name. For other resources, any selected name within
+    the top-level resource is sufficient.
+    """
     top = resource.bundle or resource.top
     if not isinstance(top, Group):
         return is_selected(top, style)
@@ -81,7 +85,7 @@ def _format_summary(name: str, resource: Resource, node: Node, style: DisplayOpt
 
 
 def build_operation_entries(cluster: WorkingSet, style: DisplayOptions, calendar: Clock) -> list[ListEntry]:
-    """Return the nodes with their resources, and below each resource its operations."""
+    """Return a tree of entries that lists the operations by node and resource."""
     entries = []
     for node in list_history_nodes(cluster, style):
         below = []

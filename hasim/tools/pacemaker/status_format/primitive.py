@@ -1,4 +1,4 @@
-"""The line of a primitive (id, agent, state, node and flags), and the brief list that counts primitives (-b)."""
+"""Format primitives, either as one status line each or as counts in the brief list (-b)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ PENDING_STATES = {
 
 
 def build_primitive_entry(resource: Primitive, style: DisplayOptions) -> ListEntry:
-    """Return the entry of a primitive that is not a replica's part."""
+    """Return the entry for a primitive that is not part of a bundle replica."""
     return ListEntry(format_primitive(resource, style))
 
 
@@ -31,7 +31,7 @@ def format_primitive(
 ) -> str:
     """Format the line of a primitive; `name` overrides its own name.
 
-    With `full`, the line shows the nodes where the resource is active, otherwise the given `node`.
+    With `full`, the line shows all nodes where the resource is active. Otherwise, it shows the given `node`.
     """
     places = resource.active_on if full else ([node] if node is not None else [])
     if full:
@@ -126,7 +126,7 @@ def build_brief_entries(
 ) -> list[ListEntry]:
     """Build one line per agent and node with the number of active resources; `totals` adds the agent's total.
 
-    In the list of a node, a resource that is also active elsewhere gives a line for each place, as in the real tool.
+    As in the real tool, a per-node list has one line for each node where a multiply active resource runs.
     """
     configured: Counter[str] = Counter()
     active: dict[str, Counter[Node]] = {}
@@ -157,6 +157,6 @@ def _format_agent(
 
 
 def is_disabled(resource: Resource) -> bool:
-    """Return whether the target role keeps a resource stopped, or a promotable one unpromoted."""
+    """Return whether target-role prevents a resource from starting, or a promotable resource from being promoted."""
     role = Role.parse(resource.meta.get("target-role", ""))
     return role is Role.STOPPED or (role is Role.UNPROMOTED and resource.top.promotable)

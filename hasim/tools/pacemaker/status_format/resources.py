@@ -1,4 +1,4 @@
-"""The list of all resources, and of those on a node."""
+"""Build the cluster-wide and per-node resource lists."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[L
 
 
 def list_visible_resources(cluster: WorkingSet, style: DisplayOptions) -> list[Resource]:
-    """Return the top-level resources that the options select by their state."""
+    """Return the top-level resources whose state makes them visible under the display options."""
     return [resource for resource in cluster.resources if _is_visible(resource, style)]
 
 

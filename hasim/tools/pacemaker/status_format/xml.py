@@ -126,7 +126,7 @@ def _build_replica(replica: model.Replica, style: DisplayOptions, chosen: bool) 
 
 
 def build_node_element(node: model.Node, cluster: model.WorkingSet, style: DisplayOptions) -> Element:
-    """Return the element of a node; when grouped by node, with its resources."""
+    """Build the XML element for a node, including its resources if the output is grouped by node."""
     attributes = {
         "name": node.name,
         "id": node.id,

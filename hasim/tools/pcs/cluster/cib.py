@@ -1,4 +1,4 @@
-"""`pcs cluster cib`, `cib-push` and `cib-upgrade`: the configuration as a file."""
+"""`pcs cluster cib`, `cib-push`, and `cib-upgrade`, which export, import, and upgrade the CIB."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def _push(run: Invocation, new: Cib, scope: str) -> None:
 def _push_difference(run: Invocation, old: Cib, new: Cib) -> None:
     """Store the sections in which the two CIBs differ.
 
-    Raises Unsupported if such a section of the current CIB differs from the old one.
+    Raises Unsupported if any of those sections also differs between `old` and the current CIB.
     """
     now, changed = run.cib, run.cib
     names = dict.fromkeys(section.tag for section in (*old.configuration.children, *new.configuration.children))

@@ -56,7 +56,7 @@ def _map_prefixed(kind: str) -> dict[str, str]:
 
 
 def _group_options(tree: ConfSection) -> dict[str, Options]:
-    """Return the options grouped and named as pcs does."""
+    """Return the options with the grouping and names that pcs uses."""
     knet = get_transport(tree) == "knet"
     return {
         "transport": get_options(tree, "totem", _map_unchanged("knet transport" if knet else "udp/udpu transport")),
@@ -146,7 +146,7 @@ def _format_text(tree: ConfSection, device: ConfSection | None) -> list[str]:
 
 
 def _get_device_options(device: ConfSection) -> tuple[Options, Options, Options]:
-    """Return the options of the quorum device's model, its general options, and its heuristics."""
+    """Return the quorum device's model options, general options, and heuristics options."""
     generic = {name: value for name, value in device.keys.items() if name != "model"}
     model = device.first(device.keys.get("model", ""))
     return dict(model.keys), generic, dict(device.first("heuristics").keys)
@@ -260,7 +260,7 @@ def _check(run: Invocation, tree: ConfSection, given: Mapping[str, Options]) -> 
 def push(run: Invocation, tree: ConfSection, *, stopped: bool = False, nodes: Sequence[str] | None = None) -> None:
     """Write the changed configuration to the file that `--corosync_conf` names, or to all nodes.
 
-    With `stopped`, abort if Corosync runs on one of them.
+    With `stopped`, abort if Corosync is running on any of the nodes.
     """
     named = run.options.get("--corosync_conf")
     if named is not None:

@@ -42,7 +42,7 @@ def _format_section(section: ConfSection) -> list[str]:
 
 
 def set_options(section: ConfSection, options: Mapping[str, str]) -> ConfSection:
-    """Return the section with these options; an empty value deletes one."""
+    """Return the section with the given options set. An empty value deletes the option."""
     keys = dict(section.keys)
     for name, value in sorted(options.items()):
         if value:
@@ -53,7 +53,7 @@ def set_options(section: ConfSection, options: Mapping[str, str]) -> ConfSection
 
 
 def set_section_options(tree: ConfSection, name: str, options: Mapping[str, str]) -> ConfSection:
-    """Set options in the last section of this name and remove them from the others; add the section if missing."""
+    """Set options in the last section with this name (created if missing), and remove them from earlier sections."""
     sections = tree.all(name)
     if not sections:
         return replace(tree, sections=(*tree.sections, set_options(ConfSection(name), options)))
@@ -72,7 +72,7 @@ def remove_sections(parent: ConfSection, is_removed: Callable[[ConfSection], boo
 
 
 def remove_empty_sections(tree: ConfSection) -> ConfSection:
-    """Return the file without empty sections."""
+    """Return the configuration with empty sections removed."""
     inner = tuple(remove_empty_sections(subsection) for subsection in tree.sections)
     return replace(tree, sections=tuple(subsection for subsection in inner if not _is_empty(subsection)))
 
@@ -101,7 +101,7 @@ def list_node_sections(tree: ConfSection) -> list[ConfSection]:
 
 
 def get_node_name(node: ConfSection) -> str:
-    """Return the name in a `node` section, or else its first address, which names the node in pcs 0.9."""
+    """Return the name in a `node` section, falling back to its first address, which pcs 0.9 uses as the name."""
     return node.keys.get("name") or node.keys.get("ring0_addr", "")
 
 
@@ -111,7 +111,7 @@ def list_node_names(tree: ConfSection) -> list[str]:
 
 
 def list_used_links(tree: ConfSection) -> list[str]:
-    """Return the numbers of the links for which nodes have an address, as text."""
+    """Return the link numbers, as strings, for which any node has an address."""
     return [
         str(number)
         for number in range(_MAX_LINKS)
@@ -163,7 +163,7 @@ def list_corosync_nodes(run: Invocation) -> list[str]:
 
 
 def get_cluster_name(run: Invocation) -> str:
-    """Return the cluster's name in the file, or else in the cluster properties."""
+    """Return the cluster name from corosync.conf, falling back to the cluster property."""
     conf = load_corosync_conf(run)
     name = conf.first("totem").keys.get("cluster_name", "") if conf is not None else ""
     return name or get_value(run.cib.crm_config, "cluster_property_set", "cluster-name")

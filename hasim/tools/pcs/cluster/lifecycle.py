@@ -36,7 +36,7 @@ def require_node(run: Invocation) -> None:
 
 
 def _select_nodes(run: Invocation, words: list[str]) -> list[str]:
-    """Return the named nodes, or with `--all` all nodes of the cluster."""
+    """Return the named nodes, or all cluster nodes if `--all` is given."""
     if words and "--all" in run.options:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")
     if "--all" not in run.options:
@@ -48,9 +48,9 @@ def _select_nodes(run: Invocation, words: list[str]) -> list[str]:
 
 
 def require_stopped(run: Invocation, description: str, nodes: Sequence[str]) -> None:
-    """Raise Unsupported if Corosync runs on one of these nodes.
+    """Raise Unsupported if Corosync is running on any of these nodes.
 
-    Changes of links and keys are simulated only across a restart of Corosync.
+    Changes to links and keys are simulated only while Corosync is stopped.
     """
     if "--corosync_conf" in run.options:
         return
@@ -116,7 +116,7 @@ def _has_joined(sim: Simulation, node: str) -> bool:
 
 
 def start_nodes(run: Invocation, nodes: list[str]) -> None:
-    """Start the cluster on these nodes. Raises PcsError if one does not start."""
+    """Start the cluster on the given nodes. Raises PcsError if any node fails to start."""
     failed: list[str] = []
     for node in nodes:
         code, text = control_services(run, node, "start")

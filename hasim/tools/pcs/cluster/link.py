@@ -88,7 +88,7 @@ def _list_addresses(nodes: Iterable[ConfSection]) -> set[str]:
 
 
 def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], taken: set[str]) -> None:
-    """Report new addresses that are empty, repeated or `taken`, or that belong to unknown nodes."""
+    """Report new addresses that are empty, duplicated, already in `taken`, or assigned to unknown nodes."""
     for name in sorted(set(new) - names):
         run.error(f"Node '{name}' does not appear to exist in configuration")
     empty = sorted(name for name, address in new.items() if not address)
@@ -111,7 +111,7 @@ def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], t
 
 
 def _update_nodes(tree: ConfSection, change: Mapping[str, Mapping[str, str]]) -> ConfSection:
-    """Return the file with changed options of nodes; `change` maps a node's name to its options."""
+    """Return the configuration with node options updated. `change` maps each node name to its new options."""
 
     def changed(node: ConfSection) -> ConfSection:
         return set_options(node, change.get(get_node_name(node), {}))

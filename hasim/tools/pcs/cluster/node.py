@@ -32,7 +32,7 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 _CIB = "/var/lib/pacemaker/cib/cib.xml"
 _LEAVE_SECONDS = 1.0
-"""The time allowed for the other nodes to detect that a node has left. Pacemaker cannot remove an active node."""
+"""The time allowed for other nodes to detect that a node has left, since Pacemaker cannot remove an active node."""
 _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
 
 
@@ -110,7 +110,7 @@ def _prepare(run: Invocation, name: str) -> None:
 
 
 def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> ConfSection:
-    """Return the file with a new node, which gets the lowest free id."""
+    """Return the configuration with a new node section that has the lowest unused node ID."""
     ids = {node_section.keys.get("nodeid", "") for node_section in corosync_conf.list_node_sections(tree)}
     number = next(str(candidate) for candidate in range(1, len(ids) + 2) if str(candidate) not in ids)
     rings = {
@@ -162,7 +162,7 @@ def remove(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_from_cib_file(run: Invocation, node: str, names: list[str]) -> None:
-    """Delete nodes from the CIB file on the disk of a node where the cluster is stopped."""
+    """Delete nodes from the on-disk CIB of a node where the cluster is stopped."""
     for name in names:
         path = f"/cib/configuration/nodes/node[@uname='{name}']"
         run_on_node(run, node, "sh", "-c", f'CIB_file={_CIB} cibadmin --delete-all --force --xpath="{path}"')

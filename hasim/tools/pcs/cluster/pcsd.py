@@ -1,4 +1,4 @@
-"""`pcs host`, `pcs pcsd` and `pcs client`: authentication against the daemon through which pcs reaches other hosts."""
+"""`pcs host`, `pcs pcsd`, and `pcs client`, which authenticate with the pcsd daemon on each host."""
 
 from __future__ import annotations
 
@@ -70,13 +70,13 @@ def _parse_address(text: str) -> KnownHost:
 def authenticate_hosts(run: Invocation, names: Sequence[str], addresses: Mapping[str, KnownHost] | None = None) -> None:
     """Log in to the pcsd of hosts and store their tokens here and on the other nodes of the local cluster.
 
-    Credentials that are not given with `-u` and `-p` are asked for. In a notebook cell, the user is hacluster and
-    any password that has been set is accepted.
+    The user is prompted for credentials not given with `-u` and `-p`. In a notebook cell, the account is
+    hacluster and any password that has been set is accepted.
 
     Parameters
     ----------
     run : Invocation
-        The run of pcs.
+        The current pcs invocation.
     names : sequence of str
         The host names.
     addresses : mapping of str to KnownHost, optional
@@ -97,7 +97,7 @@ def authenticate_hosts(run: Invocation, names: Sequence[str], addresses: Mapping
         except PcsdError:
             run.error(f"Unable to communicate with {name}")
             continue
-        # pcsd admits only members of the group haclient, which root is not.
+        # pcsd accepts only members of the haclient group, and root is not a member.
         if sim.world.has_implicit_pcsd or (user != "root" and check_password(sim.machines[target], user, password)):
             accepted[name] = KnownHost(host.addr, host.port, pcsd_client.issue_token(sim, target))
             run.err(f"{name}: Authorized")
@@ -116,7 +116,7 @@ def _list_known_nodes(run: Invocation) -> list[str]:
 
 
 def _read_credentials(run: Invocation) -> tuple[str, str | None]:
-    """Return the user and the password, which is None if there is no terminal to ask on."""
+    """Return the user name and password. The password is None if there is no terminal for a prompt."""
     user, password = run.options.get("-u"), run.options.get("-p")
     if run.context.terminal is not None:
         user = user if user is not None else run.context.ask("Username: ") or ""

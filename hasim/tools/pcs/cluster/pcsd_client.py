@@ -25,7 +25,7 @@ PORT = 2224
 KNOWN_HOSTS = "/var/lib/pcsd/known-hosts"
 TOKENS = "/var/lib/pcsd/pcs_users.conf"
 LOCAL = ""
-"""The host name for acting on the local machine directly, without pcsd."""
+"""The special host name that selects the local machine and bypasses pcsd."""
 _NO_ROUTE_SECONDS = 3.0
 
 
@@ -52,7 +52,7 @@ def get_simulation(run: Invocation) -> Simulation:
 
 
 def read_known_hosts(machine: Machine) -> dict[str, KnownHost]:
-    """Return the hosts that a machine has authenticated against. A missing or damaged file has none."""
+    """Return the hosts that a machine has authenticated with. The result is empty if the file is missing or corrupt."""
     try:
         entries = json.loads(machine.files.read(KNOWN_HOSTS))["known_hosts"]
         return {
@@ -91,7 +91,7 @@ def write_tokens(sim: Simulation, node: str, tokens: Iterable[str]) -> None:
 
 
 def issue_token(sim: Simulation, node: str) -> str:
-    """Return a new token that a machine's pcsd accepts from now on."""
+    """Create and return a token, and register it with a machine's pcsd."""
     tokens = read_tokens(sim.machines[node])
     token = sha256(f"{node} {sim.time} {len(tokens)}".encode()).hexdigest()[:32]
     write_tokens(sim, node, [*tokens, token])
@@ -155,7 +155,7 @@ def require_known_hosts(run: Invocation, names: Sequence[str]) -> None:
 
 
 def select_reachable(run: Invocation, names: Sequence[str]) -> list[str]:
-    """Return the hosts that accept requests. Abort if one does not, unless `--skip-offline` was given."""
+    """Return the hosts that accept requests. Abort if any host is unreachable, unless `--skip-offline` is given."""
     reachable = []
     for name in names:
         try:
@@ -185,7 +185,10 @@ def format_pcsd_status(run: Invocation, names: Iterable[str]) -> list[str]:
 
 
 def run_on_node(run: Invocation, name: str, *words: str) -> tuple[int, str]:
-    """Run a command through a host's pcsd. Return its exit status and output, or 255 and the request error."""
+    """Run a command through a host's pcsd and return its exit status and output.
+
+    If the request fails, return 255 and the error message.
+    """
     try:
         target = log_in(run, name)
     except PcsdError as error:

@@ -24,7 +24,7 @@ from hasim.tools.pcs.invocation import Invocation
 
 _OPTIONS = "--force --skip-offline"
 _INCOMPATIBLE = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window")
-"""Quorum options that are incompatible with a quorum device. Removing one requires a stopped cluster."""
+"""Quorum options that are incompatible with a quorum device. They can be removed only while the cluster is stopped."""
 
 
 @command(
@@ -148,13 +148,13 @@ def _remove_node_votes(nodelist: ConfSection) -> ConfSection:
 
 
 def _with_net_options(device: ConfSection, options: Mapping[str, str]) -> ConfSection:
-    """Set the model's options and its votes, which are 1 for ffsplit and Corosync's default for lms."""
+    """Set the net model's options and the device's votes. ffsplit gets one vote, and lms uses Corosync's default."""
     device = set_section_options(device, "net", options)
     return set_options(device, {"votes": "1" if device.first("net").keys.get("algorithm") == "ffsplit" else ""})
 
 
 def _with_device(tree: ConfSection, device: ConfSection) -> ConfSection:
-    """Return the file with the device section replaced. An empty section removes the device."""
+    """Return the configuration with the device section replaced. An empty section removes the device."""
     tree = map_sections(tree, "quorum", lambda quorum: replace(quorum, sections=(device,)))
     return corosync_conf.update_two_node(corosync_conf.remove_empty_sections(tree))
 
@@ -194,7 +194,7 @@ def _has_qdevice(run: Invocation, node: str) -> bool:
 
 
 def _control_service(run: Invocation, nodes: Sequence[str], verb: str, *, announce: bool = True) -> None:
-    """Run a systemctl command for corosync-qdevice, which is enabled or started only if Corosync is."""
+    """Run a systemctl command for corosync-qdevice. The service is enabled or started only where Corosync is."""
     doing, done = SERVICE_WORDS[verb]
     installed = [node for node in nodes if _has_qdevice(run, node)]
     if installed and announce:

@@ -128,7 +128,7 @@ def _check_unused(run: Invocation, names: Iterable[str]) -> None:
 
 
 def _prepare(run: Invocation, name: str, reached: bool) -> None:
-    """Copy the authentication key to the node and start pacemaker_remote; if it is unreachable, report the skip."""
+    """Copy the authentication key to the node and start pacemaker_remote. An unreachable node is skipped."""
     if not reached:
         why = _FILE if run.on_file else _UNREACHABLE
         _report_skipped(run, f"Distribution of 'pacemaker authkey' to '{name}'", why, "distribute the file(s)")
@@ -159,7 +159,7 @@ def _prepare(run: Invocation, name: str, reached: bool) -> None:
 
 
 def _create_key(run: Invocation) -> None:
-    """Give all cluster nodes a new key for Pacemaker Remote."""
+    """Create a Pacemaker Remote key and distribute it to all cluster nodes."""
     run.run_program("corosync-keygen", "-l", "-k", KEY)
     for node in list_corosync_nodes(run):
         write_on_node(run, node, KEY, run.context.files.read(KEY), 0o640)

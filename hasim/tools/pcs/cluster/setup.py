@@ -35,9 +35,10 @@ LOG_FILE = "/var/log/cluster/corosync.log"
 
 @dataclass(frozen=True, slots=True)
 class ClusterSpec:
-    """The cluster to create.
+    """The specification of a new cluster.
 
-    `nodes` has the name and the addresses of each node; `totem` and `quorum` are options of these sections.
+    `nodes` holds each node's name and addresses. `totem` and `quorum` hold the options for those corosync.conf
+    sections.
     """
 
     name: str
@@ -149,7 +150,7 @@ def _parse_spec(run: Invocation, name: str, words: list[str]) -> ClusterSpec:
 
 
 def choose_default_address(run: Invocation, name: str) -> str:
-    """Report and return a node's default address, which is the one from `pcs host auth` or else its name."""
+    """Print and return a node's default address. This is the address from `pcs host auth`, or else the node name."""
     host = None if "--corosync_conf" in run.options else get_known_hosts(run).get(name)
     address = host.addr if host else name
     run.err(f"No addresses specified for host '{name}', using '{address}'")
@@ -183,7 +184,7 @@ def _parse_options(run: Invocation, words: list[str]) -> tuple[str, dict[str, st
 
 
 def check_hosts(run: Invocation, names: list[str]) -> None:
-    """Abort if a host is not authenticated or reachable or, unless forced, if it already belongs to a cluster."""
+    """Abort if a host is unauthenticated or unreachable. Unless forced, also abort if it belongs to a cluster."""
     require_known_hosts(run, names)
     in_cluster = "The host seems to be in a cluster already as"
     for name in select_reachable(run, names):
@@ -202,7 +203,7 @@ def check_hosts(run: Invocation, names: list[str]) -> None:
 
 
 def report_site_differences(run: Invocation, nodes: Iterable[tuple[str, Sequence[str]]]) -> None:
-    """Print a notice for each node name and link address that the session's machines do not have."""
+    """Print a notice for each node name and link address that does not match a simulated machine."""
     sim = get_simulation(run)
     owners = {address: name for name, machine in sim.machines.items() for address in machine.addresses}
     for name, links in nodes:

@@ -61,7 +61,7 @@ def add_colocation(run: Invocation, words: list[str]) -> None:
         validation.warn_about_positional_score(run)
         score = rest.pop(0)
     options = validation.parse_options(rest)
-    if run.release is PcsRelease.V0_12 or run.is_tolerant:  # Earlier releases leave this score out of the id.
+    if run.release is PcsRelease.V0_12 or run.is_tolerant:  # Earlier releases omit this score from the ID.
         score = dict(options).get("score", score)
     _add_colocation(run, (role, resource_id), (other_role, other), score, options)
 
@@ -94,7 +94,7 @@ def _add_colocation(
 
 
 def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
-    """Return a key of resources and roles that is equal for duplicate colocation constraints."""
+    """Return a key for detecting duplicate colocation constraints, based on resources and roles."""
     roles = (modernize_role((element.get(name) or "Started").capitalize()) for name in ("rsc-role", "with-rsc-role"))
     return element.get("rsc"), element.get("with-rsc"), *roles
 
@@ -203,7 +203,7 @@ def _parse_order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
 
 
 def _get_order_key(element: Element) -> tuple[str | None, ...]:
-    """Return a key of resources and actions that is equal for duplicate ordering constraints."""
+    """Return a key for detecting duplicate ordering constraints, based on resources and actions."""
     actions = ((element.get(name) or "start").lower() for name in ("first-action", "then-action"))
     return element.get("first"), element.get("then"), *actions
 
@@ -228,7 +228,7 @@ def delete_order(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_member(constraint: Element, id: str) -> Element | None:
-    """Return the constraint without a resource in its sets, or None if no set is left."""
+    """Remove a resource from a constraint's sets. Return the constraint, or None if no sets remain."""
     children: list[Element] = []
     for child in constraint.children:
         if child.tag != "resource_set":

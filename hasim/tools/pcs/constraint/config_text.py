@@ -30,7 +30,7 @@ def _format_id(element: Element, with_ids: bool) -> list[str]:
 
 
 def format_rule_details(rule: Element, *, with_ids: bool, expired: bool = False) -> list[str]:
-    """Return a rule of a location constraint with one line for each expression."""
+    """Format a location constraint's rule with one line per expression."""
     head = "Rule (expired):" if expired else "Rule:"
     lines = [" ".join([head, *_format_options(rule), *_format_id(rule, with_ids)])]
     for child in rule.children:
@@ -125,7 +125,7 @@ _TYPED: dict[str, Callable[[Element], str]] = {
 
 
 def format_set_rule(rule: Element, *, with_ids: bool, state: State) -> list[str]:
-    """Return a rule of an attribute set as lines; `state` returns a note on a rule, such as "expired", or ""."""
+    """Format the rule of an attribute set as lines. `state` maps a rule to a note such as "expired", or to ""."""
     if rule.tag == "rule":
         note = state(rule)
         options = format_pairs(sorted((name, value) for name, value in rule.attributes.items() if name != "id"))
@@ -175,7 +175,7 @@ _ORDER_OWN = ("first", "then", "first-action", "then-action", "id", "score", "ki
 
 
 def format_colocation(element: Element, *, with_ids: bool) -> str:
-    """Return a colocation of two resources on one line."""
+    """Format a colocation constraint between two resources on one line."""
     given = element.attributes
     words = [given.get("rsc", ""), "with", given.get("with-rsc", ""), f"(score:{given.get('score', '')})"]
     positional = ("rsc", "with-rsc", "id", "score")
@@ -202,7 +202,7 @@ def format_order(element: Element, *, with_ids: bool) -> str:
 
 
 def format_ticket(element: Element, *, with_ids: bool) -> str:
-    """Return a ticket constraint of one resource on one line."""
+    """Format a ticket constraint for a single resource on one line."""
     given = element.attributes
     role = f"{modernize_role(given['rsc-role'])} " if given.get("rsc-role") else ""
     positional = ("rsc-role", "rsc", "id")
@@ -211,7 +211,7 @@ def format_ticket(element: Element, *, with_ids: bool) -> str:
 
 
 def format_set_constraint(element: Element, *, with_ids: bool) -> str:
-    """Return a constraint with resource sets on one line."""
+    """Format a constraint with resource sets on one line."""
     words: list[str] = []
     for resource_set in element.all("resource_set"):
         words += [
@@ -228,7 +228,7 @@ def format_set_constraint(element: Element, *, with_ids: bool) -> str:
 def format_constraints(
     title: str, elements: Iterable[Element], text: Callable[..., str], *, with_ids: bool
 ) -> list[str]:
-    """Format the constraints of one kind: a title, those between resources, then those with sets."""
+    """Format the constraints of one kind under a title, listing simple constraints before set constraints."""
     constraints = list(elements)
     lines = [title]
     lines += [
@@ -244,9 +244,10 @@ def format_constraints(
 
 
 class LocationFormatter:
-    """Lists the location constraints of a CIB.
+    """A formatter for the location constraints of a CIB.
 
-    Constraints whose rules have all expired are included only if `expired`; without `check` no rule counts as expired.
+    Constraints whose rules have all expired are included only if `expired` is true. If `check` is false, no rule is
+    treated as expired.
     """
 
     def __init__(self, cib: Cib, now: float, *, with_ids: bool, expired: bool, check: bool) -> None:
@@ -280,7 +281,7 @@ class LocationFormatter:
         return lines
 
     def format_by_node(self, chosen: set[str]) -> list[str]:
-        """Format the constraints by node, then those with rules; a non-empty `chosen` restricts the nodes."""
+        """Format constraints by node, followed by rule constraints. A non-empty `chosen` restricts the nodes."""
         lines: list[str] = []
         for node in sorted({constraint.get("node") or "" for constraint in self.constraints}):
             if not chosen or node in chosen:
@@ -297,7 +298,7 @@ class LocationFormatter:
         return lines
 
     def format_groups(self, constraints: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
-        """Return the constraints with positive scores under the heading `good`, and the others under `bad`."""
+        """List constraints with negative scores under the heading `bad`, and all other constraints under `good`."""
         lines: list[str] = []
         for label, positive in ((good, True), (bad, False)):
             texts = [

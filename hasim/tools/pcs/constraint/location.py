@@ -68,7 +68,7 @@ def _prefer(run: Invocation, resource: str, words: list[str], *, avoid: bool) ->
 
 
 def _should_check_nodes(run: Invocation) -> bool:
-    """Return whether the existence of nodes is checked; a warning is printed if not."""
+    """Return whether to verify that nodes exist, and print a warning if the check is skipped."""
     if run.release is PcsRelease.V0_9:
         return False
     if not run.on_file and not run.force:

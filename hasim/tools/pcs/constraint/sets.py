@@ -33,7 +33,7 @@ Set = tuple[list[str], dict[str, str]]
 
 
 def parse_sets(words: list[str]) -> tuple[list[Set], dict[str, str]]:
-    """Parse the words into resource sets (ids and options of each) and the options after `setoptions`."""
+    """Parse the arguments into resource sets, each with IDs and options, and the options after `setoptions`."""
     if words.count("setoptions") > 1:
         raise PcsUsageError("Keyword 'setoptions' may be mentioned at most once")
     at = words.index("setoptions") if "setoptions" in words else len(words)
@@ -50,9 +50,9 @@ def parse_sets(words: list[str]) -> tuple[list[Set], dict[str, str]]:
 
 
 def find_resource_error(run: Invocation, cib: Cib, id: str) -> str:
-    """Return why a constraint cannot refer to a resource, or an empty string if it can.
+    """Return the reason why a constraint cannot refer to a resource, or an empty string if it can.
 
-    Either it does not exist, or it is inside a clone or bundle, whose id should be used; `--force` allows the latter.
+    The resource must exist. Unless `--force` is given, it must not be inside a clone or bundle.
     """
     element = find_any_resource(cib, id)
     if element is None:
@@ -74,9 +74,9 @@ Prepare = Callable[[Invocation, dict[str, str]], dict[str, str]]
 
 
 def add_sets(run: Invocation, words: list[str], tag: str, allowed: tuple[str, ...], prepare: Prepare) -> None:
-    """Store a constraint of kind `tag` with the resource sets that the words describe.
+    """Parse resource sets from `words` and store them in a new constraint with the given tag.
 
-    `allowed` names its options besides `id`; `prepare` checks and completes them.
+    `allowed` lists the valid options other than `id`. `prepare` validates the options and adds defaults.
     """
     sets, options = parse_sets(words)
     cib = run.cib

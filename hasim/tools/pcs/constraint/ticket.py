@@ -77,7 +77,7 @@ def _add(run: Invocation, ticket: str, role: str, resource: str, options: dict[s
 
 
 def _get_ticket_key(element: Element) -> tuple[str | None, ...]:
-    """Return a key of ticket, resource, and role that is equal for duplicate ticket constraints."""
+    """Return a key for detecting duplicate ticket constraints, based on ticket, resource, and role."""
     return element.get("ticket"), element.get("rsc"), modernize_role(element.get("rsc-role") or "")
 
 

@@ -14,10 +14,7 @@ from hasim.tools.pcs.releases import PcsRelease
 
 
 def check_resource(run: Invocation, cib: Cib, id: str) -> None:
-    """Raise PcsError if there is no such resource, or if it is inside a clone or bundle, whose id is needed instead.
-
-    The latter is allowed with `--force`.
-    """
+    """Raise PcsError if a resource does not exist or, without `--force`, is inside a clone or bundle."""
     if find_resource(cib, id, "clone", "master", "bundle") is not None:
         return
     element = find_resource(cib, id, "primitive", "group")
@@ -58,7 +55,7 @@ def warn_about_positional_score(run: Invocation) -> None:
 
 
 def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:
-    """Raise PcsError if an id is invalid or taken."""
+    """Raise PcsError if an ID is invalid or already in use."""
     problem = find_id_error(id, description)
     if problem:
         raise PcsError(problem)
@@ -72,7 +69,7 @@ def parse_options(words: list[str]) -> list[tuple[str, str]]:
 
 
 def reject_duplicates(run: Invocation, same: Mapping[str, str]) -> None:
-    """Raise PcsError, unless forced, if there are equivalent constraints, which `same` maps from id to text."""
+    """Raise PcsError, unless forced, if duplicate constraints exist. `same` maps their IDs to their descriptions."""
     if same and not run.force:
         lines = "\n".join(f"  {text}" for text in same.values())
         raise PcsError(f"duplicate constraint already exists{FORCE}\n{lines}")

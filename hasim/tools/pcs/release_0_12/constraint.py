@@ -23,7 +23,7 @@ _OPTIONS = {
     "order": ("symmetrical", "require-all", "score", "kind"),
     "ticket": ("loss-policy",),
 }
-"""The kinds of constraint, and the options that are listed below each constraint, in pcs's order."""
+"""Maps each kind of constraint to the options listed below it, in pcs's order."""
 _SET_OPTIONS = ("sequential", "require-all", "ordering", "action", "role", "score", "kind")
 _BOOLEANS = ("symmetrical", "require-all", "sequential")
 
@@ -38,7 +38,7 @@ def _format_options(element: Element, names: Sequence[str]) -> list[str]:
 
 
 def _format_resource(constraint: Element, name: str, qualifier: str = "") -> str:
-    """Return one end of a constraint, preceded by the role or action in the attribute `qualifier`."""
+    """Format one resource of a constraint, preceded by the role or action stored in the `qualifier` attribute."""
     prefix = modernize_role(constraint.get(qualifier) or "")
     pattern = constraint.get("rsc-pattern")
     text = f"resource pattern '{pattern}'" if pattern else f"resource '{constraint.get(name)}'"

@@ -114,7 +114,7 @@ def _select_options(run: Invocation, names: tuple[str, ...]) -> dict[str, str]:
 
 
 def _format_conf(run: Invocation, nodes: list[list[str]]) -> str:
-    """Return corosync.conf for nodes with these addresses, one per ring."""
+    """Format a corosync.conf for the given nodes. Each node is a list with one address per ring."""
     transport = run.options.get("--transport", "udpu")
     rings = _select_options(run, RING_OPTIONS)
     if transport not in ("udp", "udpu") and not run.force:

@@ -116,7 +116,7 @@ def _format_resource(element: Element) -> list[str]:
 
 
 def _add_node_argument(run: Invocation, words: list[str]) -> list[str]:
-    """Turn the option `--node` into the argument that later releases take."""
+    """Convert the `--node` option to the argument that later releases use."""
     if len(words) > 1 or any("=" in word for word in words):
         raise PcsUsageError
     return [*words, f"node={run.options['--node']}"] if "--node" in run.options else words
@@ -139,7 +139,7 @@ for _noun in ("resource", "stonith"):
 
 
 def _name_arguments(words: list[str]) -> list[str]:
-    """Turn the positional arguments of `failcount` into the named ones of later releases."""
+    """Convert the positional arguments of `failcount` to the named arguments that later releases use."""
     names = ("node", "operation", "interval")
     if len(words) > len(names) + 1:
         raise PcsUsageError

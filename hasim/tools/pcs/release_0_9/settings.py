@@ -33,7 +33,7 @@ _FORMATTERS = {"order": format_orders, "colocation": format_colocations, "ticket
 
 
 class _LegacyLocationFormatter(LocationFormatter):
-    """List location constraints with one line for each, without a heading for the allowed and the banned nodes."""
+    """A formatter that prints one line per location constraint, without headings for allowed and banned nodes."""
 
     def format_groups(self, constraints: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
         lines = [

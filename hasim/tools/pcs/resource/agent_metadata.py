@@ -1,4 +1,4 @@
-"""The metadata of resource agents as pcs uses it: finding an agent by name, and checking parameters."""
+"""Look up resource agents by name and validate their parameters as pcs does."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _TRACING = ("trace_file", "trace_ra")
 
 @dataclass(frozen=True, slots=True)
 class AgentName:
-    """The standard, provider (empty if the standard has none) and type of an agent."""
+    """An agent name, split into standard, provider, and type. The provider is empty for non-OCF standards."""
 
     standard: str
     provider: str
@@ -38,7 +38,7 @@ class ResolvedAgent:
 
     @property
     def allowed(self) -> list[str]:
-        """The names of the parameters that it accepts."""
+        """The names of the parameters that the agent accepts."""
         if self.agent is None:
             return []
         more = _TRACING if self.name.standard == "ocf" else ()
@@ -46,14 +46,14 @@ class ResolvedAgent:
 
     @property
     def required(self) -> list[str]:
-        """The names of the parameters that it requires."""
+        """The names of the parameters that the agent requires."""
         return (
             [parameter.name for parameter in self.agent.parameters.values() if parameter.required] if self.agent else []
         )
 
     @property
     def unique(self) -> list[str]:
-        """The names of the parameters whose values no two resources of this agent may share."""
+        """The names of the parameters whose values must be unique among the resources that use this agent."""
         return (
             [parameter.name for parameter in self.agent.parameters.values() if parameter.unique] if self.agent else []
         )
@@ -148,7 +148,7 @@ def check_new(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str]
 def check_changed(
     run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], resource: Element, kind: str
 ) -> None:
-    """Validate changed parameters; unknown ones that the resource already has are accepted."""
+    """Validate changed parameters. Unknown parameters are accepted if the resource already has them."""
     present = resource.first("instance_attributes")
     now = {pair.get("name") or "": pair.get("value") or "" for pair in (present.all("nvpair") if present else [])}
     if resolved.agent is not None:
@@ -175,7 +175,7 @@ def _check_fence_action(run: Invocation, resolved: ResolvedAgent, given: Mapping
 
 
 def _check_unique(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], resource_id: str) -> None:
-    """Report parameters that must be unique and have the same value in another resource of this agent."""
+    """Report unique parameters whose value is already used by another resource with the same agent."""
     for name in () if run.release is PcsRelease.V0_9 else resolved.unique:
         value = given.get(name)
         same = [

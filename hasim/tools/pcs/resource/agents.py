@@ -51,7 +51,7 @@ _SUMMARIES = {
 
 
 def _list_resource_agents(run: Invocation) -> list[str]:
-    """Return the full names of the OCF agents, followed by those of the local machine's services."""
+    """Return the full names of the OCF agents, followed by the names of the local machine's services."""
     files = run.context.files
     folders = [folder for folder in _UNIT_FOLDERS if not run.on_file and files.is_dir(folder)]
     units = {name for folder in folders for name in files.listdir(folder) if name.endswith(".service")}

@@ -32,7 +32,7 @@ Options = dict[str, str]
 class _BundleOptions:
     """The bundle options given on the command line, by section.
 
-    `ports` and `storage` are mappings to add, `removed_ports` and `removed_storage` the ids of mappings to remove.
+    `ports` and `storage` hold the mappings to add. `removed_ports` and `removed_storage` hold the IDs to remove.
     """
 
     container: Options = field(default_factory=dict)
@@ -45,7 +45,7 @@ class _BundleOptions:
 
 
 def _group_arguments(words: list[str]) -> dict[str, list[list[str]]]:
-    """Group the arguments by keyword. Raises PcsUsageError for arguments without a keyword, or vice versa."""
+    """Group the arguments by keyword. Raises PcsUsageError for a missing keyword or a keyword without arguments."""
     groups = group_by_keyword(words, _KEYWORDS)
     if "" in groups:
         raise PcsUsageError
@@ -104,7 +104,7 @@ def _check_maps(run: Invocation, wanted: _BundleOptions, used: set[str]) -> None
 
 
 def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
-    """Return the options as changes of attributes: an empty value deletes the attribute."""
+    """Convert options to attribute changes, where an empty value deletes the attribute."""
     return {name: value or None for name, value in options.items()}
 
 
@@ -280,7 +280,7 @@ def check_accessible(run: Invocation, bundle: Element, id: str) -> None:
 
 
 def add_to_bundle(run: Invocation, cib: Cib, primitive: Element, id: str) -> Cib:
-    """Return the CIB with a new primitive inside the bundle; abort if it already contains one."""
+    """Return the CIB with a new primitive added to the bundle. Abort if the bundle already has a primitive."""
     bundle = find_bundle(run, id)
     check_accessible(run, bundle, primitive.id)
     run.raise_if_failed()

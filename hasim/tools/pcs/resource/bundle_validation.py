@@ -118,7 +118,7 @@ def check_network(run: Invocation, given: Options, bundle: Element | None = None
 
 
 def _check_reachable(run: Invocation, bundle: Element, network: Element, given: Options) -> None:
-    """Report an error, unless forced, if the change leaves the cluster no way to reach the bundle's resource."""
+    """Report an error, unless forced, if the change would make the bundle's resource unreachable for the cluster."""
     names = ("control-port", "ip-range-start")
     before = [name for name in names if network.get(name)]
     lost = before and all(given.get(name) == "" for name in before)

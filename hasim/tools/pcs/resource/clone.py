@@ -38,7 +38,7 @@ def make_promotable(run: Invocation, words: list[str]) -> None:
 
 
 def clone_resource(run: Invocation, words: list[str], *, promotable: bool = False, tag: str = "clone") -> None:
-    """Wrap a resource in a new element with this tag; `words` are its id, the clone's id, and meta-attributes."""
+    """Wrap a resource in a new `tag` element. `words` holds the resource ID, the clone ID, and meta-attributes."""
     if not words:
         raise PcsUsageError
     cib, name = run.cib, words[0]

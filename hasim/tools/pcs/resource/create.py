@@ -81,7 +81,7 @@ def create(run: Invocation, words: list[str]) -> None:
 
 
 def _translate_future_syntax(run: Invocation, words: list[str]) -> tuple[Invocation, list[str]]:
-    """Rewrite `group ID [before|after ID]` as options, and drop the `meta` that introduces a clone's attributes."""
+    """Convert `group ID [before|after ID]` to options, and remove the `meta` keyword before a clone's attributes."""
     for name in ("--group", "--before", "--after"):
         if name in run.options:
             raise PcsError(f"Specified option '{name}' is not supported in this command")

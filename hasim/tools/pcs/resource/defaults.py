@@ -38,7 +38,7 @@ Handler = Callable[[Invocation, list[str], str], None]
 def _register_for_all_kinds(
     name: str, arguments: str, options: str, *, default: bool = False
 ) -> Callable[[Handler], Handler]:
-    """Return a decorator that registers a command for each kind of defaults, passing the section as third argument."""
+    """Return a decorator that registers a command for each kind of defaults. The handler also receives the section."""
 
     def register(handler: Handler) -> Handler:
         for path, section in _PATHS:
@@ -71,7 +71,7 @@ def show_config(run: Invocation, words: list[str], section: str) -> None:
 def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: bool, check: bool) -> list[str]:
     """Return the sets of defaults in a section, as lines.
 
-    Sets whose rule has expired are included only if `expired`. Rules are evaluated only if `check` is true.
+    Sets whose rule has expired are included only if `expired` is true. Rules are evaluated only if `check` is true.
     """
 
     def state(rule: Element) -> str:
@@ -140,7 +140,7 @@ def _add_set(
 
 
 def _has_legacy_schema(cib: Cib) -> bool:
-    """Return whether the schema is older than 3.5, the first that allows everything in a rule of defaults."""
+    """Return whether the schema is older than 3.5, the first version that allows all expression types in defaults."""
     return get_schema_version(cib) < (3, 5)
 
 

@@ -37,7 +37,7 @@ _KEYWORDS = {
 
 
 def parse(text: str) -> tuple[RuleNode | None, str]:
-    """Parse a rule: (rule, ""), or (None, the error message)."""
+    """Parse a rule. Return ``(rule, "")`` on success and ``(None, message)`` on failure."""
     try:
         return parse_defaults_rule(text), ""
     except RuleSyntaxError as error:
@@ -49,7 +49,7 @@ def parse(text: str) -> tuple[RuleNode | None, str]:
 
 
 def iter_rule_errors(rule: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
-    """Yield the errors of a rule; `allowed` are the tags of the expressions that it may contain besides dates."""
+    """Yield the errors in a rule. `allowed` lists the permitted expression tags other than date expressions."""
     for node in rule.walk():
         type_, value = node.attributes.get("type"), node.attributes.get("value", "")
         if node.tag == "date_expression":

@@ -41,7 +41,11 @@ def delete(run: Invocation, words: list[str]) -> None:
 
 
 def delete_resources(run: Invocation, ids: list[str]) -> None:
-    """Delete resources. Late 0.11 releases accept several and report like 0.12; 0.9 ignores all but the first."""
+    """Delete resources.
+
+    pcs 0.9 deletes only the first resource. Later 0.11 releases accept several resources and print the same messages as
+    0.12.
+    """
     if not ids:
         raise PcsUsageError
     if run.release is PcsRelease.V0_9 or (run.release is PcsRelease.V0_11 and len(ids) == 1):
@@ -82,7 +86,7 @@ def _report_dependents(run: Invocation, ids: list[str]) -> None:
 
 
 def _stop_all(run: Invocation, ids: list[str]) -> None:
-    """Stop the resources together, and raise PcsError if one keeps running."""
+    """Stop all the resources at once, and raise PcsError if any keeps running."""
     run.err(f"Stopping resource{'s' * (len(ids) > 1)} {format_quoted_list(ids)} before deleting")
     resources = [element for element in run.cib.resources.walk() if element.id in ids]
     members = [member.id for element in resources for member in element.walk() if member.tag in RESOURCE_TAGS]
@@ -115,7 +119,7 @@ def delete_resource(run: Invocation, id: str) -> None:
 
 
 def _check_tags(cib: Cib, resource: Element) -> None:
-    """Raise PcsError if a tag refers to the resource, or to one that is deleted with it."""
+    """Raise PcsError if a tag refers to the resource or to any resource that is deleted with it."""
     ids = {descendant.id for descendant in _list_deleted(cib, resource)}
     tags = sorted(
         {tag.id for tag in cib.section("tags").all("tag") for reference in tag.children if reference.id in ids}
@@ -128,7 +132,7 @@ def _check_tags(cib: Cib, resource: Element) -> None:
 
 
 def _list_deleted(cib: Cib, resource: Element) -> list[Element]:
-    """List what is deleted with a resource: its members, its clone, and a group in which it is the only member."""
+    """List the resources deleted with a resource. These are its members, its clone, and its group if left empty."""
     container = find_parent(cib, resource)
     result = [
         descendant

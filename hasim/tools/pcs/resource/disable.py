@@ -82,7 +82,7 @@ def _disable(run: Invocation, words: list[str], *, safe: bool) -> None:
 
 
 def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], resources: list[Element]) -> list[str]:
-    """Find other resources that the simulation affects; with `--no-strict`, only those left stopped or demoted."""
+    """Find the other resources that the simulation affects. With `--no-strict`, only stops and demotions count."""
     inside = {inner.id for resource in resources for inner in resource.walk()}
     others = [operation for operation in operations if operation.resource not in inside]
     if "--no-strict" not in run.options:
@@ -97,7 +97,7 @@ def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], 
 
 
 def _simulate(run: Invocation, cib: Cib, resources: list[Element]) -> None:
-    """Print the simulated transition, or with `--brief` only the other resources that it affects."""
+    """Print the simulated transition. With `--brief`, print only the other affected resources."""
     simulated = simulate_transition(run, cib)
     if "--brief" not in run.options:
         run.out(simulated.text)

@@ -50,7 +50,7 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
-    """Remove the groups that lost their last member; abort if anything still refers to one."""
+    """Remove groups that have become empty. Abort if such a group is still referenced."""
     emptied = [
         element for element in changed.resources.walk() if element.tag == "group" and not lookup.list_members(element)
     ]
@@ -71,7 +71,7 @@ def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
 
 
 def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[Element], adjacent: str) -> None:
-    """Report resources that cannot join the group, and an invalid adjacent resource."""
+    """Report resources that cannot be added to the group, and validate the adjacent resource."""
     for resource in resources:
         if resource.tag not in ("primitive", "group", "clone", "master", "bundle"):
             run.error(f"'{resource.id}' is not a resource")
@@ -156,9 +156,10 @@ def _ungroup(run: Invocation, words: list[str]) -> None:
 
 
 def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) -> Cib:
-    """Return the CIB with these members (all if `ids` is empty) moved out of the group, to the end of the resources.
+    """Return the CIB with the given members (all if `ids` is empty) moved to the end of the resources section.
 
-    The group is deleted with its last member. Raises PcsError if all of several members would leave a cloned group.
+    The group is deleted if it becomes empty. Raises PcsError if this would empty a cloned group that has several
+    members.
     """
     group = lookup.find_resource(cib, group_id, "group")
     if group is None:

@@ -85,7 +85,7 @@ def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
 
 
 def _require_resource(run: Invocation, id: str) -> Element | None:
-    """Return the resource with this id; an error is reported if there is none."""
+    """Return the resource with this ID. If it does not exist, report an error and return None."""
     resource = find_any_resource(run.cib, id)
     if resource is None:
         run.error(format_not_found(run.cib, id, RESOURCE_TAGS))
@@ -97,7 +97,7 @@ def _require_resource(run: Invocation, id: str) -> Element | None:
 
 
 def _find_promotable(run: Invocation, element: Element) -> Element | None:
-    """Return the promotable clone that the element is or that contains it, or None if there is none."""
+    """Return the element if it is a promotable clone, otherwise its promotable ancestor or None."""
     clone = element if element.tag in ("clone", "master") else find_parent_clone(run.cib, element)
     if clone is None:
         return None
@@ -153,7 +153,7 @@ def _run_crm_resource(run: Invocation, verb: str, id: str, node: str, lifetime: 
 
 
 def _reword_warning(text: str) -> str:
-    """Return the warning of crm_resource in pcs's wording."""
+    """Convert a crm_resource warning to the wording that pcs uses."""
     warning = text.replace("WARNING: Creating rsc_location constraint", "Creating location constraint")
     lines = [line.replace(f" {_BAN}", "").rstrip() for line in warning.split("\n")]
     lines = [f"{line}." if "with a score of" in line and not line.endswith(".") else line for line in lines]

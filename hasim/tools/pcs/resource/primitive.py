@@ -36,7 +36,7 @@ Operation = dict[str, str]
 
 
 def get_default_interval(name: str) -> str:
-    """Return the interval of an operation for which none is given."""
+    """Return the default interval for an operation."""
     return "60s" if name == "monitor" else "0s"
 
 
@@ -78,7 +78,7 @@ def make_primitive(
 def _collect_operations(
     run: Invocation, resolved: ResolvedAgent, given: Sequence[Operation], defaults: bool
 ) -> list[Operation]:
-    """Return the given operations, checked and completed, and those that the agent recommends in addition."""
+    """Validate and complete the given operations, and add the other operations that the agent recommends."""
     normal = [_normalize_operation(operation) for operation in given]
     for operation, typed in zip(normal, given, strict=True):
         _check_operation(run, resolved, operation, typed)

@@ -20,7 +20,7 @@ _OF_SETS = ("sequential", "require-all", "ordering", "action", "role", "kind", "
 
 @dataclass(frozen=True, slots=True)
 class _RelationEntity:
-    """A resource (with an empty `kind`), or a relation between resources: an order, a container or its members.
+    """A resource or a relation between resources (ordering or containment). `kind` is empty for a resource.
 
     `leads_to` lists the IDs of the adjacent entities.
     """
@@ -33,7 +33,7 @@ class _RelationEntity:
 
 @dataclass(slots=True)
 class _TreeNode:
-    """A node of the printed tree, with the ids of its ancestors. A repeated node's branches are printed elsewhere."""
+    """A node of the printed tree. `parent` holds its ancestors' IDs. A repeated node is expanded elsewhere."""
 
     entity: _RelationEntity
     parent: frozenset[str] = frozenset()
@@ -123,7 +123,7 @@ def _find_relations(cib: Cib, element: Element) -> list[_RelationEntity]:
 
 
 def _format_tree(node: _TreeNode, mark: str, indent: str, full: bool) -> Iterator[str]:
-    """Yield the lines of the tree; `mark` precedes its first line, `indent` all others."""
+    """Yield the lines of the tree. `mark` is the prefix of the first line, and `indent` is the prefix of the others."""
     yield f"{mark}{_format_title(node.entity, full)}{' [displayed elsewhere]' if node.is_repeated else ''}"
     if node.is_repeated:
         return

@@ -22,9 +22,9 @@ _TAGS = ("master", "clone", "group", "primitive")
 
 @dataclass(slots=True)
 class _PreferredLocation:
-    """Where a resource would run or be promoted without stickiness.
+    """The nodes where a resource would run or be promoted without stickiness.
 
-    `constrained` is the id for a constraint: that of the clone or bundle around the resource, if there is one.
+    `constrained` is the ID to use in a constraint. It is the ID of the enclosing clone or bundle, if there is one.
     """
 
     resource: str
@@ -145,7 +145,7 @@ def _make_location(cib: Cib, operation: SimulatedOperation) -> _PreferredLocatio
 
 
 def _relocate(run: Invocation, words: list[str], *, dry: bool) -> None:
-    """Create the constraints, wait until the resources have moved, and remove them; with `dry`, only print them."""
+    """Move resources by using temporary constraints. With `dry`, only print the constraints."""
     warn_about_stonith(run, words)
     cib = run.cib
     places = _find_locations(run, words)

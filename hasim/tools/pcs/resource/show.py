@@ -20,7 +20,7 @@ _FORMATS = ("text", "cmd", "json")
 
 
 def format_config(run: Invocation, *, stonith: bool) -> list[str]:
-    """Return the configuration of all resources, or with `stonith` of all fence devices, as lines."""
+    """Format the configuration of all resources, or of all fence devices if `stonith` is true."""
     return _format_selection(
         run, _select_all(run.cib, stonith), lambda element: stonith or find_parent(run.cib, element) is None
     )
@@ -71,7 +71,7 @@ def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str]
 
 
 def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
-    """Print the configuration of the resources (or fence devices) with these ids, or of all."""
+    """Print the configuration of the given resources or fence devices, or of all of them if `ids` is empty."""
     form = run.options.get("--output-format", "text")
     chosen = _select_all(run.cib, stonith)
     for bundle in chosen.bundles:

@@ -52,7 +52,7 @@ def _iter_failcounts(cib: Cib) -> Iterator[FailCount]:
 def format_failcounts(cib: Cib, resource: str, given: Mapping[str, str], *, full: bool) -> list[str]:
     """Return the lines that list the fail counts of one resource, or of all if `resource` is empty.
 
-    `given` may restrict them to a node, an operation and its interval; `full` lists each operation separately.
+    `given` filters by node, operation, and interval. With `full`, each operation is listed separately.
     """
     interval = read_duration(given.get("interval")) if "interval" in given else None
     chosen = [
@@ -233,7 +233,7 @@ def manage(run: Invocation, words: list[str]) -> None:
 
 
 def _set_monitors_enabled(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
-    """Return the CIB with the attribute `enabled` of these resources' monitors set, or deleted if None."""
+    """Return the CIB with `enabled` set on the monitors of these resources. None deletes the attribute."""
     for id in ids:
         element = find_any_resource(cib, id)
         assert element is not None

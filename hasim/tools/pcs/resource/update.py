@@ -131,7 +131,7 @@ def _ensure_operations(cib: Cib, id: str) -> Cib:
 
 
 def _update_operation(run: Invocation, cib: Cib, id: str, words: list[str]) -> Cib:
-    """Return the CIB with an operation that replaces the current one of the same name and role."""
+    """Return the CIB with an operation added, replacing any existing operation with the same name and role."""
     if not words:
         return cib
     name, given = words[0], parse_option_pairs(words[1:])
@@ -158,9 +158,10 @@ def _get_name_and_role(operation: Element) -> tuple[str, str]:
 def add_operation(
     run: Invocation, cib: Cib, id: str, name: str, given: Pairs, *, strict: bool = True, at: int | None = None
 ) -> Cib:
-    """Return the CIB with a new operation, at position `at` among the current ones or at the end.
+    """Return the CIB with a new operation inserted at index `at`, or appended by default.
 
-    Raises PcsError if one has the same name and interval; with `strict`, unless forced, also if the interval differs.
+    Raises PcsError if an operation with the same name and interval exists. If `strict` is true and `--force` is not
+    given, a duplicate with a different interval is also rejected.
     """
     primitive = find_resource(cib, id, "primitive")
     if primitive is None:
@@ -253,7 +254,7 @@ def _parse_seconds(operation: Element) -> int:
 
 
 def format_operation(operation: Element) -> str:
-    """Return an operation on one line."""
+    """Format an operation on one line."""
     parts = [operation.get("name") or ""]
     shown = {name: value for name, value in operation.attributes.items() if name not in ("id", "name")}
     parts += [f"{name}={value}" for name, value in sorted(shown.items())]
@@ -321,7 +322,7 @@ def update_meta(run: Invocation, words: list[str]) -> None:
 
 
 def set_meta(run: Invocation, words: list[str]) -> None:
-    """Set meta-attributes of a resource; an empty value deletes one."""
+    """Set meta-attributes of a resource. An empty value deletes the attribute."""
     if len(words) < 2:
         raise PcsUsageError
     parse_assignments(words[1:])

@@ -21,7 +21,7 @@ def wait_until_idle(run: Invocation) -> None:
 
 
 def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
-    """Wait and print where the resource runs if `--wait` is given. Abort if that contradicts `running`."""
+    """If `--wait` is given, wait and print where the resource runs. Abort if its state does not match `running`."""
     if "--wait" not in run.options:
         return
     wait_until_idle(run)

@@ -22,7 +22,7 @@ _STATES = {
     "unmanaged": ("managed", "false"),
     "disabled": ("target_role", "Stopped"),
 }
-"""The attribute and value that each state has in crm_mon's XML."""
+"""Maps each state to the attribute and value that represent it in crm_mon's XML."""
 _TAGS = ("resource", "group", "clone", "bundle", "replica")
 
 
@@ -95,7 +95,7 @@ def _list_type_words(resource: Element) -> list[str]:
 
 
 def _query_state(run: Invocation, id: str, state: str, words: list[str]) -> bool:
-    """Return whether a resource is in a state: by default all members of a group, and any instance of a clone."""
+    """Return whether a resource is in a state. By default, all group members or any clone instance must match."""
     options = dict(zip(words[::2], words[1::2], strict=False))
     if state == "locked_to":
         raise Unsupported("pcs status query resource is-state locked_to")

@@ -1,4 +1,4 @@
-"""Warnings (errors in 0.12) for `pcs resource` used on fence devices, and `pcs stonith` on other resources."""
+"""Deprecation warnings (errors in 0.12) for using `pcs resource` on fence devices or `pcs stonith` on resources."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ _NAMES = {"node": "node", "regexp": "regexp", "attrib": "attribute"}
 
 @dataclass(frozen=True, slots=True)
 class FencingTarget:
-    """The nodes that a level applies to: one by name, those matching a pattern, or those with an attribute value."""
+    """The target of a fencing level, specified as a node name, a name pattern, or a node attribute value."""
 
     kind: str
     value: str
@@ -102,7 +102,7 @@ def _parse_devices(run: Invocation, words: list[str]) -> list[str]:
 
 
 def _parse_index(run: Invocation, text: str) -> str | None:
-    """Return the index of a level without leading zeros; an error is reported if it is not a positive integer."""
+    """Normalize a level index by removing leading zeros. Report an error if it is not a positive integer."""
     if text.isdigit() and int(text) > 0:
         return str(int(text))
     run.error(format_invalid_value("level", text, "a positive integer"))

@@ -79,7 +79,7 @@ def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, lis
 
 
 def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]]:
-    """Return each node's values, preferring those with an ``@NODE`` suffix over those without."""
+    """Group values by node. A node with no ``@NODE`` values of its own gets the values that have no suffix."""
     common = [value for value in values if "@" not in value]
     by_node: dict[str, list[str]] = {}
     for value in values:

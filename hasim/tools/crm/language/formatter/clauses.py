@@ -20,13 +20,13 @@ class FormatContext:
     """The information about the rest of the configuration that is needed to format an object."""
 
     referenced: Mapping[str, str] = field(default_factory=dict)
-    """Maps each referenced ID to the keyword before the reference. An ID is shown if this matches its tag."""
+    """Maps each referenced ID to the referring keyword. An ID is shown if that keyword equals its element's tag."""
     node_count: int = 0
     hidden: tuple[str, ...] = ()
-    """Patterns for the names of values that are replaced by asterisks."""
+    """Patterns for the names whose values are masked with asterisks."""
 
     def should_show_id(self, element: Element) -> bool:
-        """Return whether the id of a rule or set is shown, because something refers to it."""
+        """Return whether to show the ID of a rule or set, which is needed only if another element refers to it."""
         return bool(element.id) and self.referenced.get(element.id) == element.tag
 
     def mask(self, name: str | None, value: str | None) -> str | None:
@@ -37,7 +37,7 @@ class FormatContext:
 
 
 def quote_value(value: str) -> str:
-    """Return the value, in double quotes unless it has only letters, digits, dots, hyphens and underscores."""
+    """Double-quote a value unless it contains only letters, digits, dots, hyphens, and underscores."""
     if _BARE.fullmatch(value):
         return value
     return '"' + value.replace('"', '\\"') + '"'
@@ -54,7 +54,7 @@ def format_assignment(name: str, value: str | None) -> str:
 
 
 def format_nvpair(element: Element, setting: FormatContext) -> str:
-    """Return the text of an nvpair or of a reference to one; hidden values are asterisks."""
+    """Format an nvpair or a reference to an nvpair, masking hidden values."""
     name = element.get("name")
     reference = element.get("id-ref")
     if reference is not None:
@@ -135,7 +135,7 @@ def format_attribute_set(element: Element, words: Mapping[str, str], setting: Fo
 
 
 def format_resource(element: Element, name: str, suffix: str) -> str:
-    """Return a resource in a constraint, with its role or action if it has one."""
+    """Format a resource reference in a constraint, including any role or action."""
     detail = element.get(f"{name}-{suffix}") or element.get(f"{name}-instance")
     return f"{element.get(name)}:{detail}" if detail else str(element.get(name))
 

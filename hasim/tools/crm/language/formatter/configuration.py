@@ -28,9 +28,9 @@ def sort_for_display(objects: Iterable[CibObject]) -> list[CibObject]:
 
 
 class ConfigFormatter:
-    """Shows the objects of one configuration as statements.
+    """A formatter that converts the objects of a configuration to statements.
 
-    `messages` has the errors and warnings that arise when the statements are parsed again.
+    `messages` collects the errors and warnings from parsing the statements again.
     """
 
     def __init__(self, configuration: Element, schema: CibSchema) -> None:
@@ -46,7 +46,7 @@ class ConfigFormatter:
             exists=self.inventory.has_id,
         )
         self.fault = ""
-        """The error for a statement with an unclosed quote, which makes crm print nothing, or an empty string."""
+        """The error message for an unclosed quote, or an empty string. If it is set, crm prints no statements."""
         self.in_words: dict[int, bool] = {}
         try:
             for item in self.inventory.items:
@@ -55,7 +55,7 @@ class ConfigFormatter:
             self.fault = str(error)
 
     def format_objects(self, chosen: Iterable[CibObject]) -> str:
-        """Return the statements of these objects in their order, without a final newline."""
+        """Format objects as statements in the given order, without a trailing newline."""
         return "\n".join(self.format_object(item) for item in sort_for_display(chosen))
 
     def format_object(self, item: CibObject, *, broken: bool = True) -> str:
@@ -102,12 +102,12 @@ class ConfigFormatter:
         return read.with_children((*comments, *read.children))
 
     def _find_id_source(self, item: CibObject) -> Element:
-        """Return the element in which ids are looked up: the object, or its parent for properties and defaults."""
+        """Return the element to search for IDs: the object itself, or its parent for properties and defaults."""
         return item.path[-1] if item.kind.default_id else item.element
 
 
 def format_configuration(configuration: Element, schema: CibSchema, hidden: tuple[str, ...] = ()) -> str:
-    """Return the whole configuration as statements; values whose names match a pattern in `hidden` are asterisks."""
+    """Format the configuration as crm statements, masking values whose names match a pattern in `hidden`."""
     presenter = ConfigFormatter(configuration, schema)
     presenter.hidden = hidden
     return presenter.format_objects(presenter.inventory.items)

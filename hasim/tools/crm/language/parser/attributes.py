@@ -1,4 +1,4 @@
-"""Parses lists of name=value pairs and the attribute sets that contain them."""
+"""Parse lists of name=value pairs and the attribute sets that contain them."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NAME = re.compile(r"([^:=]+)")
 
 
 def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
-    """Return an nvpair; the name of a role is converted to that of the schema."""
+    """Create an nvpair, converting a role name to the spelling that the schema uses."""
     if name in ("role", "target-role"):
         value = cursor.context.normalize_role(value)
     return Element("nvpair", {"name": name, "value": value})
@@ -51,7 +51,7 @@ def parse_pairs(
 
 
 def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> Element:
-    """Parse what follows a word such as ``params``: ``[$id=X] [score:] [rule...] pairs``, or ``$id-ref=X``."""
+    """Parse the attribute set after a keyword such as ``params``: ``[$id=X] [score:] [rule...] pairs | $id-ref=X``."""
     attributes: dict[str, str] = {}
     spec = cursor.take_id_spec()
     if spec is not None and spec[0] == "id-ref":

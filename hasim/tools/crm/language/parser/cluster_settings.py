@@ -1,4 +1,4 @@
-"""Parses statements for nodes, properties, defaults, fencing topology, tags and alerts, and raw XML."""
+"""Parse statements for nodes, properties, defaults, fencing topology, tags, alerts, and raw XML."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Parses location, colocation, order and rsc_ticket statements, and resource sets like ``a ( b c:start ) [ d e ]``."""
+"""Parse location, colocation, order, and rsc_ticket statements, and resource sets like ``a ( b c:start ) [ d e ]``."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ EMPTY_MARK = "_rsc_set_"
 
 
 def parse_resource_sets(cursor: TokenCursor, words: Sequence[Token], suffix: str) -> list[Element]:
-    """Parse the resource sets in `words`. `suffix` is "role" or "action", whichever may follow a resource's colon."""
+    """Parse the resource sets in `words`. `suffix` ("role" or "action") names the value that may follow a colon."""
     return _ResourceSetParser(cursor, suffix).read(_split_brackets(words))
 
 
@@ -217,7 +217,7 @@ def parse_ticket(cursor: TokenCursor) -> Element:
 def _parse_related(
     cursor: TokenCursor, tag: str, attributes: dict[str, str], suffix: str, names: tuple[str, ...]
 ) -> Element:
-    """Parse a constraint on single resources if there is one word per name, else on resource sets."""
+    """Parse a simple constraint if one word remains for each of `names`. Otherwise, parse resource sets."""
     if cursor.remaining == len(names):
         for name in names:
             attributes |= _parse_member(cursor, name, suffix)

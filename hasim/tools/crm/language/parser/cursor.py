@@ -48,9 +48,9 @@ class ParseContext:
     find: Callable[[str], Element | None] = _return_none
     """A function that looks up a resource, constraint, set, or tag by ID."""
     tag_of: Callable[[str], str] = _return_false
-    """A function that returns the XML tag of the object with an ID, or an empty string if it is unknown."""
+    """A function that returns the XML tag of the object with a given ID, or an empty string if it is unknown."""
     exists: Callable[[str], bool] = bool
-    """A function that returns whether any element has an ID."""
+    """A function that returns whether an element with a given ID exists."""
     referenced: dict[str, str] = field(default_factory=dict)
     """Maps each ID used in an id-ref to the keyword before the reference."""
     dialect: Dialect = Dialect.V2_1
@@ -70,7 +70,7 @@ class ParseContext:
         return older
 
     def resolve(self, word: str, tag: str, id_ref: str) -> str:
-        """Resolve an id-ref to a set (an object resolves to its first set), and record the reference."""
+        """Resolve an id-ref to an attribute set and record the reference. An object resolves to its first set."""
         self.referenced[id_ref] = word
         return self.resolve_set(tag, id_ref)
 

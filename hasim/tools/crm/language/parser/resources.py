@@ -1,4 +1,4 @@
-"""Parses statements for resources: primitive, rsc_template, group, clone, ms, bundle, monitor."""
+"""Parse the resource statements: primitive, rsc_template, group, clone, ms, bundle, and monitor."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def _parse_with_agent(cursor: TokenCursor, tag: str) -> Element:
 
 
 def _parse_agent(cursor: TokenCursor) -> dict[str, str]:
-    """Parse ``[class:[provider:]]type``. The default class is ocf, the default provider heartbeat, then pacemaker."""
+    """Parse ``[class:[provider:]]type``. The class defaults to ocf. The provider defaults to heartbeat or pacemaker."""
     if cursor.next is None:
         raise cursor.make_error("Expected resource type")
     spec = cursor.next
@@ -185,7 +185,7 @@ def _parse_bundle_part(cursor: TokenCursor, tag: str) -> Element:
 
 
 def _merge_part(children: list[Element], part: Element) -> None:
-    """Add a clause to a bundle. A repeated clause is merged with the earlier one, at the later position."""
+    """Add a clause to a bundle. If the clause is repeated, the earlier occurrence is merged into the later one."""
     for index, present in enumerate(children):
         if present.tag == part.tag:
             del children[index]

@@ -1,4 +1,4 @@
-"""Parses rules: ``rule [$id=X] [$role=R] [score:] EXPRESSION [and EXPRESSION]...``."""
+"""Parse rules: ``rule [$id=X] [$role=R] [score:] EXPRESSION [and EXPRESSION]...``."""
 
 from __future__ import annotations
 

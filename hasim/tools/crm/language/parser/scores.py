@@ -1,4 +1,4 @@
-"""Converts typed scores and kinds into XML attributes."""
+"""Convert the scores and order kinds in statements to XML attributes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def _parse_number(score: str) -> str | None:
 
 
 def parse_score(score: str) -> dict[str, str]:
-    """Return the attribute for a score: ``score``, or ``score-attribute`` if it is the name of a node attribute."""
+    """Convert a score to a ``score`` attribute, or to ``score-attribute`` if it names a node attribute."""
     number = _WORDS.get(score.lower()) or _parse_number(score)
     return {"score": number} if number is not None else {"score-attribute": score}
 

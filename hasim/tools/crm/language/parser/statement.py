@@ -3,7 +3,7 @@
 There is no separate lexer, because the language has no reserved words: a resource may be called ``op``, and the meaning
 of a word depends on the words before it. So a small function for each clause reads the words from left to right.
 
-The resulting element has only what was typed: other ids are missing, and the members of containers are references.
+The resulting element contains only what was typed. IDs are not generated, and container members are references.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ _STATEMENTS: dict[str, tuple[int, Callable[[TokenCursor], Element]]] = {
     "xml": (1, cluster_settings.parse_raw_xml),
 }
 KEYWORDS = tuple(_STATEMENTS)
-"""The first words of statements."""
+"""The keywords that can start a statement."""
 
 
 def parse_line(line: str, context: ParseContext) -> Element:

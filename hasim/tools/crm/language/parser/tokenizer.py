@@ -20,7 +20,7 @@ class QuoteError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Token:
-    """A word without its quotes, and its position: `line[start:end]` is the word as typed."""
+    """An unquoted word and its position in the line. `line[start:end]` is the word as typed."""
 
     text: str
     start: int = 0
@@ -28,7 +28,7 @@ class Token:
 
 
 def split_logical_lines(text: str) -> list[str]:
-    """Return the lines of a string, with continued lines joined, and outer whitespace and empty lines removed."""
+    """Split text into stripped, non-empty lines, joining any continuation lines."""
     lines: list[str] = []
     begun = ""
     for physical in text.split("\n"):
