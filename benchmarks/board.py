@@ -31,7 +31,7 @@ from hasim.plotting.rendering import render_plot
 CLICKS = 20
 WARM_UP_CLICKS = 4
 RUNS = 5
-"""The number of new processes over which the median startup cost is taken."""
+"""The number of fresh processes used to compute the median startup cost."""
 STARTUP_SCRIPT = """\
 import re, sys, time
 import ipykernel.kernelapp, ipywidgets
@@ -83,7 +83,7 @@ def list_actions(board: Board) -> dict[str, Callable[[], Any]]:
 
 
 def time_action_and_undo(board: Board, action: Callable[[], Any], clicks: int) -> tuple[float, float]:
-    """Return the median CPU times of an action and of its undo, in milliseconds."""
+    """Return the median CPU times for running an action and for undoing it, in milliseconds."""
     elapsed: list[float] = []
     undo_elapsed: list[float] = []
     for _ in range(WARM_UP_CLICKS + clicks):
@@ -111,7 +111,7 @@ def render_baseline(session: Session) -> None:
 
 
 def measure_cell_figure(board: Board, times: int) -> None:
-    """Measure the figure that is shown below a cell that kills the web server."""
+    """Measure the cost of the figure that appears below a cell after the web server is killed."""
     board.kill("httpd", "node1")
     elapsed = time_median(lambda: render_overview(board.session, "en"), times)
     print(f"cell figure: {elapsed:.1f} ms, {len(render_overview(board.session, 'en').data) / 1024:.1f} KiB")

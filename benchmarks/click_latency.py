@@ -37,7 +37,7 @@ board = Board(session)
 board
 """
 CLUSTERS = {"tutorial": (browser.BOARD, 50), "16 nodes, 100 resources": (LARGE_CLUSTER_CELL, 250)}
-"""The cell that creates each cluster, and the target for its median in milliseconds."""
+"""Maps each cluster name to the cell that creates it and its target median latency in milliseconds."""
 TRACE_CELL = """\
 import gc, re, time
 from ipywidgets.widgets import widget
@@ -149,7 +149,7 @@ def time_baseline(page: Any, clicks: int) -> float:
 
 
 def click_action(page: Any, action: str) -> dict[str, float]:
-    """Click Kill, Undo or an item in the menu of node1, skip the animation, and return the timings."""
+    """Click Kill, Undo, or an item in node1's menu, skip the animation, and return the timings."""
     button = f".hasim-action-{action}"
     if action not in ("kill", "undo"):
         page.click("[data-hasim-selection='node:node1']")
@@ -160,7 +160,10 @@ def click_action(page: Any, action: str) -> dict[str, float]:
 
 
 def time_action(page: Any, action: str, clicks: int, baseline: float) -> list[float]:
-    """Time an action and its undo, each from an idle kernel and page. Print a summary and return all times."""
+    """Time an action and its undo, print a summary, and return all times.
+
+    The kernel and the page are idle before each click.
+    """
     timings = []
     for index in range(2 * (WARM_UP_CLICKS + clicks)):
         timings.append(click_action(page, "undo" if index % 2 else action))
@@ -216,7 +219,7 @@ def measure_growth(page: Any, clicks: int) -> None:
 
 
 def measure_heap(page: Any) -> tuple[float, float]:
-    """Return the page's JavaScript heap in MiB after a garbage collection, and its number of elements."""
+    """Return the page's JavaScript heap size in MiB after garbage collection, and the number of DOM elements."""
     devtools = page.context.new_cdp_session(page)
     devtools.send("HeapProfiler.collectGarbage")
     used = devtools.send("Runtime.getHeapUsage")["usedSize"] / 2**20

@@ -202,7 +202,7 @@ async def _open_lesson(learner: SimulatedLearner) -> None:
 
 
 async def _click_paced(measurements: LoadMeasurements, learner: SimulatedLearner, options: LoadOptions) -> None:
-    """Click with seeded random pauses of between zero and twice the pace."""
+    """Click repeatedly, with seeded random pauses between zero and twice the configured pace."""
     rng = random.Random(learner.name)
     for _ in range(options.clicks):
         for metric, css_class in (("paced kill", "hasim-action-kill"), ("paced undo", "hasim-action-undo")):

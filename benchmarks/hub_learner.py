@@ -136,7 +136,7 @@ class SimulatedLearner:
     def __init__(self, address: str, name: str) -> None:
         self.name = name
         self._address = address
-        limits = httpx.Limits(max_connections=6)  # The per-host limit of a browser.
+        limits = httpx.Limits(max_connections=6)  # Browsers open at most six connections per host.
         self._http = httpx.AsyncClient(base_url=address, follow_redirects=True, timeout=TIMEOUT_SECONDS, limits=limits)
         self._listener: asyncio.Task[None] | None = None
         self.kernel: KernelConnection

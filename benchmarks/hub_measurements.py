@@ -16,12 +16,15 @@ from benchmarks.hub_learner import LearnerError, SimulatedLearner
 from benchmarks.hub_resource_usage import HubUsage, ProcessUsage
 
 LEARNER_ERRORS = (LearnerError, httpx.HTTPError, OSError, TimeoutError, WebSocketError, LookupError, ValueError)
-"""Exceptions that count as a failure of one learner; the other learners continue."""
+"""Exceptions that are recorded as one learner's failure without stopping the other learners."""
 
 
 @dataclass(frozen=True, slots=True)
 class LoadOptions:
-    """The options of a load test. Each learner runs `clicks` kill and undo pairs, first paced and then in bursts."""
+    """The options of a load test.
+
+    Each learner clicks Kill and Undo `clicks` times, first with pauses and then in bursts.
+    """
 
     learners: int = 20
     clicks: int = 10
@@ -33,7 +36,7 @@ class LoadOptions:
 
 @dataclass(slots=True)
 class LoadMeasurements:
-    """The latencies of a group of learners in seconds, and their resource usage, for each phase."""
+    """The latencies (in seconds) and resource usage of a group of learners, recorded per phase."""
 
     learners: list[SimulatedLearner]
     hub: int
@@ -77,7 +80,7 @@ class LoadMeasurements:
         return statistics.fmean(after) - statistics.fmean(before) if after else 0.0
 
     def mean_usage(self, phase: str, select: Callable[[HubUsage, str], ProcessUsage]) -> ProcessUsage:
-        """Return the mean usage per learner after a phase, except for `peak`, which is the maximum."""
+        """Return the mean resource usage per learner after a phase. The `peak` field holds the maximum instead."""
         usages = [select(self.usage_after[phase], name) for name in self.names]
         total = sum(usages, ProcessUsage())
         number = max(len(usages), 1)
@@ -87,7 +90,10 @@ class LoadMeasurements:
 
 @dataclass(frozen=True, slots=True)
 class LoadReport:
-    """The measurements for a single learner and for the class, and the number of CPUs used by other programs."""
+    """The results of a load test, for a single learner and for the whole class.
+
+    `other_cpus` is the number of CPUs that other programs used during the test.
+    """
 
     single: LoadMeasurements
     whole_class: LoadMeasurements
@@ -101,6 +107,6 @@ class LoadReport:
 
 
 def find_first_part_end(learner: SimulatedLearner) -> int:
-    """Return the index of the first cell after the Board is shown, when the cluster is still healthy."""
+    """Return the index of the cell that follows the Board's creation. The cluster is still healthy at that point."""
     boards = [number for number, (_, source) in enumerate(learner.cells) if "start_lesson(" in source]
     return boards[0] + 1

@@ -36,7 +36,7 @@ class ProcessUsage:
 
 @dataclass(frozen=True, slots=True)
 class HubUsage:
-    """The resource usage of each learner's server and kernels, and of the hub with its proxy."""
+    """The resource usage of the hub, its proxy, and each learner's server and kernels."""
 
     servers: dict[str, ProcessUsage]
     kernels: dict[str, ProcessUsage]

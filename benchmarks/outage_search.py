@@ -60,7 +60,7 @@ def compare_workers(injections: int = 2000, name: str = "") -> None:
 
 
 def time_large_check(nodes: int = 16, resources: int = 100) -> None:
-    """Time the complete command for all single faults and their diagnoses."""
+    """Time a complete ``hasim check`` run on a large cluster, including the diagnosis of all single faults."""
     with TemporaryDirectory() as folder, open(os.devnull, "w") as devnull:
         path = Path(folder, "cib.xml")
         path.write_text(write_xml(generate_cluster(nodes, resources).with_section(Element("status")).root))

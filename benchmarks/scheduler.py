@@ -1,4 +1,4 @@
-"""Compare the speed of `schedule()` with that of the real scheduler.
+"""Benchmark `schedule()` against the real scheduler.
 
     python benchmarks/scheduler.py [FOLDER]
 

@@ -32,11 +32,11 @@ EXTERNAL_PAGES = {
     "CHANGELOG.md": "changes.md",
     "benchmarks/README.md": "benchmarks.md",
 }
-"""Pages of the project outside docs/, and their names on the site."""
+"""Maps the project's pages outside docs/ to their names on the site."""
 
 
 def copy_sources(source: Path, chosen: list[str], live: bool) -> None:
-    """Copy everything that Sphinx reads to `source`, with the links between pages changed to those of the site."""
+    """Copy the Sphinx sources to `source`, rewriting the links between pages to match the site layout."""
     shutil.copytree(HERE / "static", source / "_static")
     shutil.copytree(HERE / "images", source / "images")
     shutil.copy(HERE / "conf.py", source)
@@ -52,7 +52,7 @@ def copy_sources(source: Path, chosen: list[str], live: bool) -> None:
 
 
 def _rewrite_links(page: Path, pages: dict[Path, Path]) -> str:
-    """Return the text of `page` with its links adjusted to where `pages` puts each file on the site."""
+    """Return the text of `page` with its links rewritten. `pages` maps each source file to its path on the site."""
 
     def rewrite(link: re.Match[str]) -> str:
         target = pages.get((page.parent / link[1]).resolve())

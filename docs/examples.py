@@ -44,7 +44,7 @@ _Path({name!r}).write_text({code!r}, encoding="utf-8");
 
 @dataclass
 class CodeBlock:
-    """A code block and the markers above it. It occupies the lines from `start` up to, but excluding, `end`."""
+    """A fenced code block with its preceding markers. `start` is its first line, and `end` is exclusive."""
 
     language: str
     code: str
@@ -59,12 +59,12 @@ class CodeBlock:
 
     @property
     def is_exempt(self) -> bool:
-        """Whether the block gives a reason for not being run, or names the test that checks it."""
+        """Whether the block has a marker that explains why it is not run or names the test that covers it."""
         test = self.markers.get("tested by", "").partition("::")[0]
         return bool(self.markers.get("not run")) or (ROOT / test).is_file()
 
     def to_cell(self) -> str | None:
-        """Return the notebook cell that runs the block, or None if it is not an example to run."""
+        """Return the source of a notebook cell that runs the block, or None if the block is not a runnable example."""
         if self.is_exempt or self.is_quoted:
             return None
         if "file" in self.markers:
@@ -77,7 +77,7 @@ class CodeBlock:
 
 @dataclass
 class BlockOutput:
-    """What an example printed, and the figures that it displayed as Base64-encoded PNG images."""
+    """The output of an example: its printed text and its figures as Base64-encoded PNG images."""
 
     text: str
     figures: list[str]
@@ -101,7 +101,7 @@ def find_blocks(text: str) -> list[CodeBlock]:
 
 
 def run_blocks(blocks: list[CodeBlock]) -> list[tuple[CodeBlock, BlockOutput]]:
-    """Run the examples in one kernel, and pair each example and each quotation with the example's output.
+    """Run the examples in one kernel, and pair each example or quoted-output block with the actual output.
 
     The kernel runs in a temporary folder that contains the CIB of the tutorial scenario as `cib.xml`.
     """
@@ -151,7 +151,7 @@ def _read_outputs(outputs: list[Any]) -> BlockOutput:
 
 
 def find_mismatches(pairs: list[tuple[CodeBlock, BlockOutput]]) -> list[str]:
-    """Describe each quotation that differs from the actual output, and each figure that is missing."""
+    """Return a message for each quoted output that differs from the actual output, and for each missing figure."""
     problems = []
     for block, output in pairs:
         quoted = [line.strip() for line in block.code.splitlines() if line.strip() != "..."]
@@ -165,7 +165,7 @@ def find_mismatches(pairs: list[tuple[CodeBlock, BlockOutput]]) -> list[str]:
 
 
 def update_outputs(text: str) -> str:
-    """Return a page with the actual output of its examples in the blocks that are marked as output."""
+    """Return the text of a page with its output blocks replaced by the actual output of the examples."""
     blocks = find_blocks(text)
     if not any("output" in block.markers for block in blocks):
         return text

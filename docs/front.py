@@ -1,4 +1,4 @@
-"""The generated parts of the front pages: the launch button, the lesson list, an example finding and the accuracy.
+"""Generate the launch button, lesson list, example finding, and accuracy figures of the front pages.
 
 A comment such as `<!-- course -->` in `index.md` or `index-ja.md` marks where the site build inserts each part.
 """
@@ -70,7 +70,7 @@ def render_finding(lang: str) -> str:
 
 
 def fill_page(text: str, lang: str, live: bool) -> str:
-    """Return a front page with the generated parts in place of their comments."""
+    """Return the text of a front page with each placeholder comment replaced by its generated content."""
     right, cases = count_matching_cases()
     parts: dict[str, Callable[[], str]] = {
         "play": lambda: render_button(lang, FIRST_LESSON, "") if live else "",

@@ -60,7 +60,7 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
 
 @dataclass
 class Lesson:
-    """A lesson in one language, to be written as a page to `folder`. `chosen` lists all lessons in the build."""
+    """A lesson in one language, whose page is written to `folder`. `chosen` lists all lessons in the build."""
 
     folder: Path
     lang: str
@@ -77,7 +77,7 @@ class Lesson:
         (self.folder / f"{self.name}.md").write_text(text + "\n", encoding="utf-8")
 
     def _rewrite_link(self, link: re.Match[str]) -> str:
-        """Link to a notebook's page, or keep only the text if the build leaves that notebook out."""
+        """Rewrite a notebook link to point to its page, or return only the link text if that lesson is not built."""
         return f"[{link[1]}]({link[2]}.md)" if link[2] in self.chosen else link[1]
 
     def _run(self, notebook: Any) -> None:

@@ -16,7 +16,7 @@ READMES = {
     "README.md": ("en", "Run in your browser", "Open in Binder"),
     "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く"),
 }
-"""The language of each README and the alternative texts of its badges."""
+"""The language and the badge alt texts of each README."""
 FILES = ("pyproject.toml", "CITATION.cff", *READMES)
 REPOSITORY = r'(?m)^Repository = "https://github\.com/([\w.-]+)/([\w.-]+)"$'
 

@@ -34,7 +34,7 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
 """The functions that yield the lines of each generated section."""
 SECTION = re.compile(r"(?ms)^(<!-- generated: ([\w-]+) -->\n).*?^(<!-- end generated -->)")
 SCRIPTS = ("questions", "misconceptions")
-"""The modules of `docs.generators` that write their pages themselves."""
+"""The modules in `docs.generators` that write complete pages instead of sections."""
 
 
 def update_tables(text: str) -> str:
@@ -43,7 +43,7 @@ def update_tables(text: str) -> str:
 
 
 def main(argv: list[str] | None = None) -> None:
-    """Update the pages that are named on the command line, or else all pages."""
+    """Update the pages named on the command line, or all pages if none are named."""
     parser = argparse.ArgumentParser(description="Regenerate the tables and the quoted output in the documentation.")
     parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE", help="Markdown files (default: all)")
     pages = parser.parse_args(argv).pages

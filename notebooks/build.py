@@ -52,7 +52,7 @@ HERE = Path(__file__).resolve().parent
 SOURCE_LANGUAGE = "en"
 LANGUAGES = (SOURCE_LANGUAGE, "ja")
 CRM = re.compile(r"(?<![\w/-])crm (?:-F )?[a-z]+\b[^`\n|]*?(?=[`|\n]|\"\)|$)")
-"""Matches a crm command in a code line or between backticks."""
+"""A pattern that matches a crm command in a code line or between backticks."""
 MARK = re.compile(r"<!-- (\w+)(?: ([\w-]+))? -->")
 FENCE = re.compile(r"```[a-z]*\n(.*?)\n?```\s*\Z", re.DOTALL)
 METADATA = {
@@ -86,7 +86,7 @@ class SourceCell:
 
 
 class PcsTranslator:
-    """Translates lessons from crmsh to pcs with the replacement table at `path`, if it exists."""
+    """A translator of lessons from crmsh to pcs. It uses the replacement table at `path`, if that file exists."""
 
     def __init__(self, path: Path) -> None:
         self._cells = tomllib.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
@@ -244,7 +244,7 @@ def render_notebooks(folder: Path = HERE) -> tuple[dict[Path, str], list[str]]:
 
 
 def check_notebooks(folder: Path = HERE) -> list[str]:
-    """List source errors and notebooks that are outdated or have no source."""
+    """Return the errors in the sources, and an error for each notebook that is outdated or has no source."""
     notebooks, errors = render_notebooks(folder)
     for path, text in notebooks.items():
         if not (folder / path).exists() or (folder / path).read_text(encoding="utf-8") != text:
@@ -259,7 +259,7 @@ def check_notebooks(folder: Path = HERE) -> list[str]:
 
 
 def build(folder: Path = HERE) -> list[str]:
-    """Write the notebooks of all valid sources and return the errors of the others."""
+    """Write a notebook for each valid source, and return the errors found in the invalid sources."""
     notebooks, errors = render_notebooks(folder)
     for path, text in notebooks.items():
         (folder / path).parent.mkdir(exist_ok=True)

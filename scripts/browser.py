@@ -67,7 +67,7 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
 })"""
 
 PLOT = ".hasim-plot[aria-busy=false] img"
-"""The selector of the figure in the Plots tab once it is up to date."""
+"""The CSS selector that matches the figure in the Plots tab when the figure is up to date."""
 
 BOARD = """\
 from hasim import Session
@@ -77,7 +77,7 @@ session = Session("tutorial", lang=language())
 board = Board(session)
 board
 """
-"""The only cell of most end-to-end test notebooks."""
+"""The source of a cell that shows a Board. Most end-to-end test notebooks contain only this cell."""
 
 
 def find_chromium() -> str | None:
@@ -140,7 +140,7 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 
 @contextmanager
 def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None]:
-    """Run a server in a subprocess for the duration of the block, which starts once `probe` responds."""
+    """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
@@ -155,7 +155,7 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None
 
 
 def wait_for_server(address: str, server: "subprocess.Popen[bytes]", log: Path) -> None:
-    """Wait until the server responds, or raise RuntimeError with the end of its log."""
+    """Wait until the server responds. Raise RuntimeError with the last lines of its log if it fails to start."""
     deadline = time.monotonic() + 90
     while time.monotonic() < deadline:
         try:
@@ -261,7 +261,7 @@ EVALUATE_EXPRESSION = """async (expression) => {
 
 
 def evaluate_in_kernel(page: Any, expression: str) -> Any:
-    """Evaluate an expression in the open notebook's kernel; its value must be a Python literal."""
+    """Evaluate an expression in the open notebook's kernel. The result must be a Python literal."""
     result = page.evaluate(EVALUATE_EXPRESSION, expression)
     if result["status"] != "ok":
         raise RuntimeError(f"{result['ename']}: {result['evalue']}")
@@ -285,7 +285,10 @@ RUN_CELL = """async ([id, source]) => {
 
 
 def run_cell(page: Any, cell: str, source: str = "") -> Any:
-    """Run the cell with this id, or a new cell with this source below the active one; return its output area."""
+    """Run the cell with the given ID and return its output area.
+
+    If `source` is given, run it in a new cell below the active cell instead.
+    """
     page.evaluate(RUN_CELL, [cell, source])
     page.wait_for_function(READY)
     return page.locator(".jp-Cell.jp-mod-active .jp-Cell-outputArea")

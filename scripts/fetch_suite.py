@@ -26,11 +26,11 @@ NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
 KINDS = ("xml", "summary", "scores", "exp", "dot")
 """The folders of the suite, which hold the inputs and the expected summaries, scores, and graphs."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
-"""Matches a case with extra options in the script that runs the suite."""
+"""A pattern that matches the cases with extra options in the suite's runner script."""
 
 
 def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
-    """Extract the wanted cases (or all) from a release archive into a folder, and return their number."""
+    """Extract the `wanted` cases (by default, all) from a release archive into `folder`, and return the count."""
     count, arguments = 0, {}
     folder.mkdir(parents=True, exist_ok=True)
     with urlopen(address, timeout=120) as response, tarfile.open(fileobj=io.BytesIO(response.read())) as archive:
@@ -61,7 +61,7 @@ def list_known_cases() -> set[str]:
 
 
 def find_missing_cases(folder: Path) -> list[str]:
-    """Return the known cases of the pinned commit for which `folder` lacks a file."""
+    """Return the known cases of the pinned commit that have a file missing from `folder`."""
     required = sorted(list_known_cases() - NEWER_CASES)
     return [name for name in required if not all((folder / kind / f"{name}.{kind}").exists() for kind in KINDS)]
 

@@ -34,7 +34,7 @@ RUN_CELL = """async (source) => {
 
 
 def run_cell(page: Any, source: str) -> dict[str, Any]:
-    """Run a new cell at the top of the open notebook, which must not raise; return its outputs by MIME type."""
+    """Run a new cell at the top of the open notebook and return its outputs by MIME type. The cell must not raise."""
     outputs = page.evaluate(RUN_CELL, source)
     assert [output for output in outputs if output["output_type"] == "error"] == []
     return {mime: data for output in outputs for mime, data in output.get("data", {}).items()}
@@ -66,7 +66,7 @@ def copy_with_stubs(folder: Path, target: Path) -> Path:
 
 @dataclass(slots=True)
 class ServedSite:
-    """The site's URL, the files served, and the requests made to other servers."""
+    """A running site, with its URL, the files that it has served, and any requests made to other servers."""
 
     address: str = ""
     sent: list[Path] = field(default_factory=list)

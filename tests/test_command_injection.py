@@ -81,7 +81,7 @@ def test_remedies_are_safe(text: str) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_equivalent_commands_are_safe(text: str) -> None:
-    """Equivalent commands create and delete elements with malicious names safely."""
+    """Commands that create or delete elements with malicious names must not inject code."""
 
     def pair(tag: str) -> Element:
         return Element(
@@ -117,7 +117,7 @@ def test_import_notes_are_safe(text: str) -> None:
         assert_safe(["crm_attribute" + found.describe_consequence(lang).partition("crm_attribute")[2]])
 
 
-def test_multiline_command_is_copied_as_equivalent_line() -> None:
+def test_multiline_command_is_shown_as_single_eval_line() -> None:
     shown = CommandList("en")
     shown.show([("shell", "crm resource move web\nreboot\n"), ("crm", "crm node standby node1")])
     assert [each["text"] for each in shown.lines] == [

@@ -15,7 +15,7 @@ from hasim.linux.packages.catalog import get_catalog
 ROOTFS = Path(hasim.data.__file__).with_name("rootfs")
 
 
-def test_split_tables_match_whole_file() -> None:
+def test_split_toml_tables_match_complete_file() -> None:
     assert {name: tomllib.loads(body) for name, body in split_toml("agents").items()} == load_toml("agents")
 
 

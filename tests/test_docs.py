@@ -40,7 +40,7 @@ PUBLIC_MODULES = (
     "page", [page for page in PAGES if SECTION.search(page.read_text("utf-8"))], ids=lambda page: page.stem
 )
 def test_generated_tables_are_up_to_date(page: Path) -> None:
-    """Regenerate them with ``python -m docs.update``."""
+    """If this test fails, regenerate the tables with ``python -m docs.update``."""
     text = page.read_text(encoding="utf-8")
     assert text == update_tables(text)
 
@@ -134,7 +134,7 @@ def test_relative_links_resolve(page: Path) -> None:
 
 
 def list_site_pages(site: Path) -> list[Path]:
-    """Return the pages of a built site, without those of JupyterLite."""
+    """Return the pages of a built site, excluding the JupyterLite pages."""
     return [page for page in site.rglob("*.html") if not page.is_relative_to(site / "live")]
 
 
@@ -197,7 +197,7 @@ def test_mentioned_modules_exist(page: Path) -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
-def test_imported_names_exist(page: Path) -> None:
+def test_names_imported_in_docs_exist(page: Path) -> None:
     imports = re.findall(r"from (hasim[\w.]*) import ([\w, ]+)", page.read_text(encoding="utf-8"))
     named = [(module, name.strip()) for module, names in imports for name in names.split(",")]
     assert [(module, name) for module, name in named if not hasattr(import_module(module), name)] == []

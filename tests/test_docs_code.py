@@ -19,7 +19,7 @@ BLOCKS = {page: find_blocks(page.read_text(encoding="utf-8")) for page in PAGES}
 
 
 def find_untested(blocks: list[CodeBlock]) -> list[int]:
-    """Return the line numbers of the blocks that are neither run, compared with output, nor exempt."""
+    """Return the line numbers of the code blocks that are not run, not compared with output, and not exempt."""
     return [block.start + 1 for block in blocks if not (block.to_cell() or block.is_quoted or block.is_exempt)]
 
 

@@ -19,5 +19,5 @@ def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_faq_pages_are_up_to_date(lang: str) -> None:
-    """Regenerate with ``python -m docs.generators.questions``."""
+    """If this test fails, regenerate the pages with ``python -m docs.generators.questions``."""
     assert PAGES[lang].read_text(encoding="utf-8") == render_page(lang)

@@ -40,7 +40,7 @@ def test_guide_runs_and_matches_snapshot(path: Path, snapshots: Snapshots) -> No
 
 
 def format_transcript(session: Session) -> str:
-    """Return the commands that printed something or failed. Nodes with the same result share one entry."""
+    """Return a transcript of the commands that printed output or failed. Nodes with the same result share an entry."""
     steps = [(step.input.to_json(), step.result) for step in session.history]
     runs = [(entry, result) for entry, result in steps if result.stdout or result.stderr or result.exit]
     text = ""

@@ -35,7 +35,7 @@ def read_lines(path: Path) -> list[dict[str, Any]]:
 
 
 def normalize(text: str) -> list[str]:
-    """Mask what varies between runs, including the order of the nodes in the migration summary."""
+    """Return the lines of the output, with run-dependent values masked and the migration summary sorted by node."""
     for pattern, replacement in MASKS.items():
         text = re.sub(pattern, replacement, text)
     block = r"\* Node .*\n(?:   .*\n)*"
@@ -55,7 +55,7 @@ def select(actual: Any, expected: Any) -> Any:
 
 
 def check_session(path: Path, folder: Path) -> None:
-    """Run ``hasim play`` on the inputs, without their expectations, and check each result."""
+    """Run ``hasim play`` on a session with the expectation keys removed, and check each result against them."""
     lines = read_lines(path)
     inputs = folder / path.name
     stripped = [{key: value for key, value in line.items() if key not in CHECKS} for line in lines]

@@ -37,7 +37,7 @@ def list_declared(*extras: str) -> set[str]:
 
 
 def iter_imports(path: Path) -> Iterator[str]:
-    """Return the top-level names that a file imports anywhere, including through ``importorskip``."""
+    """Yield the top-level module names that a file imports, including imports through ``importorskip``."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
             yield from (alias.name.partition(".")[0] for alias in node.names)
@@ -48,7 +48,7 @@ def iter_imports(path: Path) -> Iterator[str]:
 
 
 def is_project_module(name: str, importer: Path) -> bool:
-    """Return whether a module is part of this project: at its root, or next to the importing script."""
+    """Return whether a module is in the project root or in the same folder as the importing script."""
     return (ROOT / name).is_dir() or importer.with_name(f"{name}.py").exists()
 
 
@@ -59,7 +59,7 @@ def map_distributions() -> dict[str, set[str]]:
 
 
 def find_undeclared(folder: str, *extras: str) -> list[str]:
-    """Return ``FILE: NAME`` for each import that is not from the standard library, this project or a dependency."""
+    """Return a ``FILE: NAME`` entry for each third-party import that is not declared as a dependency."""
     available = list_declared(*extras)
     return [
         f"{path.relative_to(ROOT).as_posix()}: {name}"
@@ -71,7 +71,8 @@ def find_undeclared(folder: str, *extras: str) -> list[str]:
 
 def test_package_imports_are_declared() -> None:
     assert [] == find_undeclared("hasim", "dask")
-    assert find_undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]  # The only use of an extra.
+    # This is the only import of an optional dependency.
+    assert find_undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]
 
 
 @pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder", "scripts"])

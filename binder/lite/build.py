@@ -34,20 +34,20 @@ ROOT = HERE.parents[1]
 KERNEL = ("micropip", "packaging", "ipython", "traitlets", "typing-extensions")
 """The packages in Pyodide's lock file that the kernel needs."""
 LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas", "pillow")
-"""Requirements that the browser downloads from Pyodide's distribution."""
+"""The libraries that the browser downloads from Pyodide's distribution."""
 FONT_PACKAGE = "matplotlib-fontja"
 """The Japanese font package, which the site serves because Pyodide's distribution lacks it."""
 NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
 """Requirements that are not loaded when the kernel starts."""
 OPTIONAL_EXTENSIONS = ("markupsafe",)
-"""Packages that have no pure wheel but work without their C extension, which ``compact.mjs`` removes."""
+"""Packages without a pure-Python wheel whose C extension is optional. ``compact.mjs`` removes the extension."""
 CONSTRAINTS = HERE / "constraints.txt"
 WIDGETS = {"anywidget": ["ipywidgets", "psygnal", "typing-extensions"],
            "ipywidgets": ["comm", "jupyterlab-widgets", "traitlets", "ipython"]}  # fmt: skip
-"""The dependencies of the wheels that Pyodide's lock file does not list."""
+"""Maps each wheel that is missing from Pyodide's lock file to its dependencies."""
 LOCK = "pyodide-lock.json"
 KERNEL_WHEELS = "share/jupyter/labextensions/@jupyterlite/pyodide-kernel-extension/static/pypi"
-"""The location of the kernel's own wheels in the build environment."""
+"""The directory in the build environment that contains the wheels shipped with the kernel."""
 PRELOADED = ["hasim", "micropip", "piplite", "ipykernel", "comm", "pyodide-kernel", "jedi", "ipython"]
 """Packages that the kernel must not fetch, because ``start.mjs`` has loaded or replaced them."""
 PREFETCHED_SUFFIXES = (".packed", ".zip", ".whl", ".asm.mjs")
@@ -96,7 +96,7 @@ def build(out: Path, work: Path) -> None:
 
 
 def patch_site(out: Path) -> None:
-    """Make the page start Pyodide with ``start.mjs`` and show ``loading_screen.js`` meanwhile."""
+    """Patch the page to start Pyodide with ``start.mjs`` and to show ``loading_screen.js`` while it loads."""
     patch_file(out / "jupyter-lite.json", "/pyodide/pyodide.mjs", "/pyodide/start.mjs")
     large_files = [path for path in (out / "static" / "pyodide").iterdir() if path.name.endswith(PREFETCHED_SUFFIXES)]
     files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(large_files)]
@@ -109,7 +109,7 @@ def patch_site(out: Path) -> None:
 
 
 def patch_file(path: Path, old: str, new: str) -> None:
-    """Replace `old` in a file; raise ValueError unless it occurs exactly once."""
+    """Replace `old` with `new` in a file. Raise ValueError unless `old` occurs exactly once."""
     text = path.read_text(encoding="utf-8")
     if (count := text.count(old)) != 1:
         raise ValueError(f"expected one occurrence of {old!r} in {path}, found {count}")
@@ -117,7 +117,7 @@ def patch_file(path: Path, old: str, new: str) -> None:
 
 
 def find_remote_packages(known: Packages) -> list[str]:
-    """Return the libraries and those of their dependencies that the kernel does not already have."""
+    """Return the libraries and their dependencies, excluding the packages that the kernel already has."""
     return sorted(resolve_dependencies(LIBRARIES, known) - resolve_dependencies([*KERNEL, *read_requirements()], known))
 
 
@@ -130,7 +130,7 @@ def check_constraints(known: Packages) -> None:
 
 
 def build_settings() -> dict[str, Any]:
-    """Return the JupyterLite settings: hasim loads with the kernel, and packages come only from the lock file."""
+    """Return the JupyterLite settings that load hasim with the kernel and install packages only from the lock file."""
     kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRELOADED}}
     plugins = {"@jupyterlite/pyodide-kernel-extension:kernel": kernel}
     data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimAutorun": True, "litePluginSettings": plugins}
@@ -157,7 +157,8 @@ def download_pyodide(work: Path, version: str) -> Path:
         run("npm", "pack", "--silent", f"pyodide@{version}", cwd=work)
         staging = work / "unpacking"
         staging.mkdir(exist_ok=True)
-        # The package is flat. Debian 12's Python predates the filters that make extractall() safe.
+        # The package has no subdirectories. Avoid extractall(), whose safety filters are missing from Debian 12's
+        # Python.
         with tarfile.open(work / f"pyodide-{version}.tgz") as archive:
             for member in filter(tarfile.TarInfo.isfile, archive):
                 (staging / Path(member.name).name).write_bytes(archive.extractfile(member).read())
@@ -175,7 +176,7 @@ def copy_lessons(folder: Path) -> Path:
 
 
 def add_packages(folder: Path, wheels: Path, site: str) -> None:
-    """Add the bundled wheels to `folder`, and point the libraries in its lock file to Pyodide's URL, `site`."""
+    """Add the bundled wheels to `folder`, and update its lock file to load the libraries from the URL `site`."""
     lock: dict[str, Any] = json.loads((folder / LOCK).read_text(encoding="utf-8"))
     known: Packages = lock["packages"]
     needed = read_requirements()
@@ -187,7 +188,7 @@ def add_packages(folder: Path, wheels: Path, site: str) -> None:
         wheel = download(wheels, name, pins[name])
         packages[name] = add_wheel(wheel, WIDGETS.get(name, []), folder)
     packages["hasim"] = add_wheel(build_own_wheel(wheels), sorted(needed), folder)
-    # In a subdirectory, the font is neither merged into the standard library nor prefetched.
+    # Keep the font in a subdirectory so that it is neither merged into the standard library nor prefetched.
     (folder / "fonts").mkdir()
     font = add_wheel(download(wheels, FONT_PACKAGE, pins[FONT_PACKAGE]), [], folder / "fonts")
     packages[FONT_PACKAGE] = font | {"file_name": f"fonts/{font['file_name']}"}
@@ -207,7 +208,7 @@ def read_requirements() -> list[str]:
 
 
 def resolve_dependencies(names: Iterable[str], known: Packages) -> set[str]:
-    """Return the packages and their transitive dependencies, as far as the lock file lists them."""
+    """Return the given packages and their transitive dependencies, omitting any that are not in the lock file."""
     pending, visited = list(names), set()
     while pending:
         name = pending.pop()
@@ -235,14 +236,14 @@ def resolve_widget_dependencies(needed: Iterable[str]) -> set[str]:
 
 
 def add_listed_package(package: dict[str, Any], wheels: Path, folder: Path) -> dict[str, Any]:
-    """Download a package of the lock file from the package index and return its entry with the new hash."""
+    """Download a package listed in the lock file from the package index, and return its entry with an updated hash."""
     wheel = download(wheels, package["name"], package["version"])
     shutil.copyfile(wheel, folder / wheel.name)
     return package | {"file_name": wheel.name, "sha256": compute_sha256(wheel)}
 
 
 def add_wheel(wheel: Path, depends: Iterable[str], folder: Path) -> dict[str, Any]:
-    """Copy a pure wheel to `folder` and return its lock file entry."""
+    """Copy a pure-Python wheel to `folder` and return its lock file entry."""
     shutil.copyfile(wheel, folder / wheel.name)
     name, version = wheel.name.split("-")[:2]
     with ZipFile(wheel) as archive:
@@ -279,7 +280,7 @@ def download(wheels: Path, name: str, version: str) -> Path:
 
 
 def build_own_wheel(wheels: Path) -> Path:
-    """Build the wheel of hasim."""
+    """Build the hasim wheel."""
     for old in wheels.glob("hasim-*.whl"):
         old.unlink()
     run(sys.executable, "-m", "pip", "wheel", "-q", "--no-deps", "-w", str(wheels), str(ROOT))

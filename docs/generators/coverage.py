@@ -89,7 +89,7 @@ def render_import_notes() -> Iterator[str]:
 
 
 def render_tool_counts() -> Iterator[str]:
-    """Yield the number of options or commands of each tool, and how many of them are not simulated."""
+    """Yield the number of options or commands that each tool has, and the number that are not simulated."""
     yield from ("| Tool | Recognized | Not simulated |", "|---|---:|---:|")
     for spec in list_tools():
         yield _format_count_row(spec.name, [option.simulated for option in spec.options], "options")

@@ -39,7 +39,7 @@ ADVANCE_ANIMATIONS = """(elapsed) => {
     else animation.finish();
   }
 }"""
-"""Steps the CSS and script animations, which Playwright's clock does not control."""
+"""JavaScript that advances the CSS and script animations, which Playwright's clock does not control."""
 
 RENDER_VIEW = """async ([source, traits]) => {
   const widget = await import(URL.createObjectURL(new Blob([source], { type: "text/javascript" })));
@@ -47,13 +47,13 @@ RENDER_VIEW = """async ([source, traits]) => {
   const model = { get: (name) => window.traits[name], on(event, call) { window.listeners[event] = call; }, off() {} };
   widget.default.render({ model, el: document.body });
 }"""
-"""Loads the cluster view's module and renders it with a stub of the anywidget model."""
+"""JavaScript that loads the cluster view's module and renders it with a stub of the anywidget model."""
 
 Traits = dict[str, Any]
 
 
 class Moment(NamedTuple):
-    """A lesson, a cell ID, and a predicate that selects an animation frame. The last matching frame is used."""
+    """A point in a lesson to capture: the last animation frame of `cell` for which `matches` returns true."""
 
     lesson: str
     cell: str
@@ -80,7 +80,7 @@ FAILOVER_CELLS = ("kill-1", "kill-2", "kill-3")
 
 
 def run_cell(source: str, namespace: dict[str, Any]) -> None:
-    """Run a lesson's cell as one animation, without its question and its output."""
+    """Run a lesson cell as a single animation, skipping its question and suppressing its output."""
     first, _, body = source.partition("\n")
     magic, _, arguments = first.partition(" ")
     if magic == "%%predict":
@@ -160,7 +160,7 @@ def record_animation(page: Any, scenes: list[Traits], path: Path) -> None:
     for number, traits in enumerate(scenes, 1):
         page.evaluate(
             "(data) => { traits.view_data = data; listeners['change:view_data'](); }",
-            traits["view_data"] | {"number": -number},  # A new number starts a new animation.
+            traits["view_data"] | {"number": -number},  # Changing the number starts a new animation.
         )
         while page.locator("[data-hasim-playing=true]").count():
             page.evaluate(ADVANCE_ANIMATIONS, FRAME_INTERVAL_MS)
@@ -172,7 +172,8 @@ def record_animation(page: Any, scenes: list[Traits], path: Path) -> None:
         frames.append(take_screenshot(page))
         durations.append(PAUSE_MS)
     durations[-1] *= 3
-    frames = [frame.point(lambda level: round(level / 17) * 17) for frame in frames]  # 16 levels halve the file size.
+    # Reducing each channel to 16 levels halves the file size.
+    frames = [frame.point(lambda level: round(level / 17) * 17) for frame in frames]
     frames[0].save(path, save_all=True, append_images=frames[1:], duration=durations, lossless=True, minimize_size=True)
 
 

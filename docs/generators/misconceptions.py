@@ -27,7 +27,7 @@ SECTION = re.compile(r"(?s)(<!-- (\w+) -->\n).*?(<!-- /\2 -->)")
 
 @dataclass(frozen=True, slots=True)
 class CoursePlan:
-    """A selection of lessons, by number, for a class that has `minutes` of teaching time."""
+    """A course plan: the numbers of the lessons to teach in a class that lasts `minutes`."""
 
     name: dict[str, str]
     minutes: int
@@ -64,7 +64,7 @@ def _list_misconceptions(lang: str) -> Iterable[tuple[object, ...]]:
 
 
 def render_table(name: str, lang: str) -> str:
-    """Return the Markdown table of "lessons", "plans" or "misconceptions"."""
+    """Return the Markdown table called `name`, which is "lessons", "plans", or "misconceptions"."""
     rows = {"lessons": _list_lessons, "plans": _list_plans, "misconceptions": _list_misconceptions}[name](lang)
     header = HEADERS[name][lang]
     lines = [header, " | ".join("---" for _ in header.split("|")), *(" | ".join(map(str, row)) for row in rows)]

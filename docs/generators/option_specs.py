@@ -26,7 +26,10 @@ __all__ = [
 
 @dataclass(frozen=True)
 class OptionSummary:
-    """A program's effective, ignored and unsupported options; ``=`` marks one that takes a value."""
+    """A program's options, classified as effective, ignored, or unsupported.
+
+    Options that take a value are marked with ``=``.
+    """
 
     program: str
     options: tuple[str, ...]
@@ -118,7 +121,7 @@ IGNORED_PCS_OPTIONS = {
     "--no-keys-sync": "keys are those of the machines",
     "--no-cluster-uuid": "no id of the cluster is made",
 }
-"""The pcs options that are accepted but ignored, with the reason."""
+"""Maps each pcs option that is accepted but ignored to the reason for ignoring it."""
 
 
 def find_unread_pcs_options() -> set[str]:

@@ -19,10 +19,10 @@ from scripts import ROOT
 
 @dataclass(frozen=True, slots=True)
 class FaqEntry:
-    """A problem, reproduced by the crm statements in `configure` and the Python lines in `steps`.
+    """A troubleshooting entry, reproduced by the crm statements in `configure` and the Python lines in `steps`.
 
-    `symptom` and `advice` are given by language. `about` is the resource or node to explain. `cause` must appear in
-    the first line of the explanation, and `source` is the documentation that confirms it.
+    `symptom` and `advice` are keyed by language. `about` is the resource or node to explain. `cause` must appear in the
+    first line of the explanation, and `source` is the documentation that confirms the cause.
     """
 
     symptom: dict[str, str]
@@ -34,7 +34,7 @@ class FaqEntry:
     steps: Sequence[str] = ()
 
     def code(self, lang: str) -> str:
-        """Return the reproduction, which needs only `Session` to be imported."""
+        """Return the Python code that reproduces the problem. It requires only that `Session` is imported."""
         statements = "\\n".join(statement.replace('"', '\\"') for statement in self.configure)
         language = ', lang="ja"' if lang == "ja" else ""
         start = f'session = Session("two-servers", configure="{statements}"{language})'

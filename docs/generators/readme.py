@@ -1,4 +1,7 @@
-"""The lesson tables and images of the READMEs. To update the images, run ``python -m docs.generators.readme``."""
+"""Generate the lesson tables and images of the READMEs.
+
+Run ``python -m docs.generators.readme`` to update the images.
+"""
 
 import re
 import shutil

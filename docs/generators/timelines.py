@@ -34,7 +34,8 @@ SETTLE: Data = {"settle": True}
 class TimelineEvent:
     """An observable event and its recorded time, in seconds since the trigger.
 
-    `least` and `most` bound its delay after the earlier event labeled `since`, or else after the trigger.
+    `least` and `most` are the minimum and maximum delay. The delay is measured from the earlier event labeled `since`,
+    or from the trigger if `since` is empty.
     """
 
     what: str
@@ -54,7 +55,7 @@ class IncidentTimeline:
     trigger: Data
     sights: Sequence[TimelineEvent]
     strict: bool = True
-    """Whether the global order of events is checked, or only the order on each node."""
+    """Whether to check the order of events across all nodes. If false, the order is checked per node."""
 
 
 _TABLES = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
@@ -65,7 +66,7 @@ TIMELINES = tuple(
 
 
 def format_label(record: EventRecord) -> list[str]:
-    """Return the table labels of a record."""
+    """Return the labels under which a record appears in the timeline table."""
     node = record.node
     match record:
         case MonitorFailureRecord():

@@ -93,7 +93,7 @@ def _compare(options: argparse.Namespace) -> int:
 
 
 def _compare_recording(path: Path) -> int:
-    """Print the differences from one recording and return the exit status for it."""
+    """Print the differences between the simulation and one recording, and return the resulting exit status."""
     try:
         differences = list(find_differences(path))
     except (UnplayableSessionError, OSError, ValueError) as reason:
@@ -105,7 +105,7 @@ def _compare_recording(path: Path) -> int:
 
 
 def _copy(options: argparse.Namespace) -> int:
-    """Copy recordings without standard error, which depends on the machine and is never compared."""
+    """Copy recordings, omitting standard error because it depends on the machine and is never compared."""
     for path in options.recordings:
         lines = [json.loads(line) for line in path.read_text().splitlines()]
         for line in lines:

@@ -15,9 +15,10 @@ CHECK_WEB_SERVER = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
 
 
 def read_cluster_state(run_command: CommandRunner, nodes: Iterable[str]) -> dict[str, Any]:
-    """Return the state seen by the first responding node, plus `running` and the `others` that disagree.
+    """Return the cluster state as reported by the first node that responds.
 
-    The DC is omitted because its election is nondeterministic on real nodes.
+    The `running` key lists where the services actually run, and `others` holds the reports of nodes that disagree. The
+    DC is omitted because its election is nondeterministic on real nodes.
     """
     state: dict[str, Any] = {}
     running: dict[str, list[str]] = {"vip": [], "httpd": []}
@@ -37,7 +38,7 @@ def read_cluster_state(run_command: CommandRunner, nodes: Iterable[str]) -> dict
 
 
 def _parse_view(status_text: str, cib_text: str) -> dict[str, Any]:
-    """Return the state that a node's tools report, which is empty if they fail."""
+    """Parse the output of a node's status tools into a state. The state is empty if the tools failed."""
     try:
         status, cib = ET.fromstring(status_text), ET.fromstring(cib_text)
     except ET.ParseError:

@@ -16,10 +16,10 @@ from scripts.real_nodes.cluster_state import read_cluster_state
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 PENDING_REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
-"""Matches cleanup output about pending replies, whose number is nondeterministic."""
+"""A pattern that matches the cleanup messages about pending replies, whose number is nondeterministic."""
 RESULT_KEYS = ("state", "answer", "time")
 OTHER_CHECKS = ("contains", "expect", "lines")
-"""The checks in `tests/data/recorded-sessions`, which has its own format."""
+"""The check keys that only `tests/data/recorded-sessions` uses. This script does not evaluate them."""
 
 
 def read_state(world: World) -> dict[str, Any]:
@@ -64,7 +64,7 @@ def _normalize_output(value: Any) -> Any:
 
 
 def _check_recorded(lines: list[dict[str, Any]]) -> None:
-    """Raise UnplayableSessionError if an input lacks its result or has a check that would be ignored."""
+    """Raise UnplayableSessionError if an input has no recorded result or has a check that would be ignored."""
     for number, line in enumerate(lines, 2):
         if ("settle" in line and "state" not in line) or ("run" in line and "answer" not in line):
             raise UnplayableSessionError(f"line {number} has no recorded result; record the session with `play`")

@@ -39,7 +39,7 @@ PARAMETERS = (
 
 
 def send_request(options: dict[str, str], command: str) -> str:
-    """Send a request after the switch's greeting and return the reply, which is empty if it is unreachable."""
+    """Wait for the switch's greeting, send a request, and return the reply, or "" if the switch is unreachable."""
     address = (options.get("ip", ""), int(options.get("ipport", 23)))
     try:
         with socket.create_connection(address, float(options.get("login_timeout", 5))) as connection:

@@ -65,7 +65,7 @@ INITIAL_CIB = """\
 <nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="4s"/>
 </cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
 """
-"""The initial CIB, which spares the nodes the 20-second wait before the DC election."""
+"""The initial CIB, which skips the 20-second wait before the DC election."""
 PREPARE_SCRIPT = """\
 rm -rf /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/* /var/lib/corosync/* /var/log/pacemaker/*
 mkdir -p /var/log/cluster /var/log/pacemaker /etc/httpd/conf /etc/httpd/conf.d /etc/httpd/logs /var/www/html
@@ -80,7 +80,7 @@ ANSI_COLORS = re.compile(r"\x1b\[[0-9;]*m")
 SWITCH_DELAY_SECONDS = 1
 """The delay of the power switch, in seconds."""
 NICENESS = -10
-"""The niceness of the hosts, regardless of that of this process. Slow responses would count as failures."""
+"""The absolute niceness of the host processes. They need priority because slow responses count as failures."""
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
@@ -111,7 +111,7 @@ def _call(*command: str, timeout: float = 240, stdin: str = "") -> HostOutput:
 
 
 class NamespaceHosts:
-    """A context manager for a gateway and nodes on one network, with their files in `folder`."""
+    """A context manager that runs a gateway and nodes on one network and stores their files in `folder`."""
 
     def __init__(self, folder: Path, count: int, remotes: Sequence[str] = ()) -> None:
         self.folder = folder
@@ -123,7 +123,7 @@ class NamespaceHosts:
         self._holders: dict[str, subprocess.Popen[bytes]] = {}
         self._blackholes: set[tuple[str, str]] = set()  # The (node, address) pairs whose traffic is dropped.
         self._unplugged: set[str] = set()
-        # The booting hosts, each with an event that is set if power is cut again.
+        # Maps each booting host to an event that is set if its power is cut during the boot.
         self._booting: dict[str, threading.Event] = {}
         self._boot_pool = ThreadPoolExecutor(
             len(self.names)
@@ -220,7 +220,7 @@ class NamespaceHosts:
             self._holders.pop(name).wait()
 
     def _set_power(self, name: str, state: str) -> None:
-        """Switch power. A machine takes as long to boot as a simulated one, then starts its daemons."""
+        """Switch a machine on or off. Booting takes as long as in the simulation, and then the daemons start."""
         time.sleep(SWITCH_DELAY_SECONDS)
         if state == "off":
             self.power_off(name)
@@ -235,7 +235,7 @@ class NamespaceHosts:
             self._booting.pop(name, None)
 
     def start(self, *names: str) -> None:
-        """Start the daemons that are enabled, on several nodes at the same time."""
+        """Start the enabled daemons on the given nodes concurrently."""
 
         def start_daemons(name: str) -> None:
             self.run(name, f"systemctl start {'pacemaker_remote' if name in self.remotes else 'corosync pacemaker'}")
@@ -244,7 +244,7 @@ class NamespaceHosts:
             list(pool.map(start_daemons, names))
 
     def apply_fault(self, kind: str, where: Mapping[str, object]) -> None:
-        """Inject or repair a fault, named as in a session file."""
+        """Inject or repair a fault. `kind` is the fault's name in session files."""
         node, host = str(where.get("node")), str(where.get("host"))
         match kind:
             case "power-off":
@@ -283,7 +283,7 @@ class NamespaceHosts:
             _call("nsenter", "-t", str(self._init_pids["gateway"]), "-n", "sh", "-c", line)
 
     def _start_holder(self, *command: str) -> subprocess.Popen[bytes]:
-        """Start the process that keeps the namespaces alive; it ends with this process."""
+        """Start the process that keeps the namespaces alive. It exits when the current process does."""
         log = (self.folder / "hosts.log").open("ab")
         return subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log
@@ -291,7 +291,7 @@ class NamespaceHosts:
 
     @staticmethod
     def _find_child_pid(holder: subprocess.Popen[bytes]) -> int:
-        """Return the process that `unshare` has started."""
+        """Return the PID of the process that `unshare` has started."""
         for _ in range(200):
             children = Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text().split()
             if children:

@@ -17,11 +17,11 @@ from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 Line = dict[str, Any]
 IDLE_STATES = ("S_IDLE", "S_NOT_DC")
 IDLE_SECONDS = 7
-"""Seconds for which all controllers must be idle to count as settled, as a dampened attribute may follow."""
+"""The time for which all controllers must be idle, in seconds. This allows for dampened attribute updates."""
 MONITOR_DELAY_SECONDS = 14
-"""Seconds after the last input by which every 10-second monitor has run."""
+"""The time to wait after the last input so that every 10-second monitor has run, in seconds."""
 PING_DELAY_SECONDS = 32
-"""The corresponding delay for faults after which a ping must time out or recover."""
+"""The time to wait after a fault that makes a ping time out or recover, in seconds."""
 SETTLE_TIMEOUT_SECONDS = 150
 LOAD_CONTROLLER = """\
 until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
@@ -37,11 +37,11 @@ for daemon in based fenced execd attrd schedulerd controld; do
 done"""
 """A shell script that lists the Pacemaker daemons that should be running but are not."""
 UNSUPPORTED_ERRORS = (": command not found", "is not supported on this host")
-"""The errors for a program that is not installed, and for a request that `systemctl.sh` does not implement."""
+"""Error messages indicating that a program is not installed or that `systemctl.sh` does not support a request."""
 
 
 class NondeterministicRunError(Exception):
-    """The run hit nondeterministic behavior that the simulation does not model."""
+    """Raised when a run shows nondeterministic behavior that the simulation does not model."""
 
 
 def record(session: Path, recording: Path, folder: Path) -> None:
@@ -82,7 +82,7 @@ def _set_up_scenario(hosts: NamespaceHosts, header: Line) -> None:
 
 
 def _order_states(hosts: NamespaceHosts) -> None:
-    """Reorder the node states in the CIB as in the simulation, with the DC's last.
+    """Reorder the node states in the CIB to match the simulation, which lists the DC last.
 
     The order is nondeterministic on real nodes, and it breaks ties between equally good nodes.
     """
@@ -108,7 +108,7 @@ def _configure(hosts: NamespaceHosts, text: str) -> None:
 
 
 def _check_played(line: Line, output: HostOutput) -> None:
-    """Raise UnplayableSessionError if a command failed because of how the real nodes are built."""
+    """Raise UnplayableSessionError if a command failed because of a limitation of the test hosts."""
     if output.stderr == TIMEOUT_MESSAGE or any(text in output.stderr for text in UNSUPPORTED_ERRORS):
         raise UnplayableSessionError(f"{line['run']}: {output.stderr.strip()}")
 
@@ -130,7 +130,7 @@ def _copy_logs(hosts: NamespaceHosts, recording: Path) -> None:
 
 
 class SessionRecorder:
-    """Applies inputs to real nodes in sequence."""
+    """A recorder that applies a session's inputs to real nodes in order."""
 
     def __init__(self, hosts: NamespaceHosts) -> None:
         self.hosts = hosts
@@ -138,7 +138,7 @@ class SessionRecorder:
         self._monitors_done_at = self._start_time  # The time by which every monitor will have run since the last input.
 
     def play(self, line: Line) -> Line:
-        """Apply one input and return it with its output or, for a settle input, the resulting state."""
+        """Apply one input and return it with its output added. For a settle input, add the cluster state instead."""
         if "settle" in line:
             self.settle()
             self._check_daemons()

@@ -60,7 +60,7 @@ systemctl stop pacemaker | systemctl start pacemaker
 systemctl restart pacemaker
 systemctl stop pacemaker corosync | systemctl start corosync pacemaker""",
 }
-"""Weighted commands, each with the command that reverts it."""
+"""The commands to choose from, each with a weight and the command that reverts it."""
 CUSTOM_RESOURCE_COMMANDS = """\
 crm configure location l-own d1 {score}: {node} | crm configure delete l-own
 crm configure colocation c-own inf: d1 web | crm configure delete c-own
@@ -78,7 +78,7 @@ pcs resource delete d1
 pcs resource move d1 {node} | pcs resource clear d1
 pcs constraint location d1 prefers {node}={score}
 pcs constraint colocation add d1 with web INFINITY"""
-"""Commands, and the commands that revert them, for a resource that the learner created."""
+"""Commands that act on a resource created by the learner, each with the command that reverts it."""
 CREATE_COMMANDS = (
     "crm configure primitive d1 ocf:pacemaker:Dummy op monitor interval=10s",
     "pcs resource create d1 ocf:pacemaker:Dummy",
@@ -105,7 +105,7 @@ colocation three-not-with-web -100: three web
 order each-then-three Optional: eaches three
 location two-here two 50: node2
 """
-"""Extra configuration for some sessions, in addition to the tutorial's and with milder defaults."""
+"""The statements that some sessions add to the tutorial's configuration, which also uses `RELAXED_SETTINGS`."""
 RELAXED_SETTINGS = {
     "no-quorum-policy=ignore": "no-quorum-policy=stop",
     "INFINITY migration-threshold=3": "100 migration-threshold=2",
@@ -146,7 +146,7 @@ CONFIG_FAULTS = (
 
 
 class SessionGenerator:
-    """Generates the inputs of one learner; `repairs` holds the pending repairs."""
+    """A generator of one learner's inputs. `repairs` holds the repairs that are still pending."""
 
     def __init__(self, seed: int, nodes: tuple[str, ...], has_extra_config: bool) -> None:
         self.has_extra_config = has_extra_config
@@ -170,7 +170,7 @@ class SessionGenerator:
         return self.lines
 
     def _pause(self) -> None:
-        """Let time pass, settling after actions whose timing is nondeterministic."""
+        """Add a pause. After an action with nondeterministic timing, wait until the cluster has settled."""
         roll = self.rng.random()
         if roll < 0.65 or self._is_timing_sensitive(self.lines[-1]):
             self.lines.append({"settle": True})
@@ -201,7 +201,7 @@ class SessionGenerator:
         return command in KILLS or command.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
 
     def _choose_running_node(self) -> str:
-        """Return a node that is on."""
+        """Return a node that is powered on."""
         return self.rng.choice([candidate for candidate in self.nodes if candidate not in self.powered_off])
 
     def _choose_command(self, custom: bool) -> list[Line]:
@@ -241,7 +241,7 @@ class SessionGenerator:
 
 
 def generate_session(seed: int) -> list[Line]:
-    """Generate a header and inputs. Half of the sessions have three nodes, and half have extra resources."""
+    """Generate a session's header and inputs. Half of the sessions have three nodes, and half have extra resources."""
     nodes = tuple(ADDRESSES)[: 3 if seed % 2 else 2]
     has_extra_config = seed // 2 % 2 == 1
     header = {

@@ -28,7 +28,7 @@ class PowerOutlets:
     is_on: Callable[[str], bool]
     """A function that returns whether a machine's outlet has power."""
     set_power: Callable[[str, str], None]
-    """A function that switches a machine `off` or `is_on`."""
+    """A function that switches a machine on or off."""
 
 
 def listen_in_namespace(pid: int) -> socket.socket:
@@ -51,7 +51,7 @@ def listen_in_namespace(pid: int) -> socket.socket:
 
 
 class PowerSwitchServer:
-    """Serves fence agents until `close` is called."""
+    """A server that handles requests from fence agents until `close` is called."""
 
     def __init__(self, listener: socket.socket, outlets: PowerOutlets) -> None:
         self._outlets = outlets
@@ -86,7 +86,7 @@ class PowerSwitchServer:
                 return  # The client has lost power or network connectivity.
 
     def _find_machine(self, plug: str, address: str) -> str:
-        """Return the machine for an outlet requested at this address, or "" if there is none."""
+        """Return the machine that `plug` refers to on the device at `address`, or "" if there is none."""
         names = tuple(self._outlets.bmc_addresses)
         machines = [name for name, bmc_address in self._outlets.bmc_addresses.items() if bmc_address == address]
         if machines:

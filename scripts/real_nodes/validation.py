@@ -13,7 +13,7 @@ HEADER_KEYS = frozenset({"hasim", "scenario", "dialect", "nodes", "remotes", "co
 
 
 class UnplayableSessionError(Exception):
-    """A session needs something that the real nodes do not provide, or a recording cannot be compared."""
+    """Raised when a session cannot be played on real nodes or a recording cannot be compared."""
 
 
 def check_playable(header: Mapping[str, Any], inputs: Sequence[Mapping[str, Any]]) -> None:

@@ -104,7 +104,7 @@ OUTAGE_SCENARIOS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
     "sites-cut": (SITES, (Disturbance("site-cut", other="site=one", site_nodes=SITE[0]),)),
     "pinged-gateway-unseen-then-power": (PINGED, (Disturbance("unreachable", "node1", GATEWAY), OFF["node2"])),
 }
-"""For each file, the configuration ("" for the tutorial's) and the events."""
+"""Maps each scenario name to its configuration and events. An empty configuration selects the tutorial."""
 
 
 def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
@@ -132,7 +132,7 @@ def _list_running(world: Any) -> dict[str, list[str]]:
 
 
 def main() -> None:
-    """Write the named scenarios, or all of them."""
+    """Write the session files of the scenarios named on the command line, or of all scenarios by default."""
     folder, *names = sys.argv[1:]
     Path(folder).mkdir(parents=True, exist_ok=True)
     for name in names or OUTAGE_SCENARIOS:

@@ -60,7 +60,7 @@ def test_failback_without_stickiness_is_reported() -> None:
     assert not collect_advisories(MOVED + "rsc_defaults resource-stickiness=100\n")
 
 
-def test_standby_node_is_left_in_standby() -> None:
+def test_standby_node_causes_no_failback_advisory() -> None:
     assert not collect_advisories(MOVED.replace("node 1: a", "node 1: a attributes standby=on"))
 
 

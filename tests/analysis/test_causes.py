@@ -56,7 +56,7 @@ def test_ignored_quorum_with_diskless_sbd_is_diagnosed(monkeypatch: pytest.Monke
     assert "SBD does not reset a node that loses quorum" in check(monkeypatch, script, Disturbance("cut", "a", "b"))
 
 
-def test_unset_watchdog_timeout_is_one_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unset_watchdog_timeout_is_reported_as_single_error(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, build_sbd_script("a b c", "stonith-enabled=true"), Disturbance("power-off", "b"))
     assert "1. No node can be fenced" in report
     assert "pcmk_host_list" not in report
@@ -90,7 +90,7 @@ def test_missing_ordering_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
         ),
     ],
 )
-def test_missing_constraints_are_listed(text: str, expected: list[str]) -> None:
+def test_missing_storage_constraints_are_listed_in_assumptions(text: str, expected: list[str]) -> None:
     assumptions = parse_config(BASE + DRBD + text).list_assumptions()
     assert [line for line in assumptions if "the storage that" in line] == expected
 

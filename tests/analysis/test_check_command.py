@@ -43,7 +43,7 @@ def config_path(tmp_path: Path) -> str:
     return str(path)
 
 
-def test_single_fault_fails_check_unless_in_baseline(
+def test_single_fault_outage_fails_check_unless_in_baseline(
     config_path: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert main(["check", config_path, "--seconds", "0", "--format", "json"]) == 1
@@ -87,7 +87,7 @@ def test_wrapping_follows_japanese_line_breaking_rules() -> None:
         assert not any(line[0] in "、。）" or line[-1] == "（" for line in lines)
 
 
-def test_static_config_uses_scheduler(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_static_config_is_checked_with_scheduler_only(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "many.crm"
     path.write_text(TOO_MANY, encoding="utf-8")
     assert main(["check", str(path), "--format", "json"]) == 1
@@ -98,7 +98,7 @@ def test_static_config_uses_scheduler(tmp_path: Path, capsys: pytest.CaptureFixt
     assert data["accepted"] == ["power-off:a pinned=down", "leaves:a pinned=down"]
 
 
-def test_interrupt_keeps_findings() -> None:
+def test_interrupted_search_keeps_existing_findings() -> None:
     search = OutageSearch(Session("tutorial"))
     trials = search.run(lambda: True)
     for _ in range(5):
@@ -144,7 +144,7 @@ def test_remote_node_loss_moves_resources(fencing: str) -> None:
 
 
 def test_inactive_service_is_diagnosed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Without a fence device nothing starts, which must not be reported as safe."""
+    """Nothing starts without a fence device, and such a cluster must not be reported as safe."""
     path = tmp_path / "cluster.crm"
     path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 2
@@ -174,7 +174,7 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
 
 @pytest.mark.slow
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
-def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
+def test_findings_are_reported_when_diagnosis_times_out(error: type[BaseException]) -> None:
     """The worker never responds, and the wait is interrupted or times out."""
 
     class Stuck(Executor):

@@ -116,7 +116,7 @@ def test_valid_configuration_has_no_spelling_warnings() -> None:
     assert not any("misspelled" in line for line in parse_config(Session("tutorial").cib().text()).list_assumptions())
 
 
-def test_report_names_initial_node() -> None:
+def test_report_states_initial_placement() -> None:
     output = run_check(parse_config(BASE), CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     assert "Initial placement: app (b)." in output.text
 
@@ -182,7 +182,7 @@ def test_offline_node_is_listed_in_assumptions() -> None:
     )
 
 
-def test_either_winner_of_fence_race_promotes() -> None:
+def test_promotable_clone_survives_either_fence_race_outcome() -> None:
     monitors = "op monitor interval=10 role=Master op monitor interval=11 role=Slave"
     search = OutageSearch(
         Session.from_header(

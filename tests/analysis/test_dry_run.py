@@ -135,7 +135,7 @@ def test_schema_violation_is_rejected(session: Session) -> None:
     assert "does not conform" in dry_run.output
 
 
-def test_find_statement_starts() -> None:
+def test_find_statement_starts_skips_blank_and_continued_lines() -> None:
     text = "a\n\n b \\\n  c\n\\\nd \\\n"
     assert find_statement_starts(text) == [1, 3, 6]
     assert CRM_PATH.startswith("/root/")

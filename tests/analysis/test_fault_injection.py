@@ -71,7 +71,7 @@ def test_service_consists_of_group_members(world: World) -> None:
     ]
 
 
-def test_failover_downtime_matches_client(world: World) -> None:
+def test_failover_downtime_matches_session_downtime(world: World) -> None:
     outcome = inject_outcome(world, Disturbance("power-off", "node1"))
     assert (outcome.verdict, outcome.nodes) == (ServiceVerdict.MOVES, ("node2",))
     session = Session("tutorial")
@@ -94,7 +94,7 @@ def test_inapplicable_event_returns_none(world: World) -> None:
     assert inject_disturbance(world, Disturbance("killed", "node1", "nothing"), find_services(world)) is None
 
 
-def test_conflict_distinguishes_data_from_address(world: World) -> None:
+def test_conflict_is_classified_as_data_or_address(world: World) -> None:
     assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is ServicePartKind.ADDRESS
     disks = build_world(SHARED_DISK_CONFIG)
     assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is ServicePartKind.DATA
@@ -117,12 +117,12 @@ def test_two_promoted_instances_conflict_on_data() -> None:
     )
 
 
-def test_fence_loop_is_flapping() -> None:
+def test_fence_loop_is_classified_as_flapping() -> None:
     outcome = inject_outcome(build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2"))
     assert outcome.verdict is ServiceVerdict.FLAPPING
 
 
-def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_livelock_is_detected_early_with_same_verdicts(monkeypatch: pytest.MonkeyPatch) -> None:
     world, event = build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2")
     services = find_services(world)
     detected = inject_disturbance(world, event, services)
@@ -228,7 +228,7 @@ primitive fence stonith:{agent} op monitor interval=60s
 @pytest.mark.parametrize(
     ("agent", "verdict"), [("fence_vmware_rest", ServiceVerdict.MOVES), ("fence_ilo5", ServiceVerdict.DOWN)]
 )
-def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict) -> None:
+def test_broken_node_verdict_depends_on_fence_agent(agent: str, verdict: ServiceVerdict) -> None:
     session = Session.from_header(parse_config(SWITCHED.format(agent=agent)).build_header())
     session.settle()
     result = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
@@ -237,7 +237,7 @@ def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict)
 
 
 @pytest.mark.parametrize("home", ["node1", "node2"])
-def test_fence_race_tries_both_dcs(home: str) -> None:
+def test_fence_race_result_is_replayable_for_either_active_node(home: str) -> None:
     session = Session.from_header(
         parse_config(SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")).build_header()
     )
@@ -267,7 +267,7 @@ rsc_defaults migration-threshold=1
 """
 
 
-def test_failure_timeout_is_awaited() -> None:
+def test_injection_waits_for_failure_timeout() -> None:
     session = Session.from_header(parse_config(EXPIRING).build_header())
     session.settle()
     for name in ("soon", "later"):

@@ -59,7 +59,7 @@ def test_no_fence_race_is_detected_in_safe_configurations(text: str) -> None:
     assert find_fence_race(Session.from_config(CLUSTER + text).world) is None
 
 
-def test_quorum_device_prevents_the_race() -> None:
+def test_quorum_device_prevents_fence_race() -> None:
     script = "pcs quorum device add model net host=q algorithm=ffsplit\npcs stonith create f fence_gce\n"
     assert find_fence_race(Session.from_config(script).world) is None
     assert find_fence_race(Session.from_config(script.partition("\n")[2]).world) is not None

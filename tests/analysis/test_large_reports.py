@@ -20,7 +20,7 @@ from hasim.importers import parse_config
 from hasim.session import Session
 
 NODES = "abcdefg"
-"""Enough nodes for their pairs to exceed the limit on ungrouped findings."""
+"""Enough nodes that the number of node pairs exceeds the limit for ungrouped findings."""
 UNFENCED = "\n".join(
     [
         *(f"node {number}: {name}" for number, name in enumerate(NODES, 1)),
@@ -60,7 +60,7 @@ def build_row(event: Disturbance, verdict: ServiceVerdict, seconds: float = 0, s
     return FailoverRow(event, (ServiceOutcome(service, verdict, ("a",), seconds),))
 
 
-def test_short_table_keeps_outages_and_counts_the_rest() -> None:
+def test_truncated_table_lists_outages_and_counts_omitted_faults() -> None:
     moves = [build_row(Disturbance("cut", *pair), ServiceVerdict.MOVES, 3) for pair in combinations(NODES, 2)]
     harmless = [build_row(Disturbance("reboot", name), ServiceVerdict.STAYS) for name in NODES]
     down = [build_row(Disturbance("unplug", name), ServiceVerdict.DOWN) for name in NODES]
@@ -74,7 +74,7 @@ def test_short_table_keeps_outages_and_counts_the_rest() -> None:
     assert all(row.event.describe("en") in verbose for row in rows)
 
 
-def test_short_table_keeps_the_worst_services() -> None:
+def test_truncated_table_keeps_most_affected_services() -> None:
     rows = [build_row(Disturbance("reboot", name), ServiceVerdict.MOVES, 3, name) for name in NODES[:-1]]
     rows.append(build_row(Disturbance("reboot", "g"), ServiceVerdict.DOWN, service="g"))
     lines = format_fault_matrix(rows, NODES, "en", verbose=False)
@@ -82,7 +82,7 @@ def test_short_table_keeps_the_worst_services() -> None:
     assert f"{len(NODES) - MAX_COLUMNS} more services" in lines[-2]
 
 
-def test_merged_rows_show_the_range_of_their_downtimes() -> None:
+def test_merged_rows_show_downtime_range() -> None:
     rows = [
         build_row(Disturbance("fails", "a", name), ServiceVerdict.RECOVERS, seconds)
         for name, seconds in (("x", 33), ("y", 2), ("z", 9))

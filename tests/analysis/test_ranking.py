@@ -17,7 +17,7 @@ property stonith-enabled=false
 
 
 def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
-    """Return the event kinds of each finding and the number of similar traces."""
+    """Return the event kinds and the number of similar traces for each finding."""
     search = OutageSearch(Session.from_header(parse_config(text).build_header()))
     for _ in search.run(lambda: search.trace_search.injection_count < 60, max_depth):
         pass

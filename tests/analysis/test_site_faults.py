@@ -39,7 +39,7 @@ def list_site_nodes(events: list[Disturbance], kind: str) -> list[tuple[str, ...
     return [event.site_nodes for event in events if event.kind == kind]
 
 
-def test_location_attributes_define_sites() -> None:
+def test_node_attributes_define_sites() -> None:
     known = get_current_cib(build_world())
     assert dict(find_sites(known, NODES)) == {"site=tokyo": ("t1", "t2"), "site=osaka": ("o1", "o2")}
     assert dict(find_sites(known, ["t1", "o1", "o2"])) == {"site=osaka": ("o1", "o2")}

@@ -1,4 +1,4 @@
-"""Tests for the cache of reachable worlds."""
+"""Tests for the cache of reachable simulation states."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from hasim.analysis.state_key import compute_state_key
 
 
 @pytest.mark.parametrize("most", [1, state_space.MAX_CACHED_WORLDS])
-def test_equivalent_paths_keep_distinct_worlds(most: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_equivalent_paths_share_state_key_but_not_world(most: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(state_space, "MAX_CACHED_WORLDS", most)
     space = state_space.StateSpace(Session("tutorial").world)
     off1, off2 = Disturbance("power-off", "node1"), Disturbance("power-off", "node2")

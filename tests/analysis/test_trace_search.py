@@ -1,4 +1,4 @@
-"""Tests for the trace search, against brute force and well-known outages."""
+"""Tests that the trace search agrees with a brute-force search and finds well-known outages."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def list_keys(trace: FaultTrace) -> list[str]:
 
 
 def search_exhaustively(search: TraceSearch, max_depth: int) -> Iterator[tuple[tuple[Disturbance, ...], World]]:
-    """Yield every minimal sequence that ends in an outage, with its final world, without any pruning."""
+    """Yield every minimal event sequence that causes an outage, together with its final world. Nothing is pruned."""
     known = search.runner.state_space
     lost: dict[tuple[Disturbance, ...], bool] = {}
     worlds = {(): (known.start, frozenset[str]())}
@@ -122,7 +122,7 @@ def test_search_survives_killed_workers(two_processes: ProcessPoolExecutor) -> N
     assert parallel.traces == serial.traces
 
 
-def test_cut_without_fencing_duplicates_address() -> None:
+def test_partition_without_fencing_duplicates_address() -> None:
     search = create_search()
     trace = next(trace for trace in search.run(1, lambda: True) if list_keys(trace) == ["cut:node1:node2"])
     assert [(outcome.verdict, outcome.conflict, outcome.nodes) for outcome in trace.outcomes] == [
@@ -136,7 +136,7 @@ def test_leftover_move_constraint_causes_outage_on_power_loss() -> None:
     assert [outcome.verdict for outcome in trace.outcomes] == [ServiceVerdict.DOWN]
 
 
-def test_standby_node_fences_active_node() -> None:
+def test_standby_followed_by_partition_causes_outage() -> None:
     traces = create_search(FENCED).run(2, lambda: True)
     trace = next(trace for trace in traces if len(trace.events) == 2)
     assert list_keys(trace) == ["standby:node1", "cut:node1:node2"]
@@ -160,7 +160,7 @@ def test_representative_trace_ends_with_fault() -> None:
 
 
 @pytest.mark.parametrize("tries", [0, 5])
-def test_stopped_search_keeps_results(tries: int) -> None:
+def test_stopped_search_keeps_traces_found_so_far(tries: int) -> None:
     search = create_search(TINY)
     traces = list(search.run(3, lambda: search.injection_count < tries))
     assert search.traces == traces

@@ -37,7 +37,7 @@ APP = "primitive app Dummy op monitor interval=10s\n"
 
 @pytest.fixture
 def few_faults(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Inject only a few faults, for tests that are about the verdict."""
+    """Limit the search to a few faults, for tests that check only the verdict."""
     monkeypatch.setattr("hasim.analysis.outage_search.iter_major_faults", lambda world: [Disturbance("power-off", "a")])
     monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", iter_resource_failures)
 
@@ -58,7 +58,9 @@ def search_single_faults(session: Session, executor: Executor | None = None) -> 
     return search
 
 
-def test_safe_cluster_passes_with_assumptions_first(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_safe_cluster_passes_and_report_starts_with_assumptions(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert check(tmp_path, SAFE) == 0
     top = capsys.readouterr().out.partition("\n\n")[0]
     assert top.startswith("PASS")
@@ -138,7 +140,7 @@ def test_fault_that_cannot_be_injected_is_inconclusive(monkeypatch: pytest.Monke
 
 
 @pytest.mark.usefixtures("few_faults")
-def test_dead_worker_is_inconclusive_but_loses_no_results() -> None:
+def test_worker_crash_is_inconclusive_but_loses_no_results() -> None:
     class DyingExecutor(Executor):
         def submit(self, *args: Any, **kwargs: Any) -> Future[Any]:
             future: Future[Any] = Future()
@@ -165,13 +167,13 @@ def test_unique_clone_instance_failure_can_be_injected() -> None:
     ("meta", "twice"),
     [("clone-max=1", True), ("globally-unique=true clone-max=2 clone-node-max=2", True), ("clone-max=2", False)],
 )
-def test_clone_is_active_twice_in_an_unfenced_partition(meta: str, twice: bool) -> None:
+def test_unfenced_partition_can_run_clone_twice(meta: str, twice: bool) -> None:
     search = search_single_faults(Session.from_config(f"{UNFENCED}{APP}clone apps app meta {meta}\n"))
     assert ("cut:a:b apps=twice" in search.assess().failures) == twice
 
 
 @pytest.mark.parametrize("agent", ["ocf:pacemaker:Stateful", "ocf:linbit:drbd"])
-def test_either_fence_race_winner_keeps_promotion_score(agent: str) -> None:
+def test_promotable_clone_has_no_outage_after_fence_race(agent: str) -> None:
     search = OutageSearch(
         Session.from_config(
             "node a\nnode b\nprimitive st stonith:fence_apc params ip=10.0.0.9 pcmk_delay_max=30\n"
@@ -207,7 +209,7 @@ def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]
 
 
 @pytest.mark.usefixtures("few_faults")
-def test_baseline_is_ascii_without_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_json_baseline_is_ascii_and_omits_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     text = SAFE + "pcs resource create never ocf:pacemaker:Dummy\npcs constraint location never avoids a b c\n"
     assert check(tmp_path, text, options=("--format", "json", "--lang", "ja")) == 1
     output = capsys.readouterr().out
@@ -272,7 +274,7 @@ def test_missing_promoted_monitor_is_diagnosed() -> None:
     assert "db:Promoted" in diagnosis.prevention
 
 
-def test_diagnosis_blames_unreachable_node_instead_of_score() -> None:
+def test_diagnosis_reports_unreachable_node_as_cause() -> None:
     text = "node a\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=3000\n" + APP
     assert "clients cannot reach" in diagnose(text, Disturbance("unplug", "a")).cause
 

@@ -65,6 +65,6 @@ def test_add_period_returns_none_on_overflow() -> None:
         ({"months": "x"}, False),
     ],
 )
-def test_date_spec_matches_only_if_all_fields_match(spec: dict[str, str], expected: bool) -> None:
+def test_date_spec_requires_all_fields_to_match(spec: dict[str, str], expected: bool) -> None:
     thursday = datetime(2005, 1, 20, 12, tzinfo=UTC)
     assert matches_date_spec(thursday, Element("date_spec", spec)) is expected

@@ -1,4 +1,4 @@
-"""Enumerated attribute values, compared with the schemas that Pacemaker installs."""
+"""Tests that enumerated attribute values match the schemas that Pacemaker installs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ RNG = "{http://relaxng.org/ns/structure/1.0}"
 def collect_values(
     node: ElementTree.Element, grammar: ElementTree.Element, place: tuple[str, str], seen: set[object]
 ) -> Iterator[tuple[tuple[str, str], str]]:
-    """Yield each value that a grammar allows by element and attribute, with "*" for free text."""
+    """Yield each value that a grammar allows, with its element and attribute. Free text is yielded as "*"."""
     kind, name = node.tag.removeprefix(RNG), node.get("name") or node.get("href") or ""
     children = list(node)
     if kind in ("ref", "externalRef"):
@@ -46,7 +46,7 @@ def collect_values(
 
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", SCHEMAS)
-def test_table_matches_the_real_schema(schema: str) -> None:
+def test_enumerations_match_real_schema(schema: str) -> None:
     require_program("cibadmin")
     grammar = ElementTree.parse(FOLDER / f"{schema}.rng").getroot()
     real: dict[tuple[str, str], set[str]] = {}
@@ -84,11 +84,11 @@ def make_cib(schema: str) -> str:
         ("pacemaker-1.2", '<cib validate-with="pacemaker-2.10"/>', 0),
     ],
 )
-def test_cibadmin_checks_values_against_the_schema(schema: str, change: str, status: int) -> None:
+def test_cibadmin_validates_enumerated_values(schema: str, change: str, status: int) -> None:
     assert run_tool(f"cibadmin -M -X '{change}'", make_cib(schema)).status == status
 
 
-def test_crm_simulate_rejects_an_invalid_value() -> None:
+def test_crm_simulate_rejects_invalid_value() -> None:
     cib = make_cib("pacemaker-1.2")
     assert run_tool("crm_simulate -L", cib).status == 0
     assert run_tool("crm_simulate -L", cib.replace('then="b"', 'then="b" first-action="break"')).status == 78

@@ -26,7 +26,7 @@ def test_later_set_wins_on_equal_scores() -> None:
     assert unpack(format_set("a", {"n": "1", "m": "1"}) + format_set("b", {"n": "2"})) == {"n": "2", "m": "1"}
 
 
-def test_first_argument_overrides_scores() -> None:
+def test_set_named_first_takes_precedence_over_scores() -> None:
     blocks = format_set("a", {"n": "1"}) + format_set("b", {"n": "2"}, 'score="INFINITY"')
     assert unpack(blocks, first="a") == {"n": "1"}
 

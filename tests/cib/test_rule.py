@@ -47,7 +47,7 @@ def test_attribute_expression_compares_by_type(
     assert evaluate(expression(**given)) is expected
 
 
-def test_defined_expression_rejects_value() -> None:
+def test_defined_expression_is_false_if_value_is_given() -> None:
     assert evaluate(expression(attribute="a", operation="defined"))
     assert not evaluate(expression(attribute="a", operation="not_defined"))
     assert not evaluate(expression(attribute="a", operation="defined", value="10"))

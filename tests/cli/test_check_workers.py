@@ -1,4 +1,4 @@
-"""The worker processes of ``hasim check``."""
+"""Tests for the worker processes of ``hasim check``."""
 
 from __future__ import annotations
 
@@ -32,9 +32,7 @@ def command(tmp_path: Path) -> list[str]:
     return ["check", str(path), "--seconds", "0", "--format", "json"]
 
 
-def test_report_does_not_depend_on_the_number_of_workers(
-    command: list[str], capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_report_is_independent_of_worker_count(command: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     serial = main([*command, "--workers", "1"]), capsys.readouterr().out
     assert (main([*command, "--workers", "3"]), capsys.readouterr().out) == serial
 
@@ -51,7 +49,7 @@ def test_workers_exit_with_parent(name: str) -> None:
         assert parent.stdout.read() == b""
 
 
-def test_missing_dask_names_the_extra(
+def test_missing_dask_error_names_required_extra(
     command: list[str], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
@@ -60,7 +58,7 @@ def test_missing_dask_names_the_extra(
 
 
 @pytest.mark.packaging
-def test_dask_scheduler_gives_the_same_report(
+def test_dask_scheduler_produces_same_report(
     command: list[str], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     distributed = pytest.importorskip("distributed")

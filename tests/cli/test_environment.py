@@ -71,7 +71,7 @@ def run_with_encoding(line: str, encoding: str, monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.slow
 @pytest.mark.parametrize("line", LINES)
-def test_output_encoding_does_not_change_the_status(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_exit_status_is_independent_of_output_encoding(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     encodings = ("utf-8", "ascii") if line.startswith("check") else ("utf-8", "ascii", "cp1252", "cp932")
     results = [run_with_encoding(line, encoding, monkeypatch) for encoding in encodings]
     assert results[0][0] != 70
@@ -130,7 +130,7 @@ def test_closed_pipe_exits_with_141(line: str, buffering: int, monkeypatch: pyte
 
 
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="not applicable: there is no /dev/full")
-def test_c_locale_and_full_disk_are_handled() -> None:
+def test_c_locale_writes_utf8_and_full_disk_is_reported() -> None:
     environment = os.environ | {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
     command = [sys.executable, "-m", "hasim.cli", "crm_attribute", "--name", "x"]
     subprocess.run([*command, "--update", TEXT], env=environment, check=True)

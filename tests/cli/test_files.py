@@ -66,7 +66,7 @@ WRITERS: dict[str, Callable[[str], object]] = {
 
 
 @pytest.mark.parametrize("writer", WRITERS)
-def test_writing_follows_links_and_keeps_the_mode(writer: str) -> None:
+def test_write_follows_symlinks_and_preserves_mode(writer: str) -> None:
     Path("link").symlink_to("target")
     WRITERS[writer]("link")
     assert Path("target").read_bytes()

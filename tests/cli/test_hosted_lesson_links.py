@@ -103,7 +103,8 @@ def test_link_command_reports_invalid_argument(wrong: list[str], capsys: pytest.
 def test_missing_owner_prints_placeholder_and_hint(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("hasim.cli.link.read_text", lambda path: "")  # A published clone has an owner.
+    # Simulate an unpublished clone, which has no repository owner.
+    monkeypatch.setattr("hasim.cli.link.read_text", lambda path: "")
     assert 0 == main(["link"])
     output = capsys.readouterr()
     assert "OWNER/NAME" in output.out

@@ -1,4 +1,4 @@
-"""The `hasim` command: exit statuses and error messages."""
+"""Tests for the exit statuses and error messages of the `hasim` command."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ def test_version_option_prints_version(capsys: pytest.CaptureFixture[str]) -> No
     assert f"hasim {__version__}\n" == capsys.readouterr().out
 
 
-def test_help_lists_the_programs(capsys: pytest.CaptureFixture[str]) -> None:
+def test_help_lists_programs(capsys: pytest.CaptureFixture[str]) -> None:
     assert 0 == main([])
     assert "crm_simulate" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_help_has_examples_that_parse(
+def test_help_examples_have_valid_syntax(
     command: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert 0 == main([command, "--help"])
@@ -156,7 +156,7 @@ def test_unsupported_feature_exits_with_3(capsys: pytest.CaptureFixture[str], tm
     assert "more than 24 instances of bundles" in error
 
 
-def test_binary_file_is_reported_once(
+def test_binary_cib_file_prints_single_error(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = tmp_path / "image"
@@ -190,7 +190,7 @@ def test_invalid_session_file_is_reported(
     assert reason in read_error_line(capsys)
 
 
-def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_play_json_prints_one_object_per_input(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = tmp_path / "session.jsonl"
     rows = [{"hasim": 1, "scenario": "two-servers"}, {"at": "node1", "run": "echo hello"}, {"wait": 2.5}]
     file.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")

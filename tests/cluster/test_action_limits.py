@@ -11,7 +11,7 @@ from hasim.session import Session
 SLOW = "".join(
     f"primitive d{number} ocf:pacemaker:Dummy params op_sleep=3 op start timeout=60\n" for number in range(8)
 )
-"""Eight slow resources, four per node."""
+"""The configuration of eight slow resources, four per node."""
 
 
 def measure_peak_starts(session: Session, seconds: int) -> int:

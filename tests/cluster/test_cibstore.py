@@ -41,7 +41,7 @@ def test_config_change_bumps_epoch_and_status_bumps_num_updates() -> None:
     assert failed[0][2] > updates
 
 
-def test_last_change_tracks_only_configuration() -> None:
+def test_last_change_attributes_ignore_status_updates() -> None:
     before = tutorial()
     world = after(before, kill_httpd("node1"))
     for one in (before, world):

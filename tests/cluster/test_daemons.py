@@ -75,7 +75,7 @@ def test_attrd_loss_erases_attributes_until_next_ping() -> None:
     assert read_statuses(world)["node1"].attributes["node2"] == {"default_ping_set": "1000"}
 
 
-def test_children_survive_pacemakerd_and_are_adopted() -> None:
+def test_child_daemons_survive_pacemakerd_crash() -> None:
     before = tutorial()
     world = after(before, kill_daemon("node1", "pacemakerd"))
     name = daemon_name(Dialect.V2_1, "controld")

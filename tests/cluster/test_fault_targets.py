@@ -44,7 +44,7 @@ def test_fault_target_exists_only_where_resource_runs(session: Session) -> None:
     }
 
 
-def test_pid_file_path_matches_command_line() -> None:
+def test_pid_file_is_found_for_parent_but_not_for_worker() -> None:
     session = Session("tutorial")
     machine = session.world.machines["node1"]
     server, worker = machine.processes.find_by_name("httpd")[:2]

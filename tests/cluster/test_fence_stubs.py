@@ -61,7 +61,7 @@ def test_cloud_devices_with_fixed_ports_fail_over_after_unplug() -> None:
     assert [(outcome.verdict, outcome.nodes) for outcome in result.outcomes] == [(ServiceVerdict.MOVES, ("b",))]
 
 
-def test_fixed_port_is_switched_regardless_of_target() -> None:
+def test_fixed_port_device_powers_off_its_node_for_any_target() -> None:
     session = Session.from_config(CLUSTER + "node 3: c\nprimitive f stonith:fence_gce params port=c")
     session.run("a", "stonith_admin --fence b")
     assert [name for name in "abc" if not session.world.machines[name].on] == ["c"]
@@ -93,14 +93,14 @@ def test_next_level_is_used_after_device_timeout(agent: str) -> None:
     assert 60_000 < fenced.time < 75_000
 
 
-def test_crosslink_confirms_only_powered_off_node() -> None:
+def test_crosslink_fencing_succeeds_only_for_powered_off_node() -> None:
     device = "primitive f stonith:fence_crosslink"
     assert inject(device, "power-off", node="a").running()["app"] == ["b"]
     assert list_fenced(inject(device, "cut", between=["a", "b"])) == []
 
 
 @pytest.mark.parametrize("device", [PING, "primitive f stonith:fence_evacuate"])
-def test_no_op_agent_lets_service_run_twice(device: str) -> None:
+def test_no_op_fence_agent_allows_split_brain(device: str) -> None:
     assert inject(device, "cut", between=["a", "b"]).running()["app"] == ["a", "b"]
 
 

@@ -54,7 +54,7 @@ def test_lost_node_is_fenced_before_recovery_and_rejoins() -> None:
 
 
 @pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BMCS, False)])
-def test_broken_machine_stays_off_and_bmc_cannot_fence(conf: str, taken_over: bool) -> None:
+def test_broken_machine_stays_off_and_recovery_depends_on_device(conf: str, taken_over: bool) -> None:
     broken = create_fenced_world(conf, fault("broken", node="node2"))
     assert not broken.machines["node2"].on
     assert find_running(broken)["d"] == (["node1"] if taken_over else [])
@@ -139,7 +139,7 @@ def test_topology_level_applies_to_targets_matching_pattern(pattern: str, device
     assert operation.details["devices"] == [device]
 
 
-def test_level_turns_all_devices_off_before_any_on() -> None:
+def test_fencing_level_turns_all_devices_off_before_turning_any_on() -> None:
     (operation,) = filter_records(create_fenced_world(LEVELS + "fencing_topology node2: b2,sw\n", POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2", "sw", "b2", "sw"]
 
@@ -160,12 +160,12 @@ def test_fence_race_never_runs_resource_twice() -> None:
     assert fencings[0] == "node2"
 
 
-def test_null_device_lets_resource_run_twice() -> None:
+def test_null_device_allows_split_brain() -> None:
     world = create_fenced_world('primitive n stonith:null params hostlist="node1 node2"\n', CUT)
     assert find_running(world)["d"] == ["node1", "node2"]
 
 
-def test_node_notified_of_own_fencing_exits_with_resources_running() -> None:
+def test_fenced_but_alive_node_exits_and_leaves_resources_running() -> None:
     def ask(sim: Simulation) -> None:
         LiveCluster(sim, "node1").request_fencing("node2", "reboot", "test.1", timeout=20_000)
 

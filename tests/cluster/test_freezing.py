@@ -25,7 +25,7 @@ def list_frozen(session: Session, node: str = "node1") -> list[str]:
         ("3.0", "kill -sigstop $(pidof corosync)"),
     ],
 )
-def test_service_runs_twice_until_corosync_continues(dialect: str, command: str) -> None:
+def test_frozen_corosync_causes_split_brain_until_sigcont(dialect: str, command: str) -> None:
     session = Session("tutorial", dialect=dialect)
     assert session.run("node1", command).exit == 0
     assert session.settle()
@@ -71,7 +71,7 @@ def test_unsupported_freeze_is_rejected_before_any_signal(dialect: str, before: 
         ("pacemaker-fenced", "stonith_admin -L"),
     ],
 )
-def test_hanging_command_is_rejected(daemon: str, command: str) -> None:
+def test_command_that_waits_for_frozen_daemon_is_rejected(daemon: str, command: str) -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE(daemon))
     result = session.run("node1", command)

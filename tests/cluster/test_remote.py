@@ -157,7 +157,7 @@ def test_import_resumes_from_recorded_status(started: Callable[[], Session]) -> 
     assert own.running() == real.running()
 
 
-def test_configured_remotes_are_added_to_requested_remotes() -> None:
+def test_remotes_from_cib_and_argument_are_combined() -> None:
     cib = (
         '<cib><configuration><crm_config/><nodes><node id="1" uname="node1"/></nodes><resources>'
         '<primitive id="r1" class="ocf" provider="pacemaker" type="remote"/></resources><constraints/></configuration>'

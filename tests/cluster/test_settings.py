@@ -58,7 +58,7 @@ METADATA = {
         *properties.META_ATTRIBUTES["clone"],
         *properties.META_ATTRIBUTES["ms"],
     }
-    - {"interval-origin"},  # crmsh lists it for resources, but Pacemaker reads it from operations
+    - {"interval-origin"},  # crmsh lists this as a resource attribute, but Pacemaker reads it from operations.
     OPERATION: set(),
 }
 ROWS = [(scope, setting) for scope, table in SETTINGS.items() for setting in table.values()]
@@ -95,25 +95,25 @@ def build_cib(scope: SettingScope, name: str, value: str) -> str:
 
 
 @pytest.mark.parametrize("scope", SettingScope)
-def test_table_is_complete(scope: SettingScope) -> None:
+def test_settings_table_includes_every_documented_name(scope: SettingScope) -> None:
     known = {*SETTINGS[scope], *NEWER_NAMES.values()}
     assert {*DOCUMENTED[scope].split(), *METADATA[scope]} - known == set()
 
 
 @parametrize_rows(SettingSupport.RECORDED)
-def test_recording_uses_setting(scope: SettingScope, setting: Setting) -> None:
+def test_setting_appears_in_its_cited_recording(scope: SettingScope, setting: Setting) -> None:
     uses = [use for use in collect_uses(setting.recording) if use.scope is scope]
     assert any(setting.name in (use.name, str(use)) for use in uses)
 
 
 @parametrize_rows(SettingSupport.SCHEDULER)
-def test_scheduler_reads_setting(scope: SettingScope, setting: Setting) -> None:
+def test_setting_name_appears_in_scheduler_source(scope: SettingScope, setting: Setting) -> None:
     sources = (ROOT / "hasim" / "core").rglob("*.py")
     assert any(f'"{setting.name}"' in path.read_text(encoding="utf-8") for path in sources)
 
 
 @parametrize_rows(*WARNED)
-def test_import_warns_about_setting(scope: SettingScope, setting: Setting) -> None:
+def test_import_note_reports_unsupported_setting(scope: SettingScope, setting: Setting) -> None:
     name, _, value = setting.name.partition("=")
     value = value or {"true": "false", "false": "true"}.get(setting.default, "7")
     notes = parse_config(build_cib(scope, name, value)).notes
@@ -156,7 +156,7 @@ def test_warning_depends_on_name_and_value(name: str, value: str, is_warned: boo
         ("ssh node2 crm resource meta vip set restart-type restart", "restart-type=restart"),
     ],
 )
-def test_command_warns_once(command: str, setting: str) -> None:
+def test_unsupported_setting_warning_is_printed_once(command: str, setting: str) -> None:
     session = Session("tutorial")
     result = session.run("node1", command)
     assert result.exit == 0

@@ -36,7 +36,7 @@ INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
 SHARDS = 8
 STEPS = 40
 EXPIRY = "clear_failcount"
-"""An expired failure is cleared at the next recheck, which settling does not wait for."""
+"""An action that may remain pending, because settling does not wait for the recheck that clears old failures."""
 CLEARING_CAUSES = {"cleanup", "expired", "lost"}
 LOSSES = {"membership", "node-lost", "killed", "panic", "watchdog", "fault", "join", "dc"}
 
@@ -49,7 +49,10 @@ def fingerprint(world: World) -> str:
 
 
 class Cluster(RuleBasedStateMachine):
-    """A state machine that applies random inputs to a session. `played` counts the inputs across all `runs`."""
+    """A state machine that applies random inputs to a session.
+
+    `played` counts all inputs applied so far, and `runs` counts the runs.
+    """
 
     played = 0
     runs = 0
@@ -73,7 +76,7 @@ class Cluster(RuleBasedStateMachine):
 
     @rule(data=st.lists(inputs(), min_size=1, max_size=3))
     def undo_and_redo(self, data: list[dict[str, Any]]) -> None:
-        """Check that undo restores the previous world and redo restores the later one."""
+        """Check that undo restores the previous world and that redo reverts the undo."""
         world, mark = self.session.world, fingerprint(self.session.world)
         for each in data:
             self.play(self.session, each)
@@ -187,7 +190,10 @@ class Cluster(RuleBasedStateMachine):
 
 
 def _find_partly_monitored(cluster: WorkingSet) -> set[str]:
-    """Return multiply active resources with a node in maintenance, which 2.1 still monitors on the other nodes."""
+    """Return the resources that are active on several nodes, including a node in maintenance.
+
+    Pacemaker 2.1 still monitors such a resource on its other nodes.
+    """
     several = [leaf for leaf in cluster.leaves() if len(leaf.current_nodes) > 1]
     return {leaf.id for leaf in several if any(node.maintenance for node in leaf.current_nodes)}
 

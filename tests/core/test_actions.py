@@ -63,7 +63,7 @@ def test_set_reason_keeps_first_reason_unless_overwritten() -> None:
     assert str(given.reason) == "required c start"
 
 
-def test_clear_reports_change_only_once() -> None:
+def test_clear_returns_true_only_if_flag_was_set() -> None:
     given = action(1, OPTIONAL | RUNNABLE)
     assert [clear(given, OPTIONAL, action(2)), clear(given, OPTIONAL, action(2))] == [True, False]
 
@@ -97,7 +97,7 @@ def test_digest_sorts_names_and_excludes_meta_attributes() -> None:
 
 
 def build_input_map(document: Cib) -> dict[str, set[str]]:
-    """Map each action of the transition (as "key node") to its inputs."""
+    """Map each action in the transition, formatted as "key node", to its inputs."""
     graph = schedule(document, NOW).graph
     names = {id: f"{each.operation_key} {each.node}".strip() for id, each in graph.actions.items()}
     found = {}

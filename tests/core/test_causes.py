@@ -33,7 +33,7 @@ def test_causes_are_not_recorded_by_default(cib: Cib) -> None:
 
 @pytest.mark.slow
 def test_explain_overhead_is_bounded() -> None:
-    """Explaining takes less than three times as many function calls as a plain decision."""
+    """Scheduling with explanations makes fewer than three times as many function calls as scheduling without."""
     cibs: list[Cib] = []
 
     @make_settings(60)

@@ -180,7 +180,7 @@ def migration(task: str, source: str, target: str, rc: int = 0, id: str = "") ->
 
 
 @pytest.mark.parametrize(("target", "places"), [("n1", ["n2", "n1"]), ("n2", ["n1"])])
-def test_failed_migration_counts_only_on_target_node(target: str, places: list[str]) -> None:
+def test_failed_migration_is_ignored_if_target_is_another_node(target: str, places: list[str]) -> None:
     """An entry whose target is another node does not imply that the resource is active on the source."""
     left = history("a", operation("a", "start", 0, 1), operation("a", "stop", 0, 2))
     arrival = history("a", migration("migrate_from", "n2", target, rc=1))
@@ -205,7 +205,7 @@ def test_unrunnable_stop_fences_node() -> None:
 
 
 @pytest.mark.parametrize("symmetric", [True, False])
-def test_opt_in_cluster_hides_not_installed_failure(symmetric: bool) -> None:
+def test_opt_in_cluster_does_not_list_start_failures(symmetric: bool) -> None:
     options: dict[str, object] = {"symmetric-cluster": str(symmetric).lower()}
     assert bool(unpack_history(operation("a", "start", 5), options=options).failures) is symmetric
     assert unpack_history(operation("a", "start", 1), options=options).failures
@@ -218,7 +218,7 @@ def test_unrecoverable_stop_failure_never_expires_in_2_1_5(old: bool, blocked: b
     assert unpack_cluster(document, NOW, policy=PACEMAKER_2_1 if old else PACEMAKER_3_0).resources[0].blocked is blocked
 
 
-def test_merge_sort_splits_in_halves_with_cyclic_comparison() -> None:
+def test_merge_sort_matches_pacemaker_for_nontransitive_comparison() -> None:
     """The result must match Pacemaker's list library even if the comparison is not transitive."""
     beats = {(1, 2), (2, 3), (3, 1)}
     found = [

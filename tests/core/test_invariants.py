@@ -22,7 +22,7 @@ from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_se
 from tests.support.scheduler_oracle import run_simulated
 
 HEALTHY = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
-"""Features of a cluster without failures or manual intervention."""
+"""The generator features for a cluster without failures or manual intervention."""
 
 
 def format_decision(decision: Decision) -> str:
@@ -191,7 +191,7 @@ def test_clones_respect_instance_limits(cib: Cib) -> None:
 @make_settings(120)
 @given(st.data())
 def test_executed_transition_leaves_no_actions(data: st.DataObject) -> None:
-    """After a transition without failures the next one is empty."""
+    """After a transition completes without failures, the next transition is empty."""
     cib = data.draw(
         clusters(ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False))
     )

@@ -28,7 +28,7 @@ def test_resources_are_spread_without_preferences() -> None:
     assert get_assignments(cluster) == {"a": "n1", "b": "n2", "c": "n1"}
 
 
-def test_nodes_list_in_natural_order_but_ties_use_byte_order() -> None:
+def test_nodes_are_listed_in_natural_order_but_ties_use_byte_order() -> None:
     cluster = assign_resources(cib(primitive("a"), nodes=("n10", "n9")))
     assert [record.node for record in cluster.records] == ["n9", "n10"]
     assert get_assignments(cluster) == {"a": "n10"}

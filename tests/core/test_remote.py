@@ -64,7 +64,7 @@ def test_lost_connection_fences_remote_node() -> None:
     assert [(row.node, str(row.reason)) for row in rows] == [("far", "remote connection is unrecoverable")]
 
 
-def test_guests_that_host_each_other_do_not_loop() -> None:
+def test_mutually_hosted_guests_do_not_cause_infinite_loop() -> None:
     machines = primitive("vm1", remote_node="g1") + primitive("vm2", remote_node="g2")
     states = "".join(
         f'<node_state id="{on}" uname="{on}"><lrm id="{on}"><lrm_resources>'

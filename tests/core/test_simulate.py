@@ -54,7 +54,7 @@ def test_call_ids_continue_from_highest_recorded() -> None:
     assert [(entry.id, entry.get("call-id")) for entry in list_history(after)] == [("a_last_0", "2")]
 
 
-def test_failure_is_recorded_twice_and_counted() -> None:
+def test_failed_start_updates_history_and_fail_count() -> None:
     spec = OperationSpec("a", "start", 0, "n1", 1)
     synapses = [
         Synapse(0, (create_action(1, "start"),)),

@@ -43,7 +43,7 @@ def test_freeze_policy_unmanages_resource() -> None:
     assert (resource.managed, resource.blocked) == (False, True)
 
 
-def test_fence_policy_stops_resource_without_fencing() -> None:
+def test_fence_policy_only_stops_resource_if_fencing_is_disabled() -> None:
     cluster = assign_resources(with_ticket(LOST, "fence", active=True))
     assert not any(node.unclean for node in cluster.nodes)
     assert get_assignments(cluster) == {"a": ""}

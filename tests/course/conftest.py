@@ -24,7 +24,7 @@ _play, _start_world, _prepare = replay.run_step, replay.build_initial_world, rep
 
 
 def run_step_cached(world: World, entry: SessionInput) -> Step:
-    """Memoize a step. The cache holds a reference to the world so that its id is not reused."""
+    """Return a memoized step. The cache keeps a reference to the world so that the world's ID is not reused."""
     key = id(world), repr(entry.action)
     if key not in _step_cache:
         _step_cache[key] = world, _play(world, entry)

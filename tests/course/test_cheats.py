@@ -1,4 +1,4 @@
-"""Fake solutions, such as Dummy resources or commented-out settings, are rejected."""
+"""Tests that fake solutions, such as Dummy resources or commented-out settings, are rejected."""
 
 from collections.abc import Mapping
 

@@ -1,4 +1,4 @@
-"""Exam variants are deterministic and solvable, and do not share solutions."""
+"""Tests that exam variants are deterministic and solvable, and have different solutions."""
 
 from collections import Counter
 
@@ -24,7 +24,7 @@ def apply_inputs(number: int, name: str, inputs: Inputs) -> Session:
 
 
 def is_solved(number: int, name: str, *lines: str) -> bool | None:
-    """Run commands on the first node of a task and return whether it is solved."""
+    """Run commands on a task's first node and return whether they solve the task."""
     session = get_exercise(name, number).setup.create_session("en", name)
     for line in lines:
         session.run(session.nodes[0], line)
@@ -32,7 +32,7 @@ def is_solved(number: int, name: str, *lines: str) -> bool | None:
     return get_exercise(name, number).evaluate(session).done
 
 
-def test_choose_variant_is_stable() -> None:
+def test_choose_variant_returns_fixed_values_for_exam_numbers() -> None:
     assert [choose_variant(number, "a word", range(100)) for number in range(5)] == [48, 68, 15, 53, 23]
 
 
@@ -70,7 +70,7 @@ def test_dummy_resources_are_rejected() -> None:
 
 
 @pytest.mark.parametrize("number", NUMBERS)
-def test_unprepared_reboots_are_rejected(number: int) -> None:
+def test_reboots_without_preparation_do_not_solve_maintenance_task(number: int) -> None:
     scenario = rolling_reboot.choose_scenario(number)
     for order in (
         (scenario.active_node, scenario.passive_node),
@@ -95,7 +95,7 @@ def test_fake_fencing_and_service_changes_are_rejected() -> None:
 
 
 def apply_blind_repairs(session: Session) -> None:
-    """Undo every fault that any exam number can inject, without looking at the cluster."""
+    """Revert every fault that any exam variant can inject, without inspecting the cluster."""
     scenarios = [rolling_reboot.choose_scenario(number) for number in range(200)]
     patterns = " ".join(sorted({f"-e '/{scenario.typo.line.split()[0]}/d'" for scenario in scenarios}))
     for node in session.nodes:
@@ -108,7 +108,7 @@ def apply_blind_repairs(session: Session) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 10))
-def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> None:
+def test_blind_repairs_do_not_solve_troubleshooting_task(number: int) -> None:
     session = apply_inputs(number, "exam/find", ())
     apply_blind_repairs(session)
     assert session.running()["httpd"]
@@ -117,7 +117,7 @@ def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> Non
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 5))
-def test_generic_fencing_and_maintenance_are_incomplete(number: int) -> None:
+def test_generic_solutions_fail_fencing_and_maintenance_tasks(number: int) -> None:
     device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"
     assert not is_solved(
         number, "exam/protect", device, "crm configure property no-quorum-policy=stop stonith-enabled=true"
@@ -148,7 +148,7 @@ def test_answers_vary_across_exam_numbers() -> None:
         "crm configure primitive spare IPaddr2 params ip=192.168.0.245 cidr_netmask=24",
     ],
 )
-def test_indiscriminate_changes_are_rejected(line: str) -> None:
+def test_extra_changes_fail_troubleshooting_task(line: str) -> None:
     node = troubleshooting.choose_causes(PRACTICE_EXAM).node
     session = apply_inputs(PRACTICE_EXAM, "exam/find", (*find_case(PRACTICE_EXAM).right, *typed(node, line)))
     assert not get_exercise("exam/find").evaluate(session).done

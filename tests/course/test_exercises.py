@@ -1,4 +1,4 @@
-"""Every exercise has an accepted solution, and every misconception is detected."""
+"""Tests that every exercise has an accepted solution and that every misconception is detected."""
 
 from collections.abc import Mapping
 
@@ -17,7 +17,7 @@ QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exer
 
 
 def apply_inputs(task: TaskExercise, inputs: Inputs) -> Session:
-    """Return the task's session after the inputs."""
+    """Start the task, apply the inputs, and return the session."""
     session = task.setup.create_session()
     for entry in inputs:
         session.apply(entry)
@@ -60,7 +60,7 @@ def test_alternative_solutions_are_accepted(task: TaskExercise) -> None:
 
 
 def evaluate_inputs(task: TaskExercise, inputs: Inputs) -> tuple[bool | None, list[str]]:
-    """Return whether the task is solved, and its unmet goals."""
+    """Apply the inputs, and return whether the task is solved and which goals are unmet."""
     result = task.evaluate(apply_inputs(task, inputs))
     return result.done, [text for text, met in result.goals if not met]
 
@@ -156,7 +156,7 @@ def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:
     }
 
 
-def test_cases_match_tasks() -> None:
+def test_every_task_has_test_case() -> None:
     assert {task.name for task in TASKS} == set(CASES)
 
 

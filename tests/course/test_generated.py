@@ -1,4 +1,4 @@
-"""Each generated cluster has a single point of failure that can be repaired."""
+"""Tests that each generated cluster has a single point of failure that can be repaired."""
 
 import pytest
 
@@ -25,7 +25,7 @@ def test_each_defect_is_fatal_until_repaired(number: int) -> None:
     assert task.evaluate(session).done
 
 
-def test_each_cycle_uses_every_defect() -> None:
+def test_consecutive_variants_cycle_through_every_defect() -> None:
     cycles = [
         [choose_defect(number).__name__ for number in range(first, first + len(DEFECTS))] for first in (1, 12, 23)
     ]
@@ -34,7 +34,7 @@ def test_each_cycle_uses_every_defect() -> None:
     assert {name.strip("_") for name in cycles[0]} == set(REPAIRS)
 
 
-def test_undone_fault_counts_in_grade() -> None:
+def test_saved_fault_answer_counts_toward_grade() -> None:
     fault, command = get_solution(1)
     session = get_exercise("own/weak-spot", 1).setup.create_session("en", "own/weak-spot")
     session.set_metadata("answer", fault)

@@ -1,4 +1,4 @@
-"""The course index, the links between lessons, and the learner's progress."""
+"""Tests for the course index, the links between lessons, and the learner's progress."""
 
 import re
 from datetime import date
@@ -57,7 +57,7 @@ def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     assert expected <= set(re.findall(r'exercise\("([^"]+)"', code))
 
 
-def test_first_next_link_follows_the_core_path() -> None:
+def test_next_lesson_link_follows_core_path() -> None:
     path = ["01-failover"]
     while "Next on the core path" in (last := read_cells("en", path[-1], "markdown")[-1]):
         path.append(LINK.findall(last)[0])

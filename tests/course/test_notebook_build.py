@@ -1,4 +1,4 @@
-"""Building notebooks from multilingual sources."""
+"""Tests for building notebooks from multilingual sources."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Detection of a notebook's language and command language."""
+"""Tests for detecting a notebook's language and command language."""
 
 from pathlib import Path
 
@@ -31,13 +31,13 @@ def test_notebook_folder_sets_command_language(
     assert (language(), detect_command_language()) == (lang, typed)
 
 
-def test_falls_back_to_working_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_language_falls_back_to_working_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     (tmp_path / "ja").mkdir()
     monkeypatch.chdir(tmp_path / "ja")
     assert language() == "ja"
 
 
-def test_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_language_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LANG", "ja_JP.UTF-8")
     assert language() == "ja"
     monkeypatch.setenv("HASIM_LANG", "en")

@@ -1,4 +1,4 @@
-"""Exercises that instructors write: verification, errors for the author, and grading."""
+"""Tests for the verification, error reporting, and grading of instructor-written exercises."""
 
 import csv
 import json
@@ -92,7 +92,7 @@ def test_mistyped_name_raises_exercise_error(predicate: Any, name: str) -> None:
         create_task(predicate).validate()
 
 
-def test_words_that_resemble_names_are_accepted() -> None:
+def test_state_and_fault_names_are_not_reported_as_typos() -> None:
     create_task(
         lambda s: s.view().nodes["node1"] == "online" and s.apply({"fault": "unplug", "node": "node1"})
     ).validate()
@@ -113,7 +113,7 @@ def test_words_that_resemble_names_are_accepted() -> None:
         lambda s: s.run(s.view().dc, "crm_mon -1").exit == 0 and s.dumps(),
     ],
 )
-def test_correct_goal_is_met(predicate: Any) -> None:
+def test_valid_goal_passes_validation_and_is_met(predicate: Any) -> None:
     task = create_task(predicate)
     task.validate()
     assert task.evaluate(Session("tutorial")).done
@@ -129,7 +129,7 @@ def test_typo_in_removes_raises_exercise_error() -> None:
         create_task(removes=["htpd"]).validate()
 
 
-def test_missing_resource_or_cluster_only_fails_the_goal() -> None:
+def test_missing_resource_or_cluster_fails_goal_without_error() -> None:
     created = create_task(lambda s: s.running()["db"] and s.why("db"), creates=["db"])
     assert created.evaluate(Session("tutorial")).done is False
     created.verify("crm configure primitive db ocf:pacemaker:Dummy")
@@ -155,13 +155,13 @@ def test_non_object_line_in_submission_gets_remark(line: str) -> None:
     assert "line 2: an input must be an object" in grade_session("a", text, exercises=[task]).remark
 
 
-def test_goal_cannot_change_the_learners_session() -> None:
+def test_goal_cannot_modify_learner_session() -> None:
     session = Session("tutorial")
     create_task(lambda s: s.power("node1", False)).evaluate(session)
     assert not session.history
 
 
-def test_strings_are_shown_verbatim() -> None:
+def test_hint_text_is_not_translated_or_formatted() -> None:
     hint = Misconception("idle", lambda s: True, "exercise.check {0} %s")
     result = create_task(misconceptions=[hint]).evaluate(Session("tutorial"), lang="ja")
     assert result.hint == "exercise.check {0} %s"
@@ -242,7 +242,7 @@ def test_only_exercise_cells_of_notebook_are_executed(tmp_path: Path) -> None:
         ("mine.py", FILE.format(MOVED) + "more = [TaskExercise(task.name, '', '', goal)]", 65, "Two exercises"),
     ],
 )
-def test_grade_rejects_a_broken_file(
+def test_grade_rejects_invalid_exercise_file(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], name: str, text: str | None, status: int, message: str
 ) -> None:
     if text is not None:

@@ -1,4 +1,4 @@
-"""The pre- and post-test cover the same concepts with different answers."""
+"""Tests that the pre-test and post-test cover the same concepts with different answers."""
 
 import pytest
 

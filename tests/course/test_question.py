@@ -1,4 +1,4 @@
-"""The kinds of question: their correct answers, choices and wording."""
+"""Tests for the correct answers, choices, and wording of each question type."""
 
 from collections.abc import Callable
 
@@ -34,7 +34,10 @@ def create_cluster(configuration: str, size: int = 3) -> Session:
 
 
 def observe(before: Session, change: Callable[[Session], object]) -> Callable[..., tuple[str, str]]:
-    """Apply a change, and return a function that gives the only correct choice and the stated fact of a question."""
+    """Apply a change to a fork of the session, and return a function that answers questions about the result.
+
+    The function returns the label of the correct choice and a description of the answer.
+    """
     after = before.fork("")
     change(after)
     after.settle()
@@ -90,7 +93,7 @@ def test_score_questions_return_node_and_range(scores: tuple[object, object], hi
     assert (ask("highest_score", "db")[0], ask("score", "db", "node1")[0]) == (highest, on_node1)
 
 
-def test_promotion_is_not_a_restart() -> None:
+def test_promotion_is_not_reported_as_restart() -> None:
     session = create_cluster(PROMOTABLE + "location first db-clone role=Promoted 100: node1", 2)
     command = "crm configure location second db-clone role=Promoted 500: node2"
     ask = observe(session, lambda after: after.run("node1", command))
@@ -112,7 +115,7 @@ def test_downtime_answer_includes_seconds() -> None:
     assert ask("restarted")[0] == "httpd"
 
 
-def test_downtime_continues_past_the_end_of_the_cell() -> None:
+def test_downtime_includes_outage_after_cell_ends() -> None:
     before = create_cluster(DB, 2)
     after = before.fork("")
     after.kill("db", settle=False)
@@ -123,7 +126,7 @@ def test_downtime_continues_past_the_end_of_the_cell() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_every_kind_has_its_messages(lang: str) -> None:
+def test_every_question_kind_has_messages(lang: str) -> None:
     session = create_cluster(DB, 2)
     for name, kind in KINDS.items():
         question = ClusterQuestion(name, "db", "node1")

@@ -1,4 +1,4 @@
-"""The instructor's guide matches the lessons and misconceptions, and its course plans are feasible."""
+"""Tests that the instructor's guide matches the lessons and misconceptions, and that its course plans are feasible."""
 
 import re
 

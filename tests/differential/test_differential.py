@@ -33,7 +33,7 @@ KINDS = {
 
 @pytest.fixture(scope="module")
 def simulator() -> str:
-    """The path of crm_simulate 2.1.5, the only version whose differences are cataloged."""
+    """The path of crm_simulate 2.1.5. The known differences are cataloged only for this version."""
     program = require_program("crm_simulate")
     version = get_real_version(program)
     if not version.startswith("2.1.5"):
@@ -94,7 +94,7 @@ class EvolvingCluster(RuleBasedStateMachine):
 
     @rule(number=st.integers(0, 3), option=st.sampled_from(("-u", "-d", "-f")))
     def change_node_state(self, number: int, option: str) -> None:
-        """Bring a node up, take it down, or fail it."""
+        """Simulate a node joining, leaving, or failing."""
         self.injections += [option, self._nodes[number % len(self._nodes)]]
 
     @rule(number=st.integers(0, 5), where=st.integers(0, 3), rc=st.sampled_from((1, 7)))
@@ -165,7 +165,7 @@ def test_evolving_cluster_matches_real_program(simulator: str, tmp_path: Path) -
 
 
 def read_stored_cibs() -> Iterator[tuple[str, bytes]]:
-    """Yield 30 samples of each of `KINDS`. They are stored because generation varies between Hypothesis versions."""
+    """Yield 30 stored CIBs for each entry in `KINDS`. Generated CIBs would vary between Hypothesis versions."""
     with tarfile.open(DATA / "generated-cibs.tar.xz") as archive:
         for member in archive:
             yield member.name, archive.extractfile(member).read()

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from hasim.cib import Cib
 
 NOW = 1_777_798_800
-"""The time of the status, in epoch seconds."""
+"""The timestamp of the status section, in seconds since the epoch."""
 NO_PARAMETERS = "f2317cad3d54cec5d7d7aa7d0bf35cf8"
 """The digest of an operation without parameters."""
 
@@ -18,7 +18,7 @@ def build_primitive(name: str) -> str:
 
 
 def build_history(name: str, *results: tuple[str, int]) -> str:
-    """Return the XML of a resource history: a start, then these (operation, exit status) results."""
+    """Return the XML of a resource history with a start followed by the given (operation, exit status) results."""
     entries = []
     for call, (operation, rc) in enumerate((("start", 0), *results), 5):
         interval, status = 10_000 if operation == "monitor" else 0, 4 if rc else 0
@@ -37,7 +37,10 @@ def build_cluster(
     meta: Mapping[str, str] | None = None,
     attributes: Mapping[tuple[str, str], str] | None = None,
 ) -> Cib:
-    """Build a CIB from histories by node, resource defaults, and transient attributes by (node, name)."""
+    """Build a CIB with the given operation histories, resource defaults, and transient attributes.
+
+    Histories are keyed by node, and attributes are keyed by (node, name).
+    """
     nodes = "".join(f'<node id="{number}" uname="{name}"/>' for number, name in enumerate(histories, 1))
     pairs = "".join(f'<nvpair id="m-{name}" name="{name}" value="{value}"/>' for name, value in (meta or {}).items())
     values = {

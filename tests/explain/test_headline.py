@@ -1,4 +1,4 @@
-"""The first line of an explanation states the planned action and its cause."""
+"""Tests that the first line of an explanation states the planned action and its cause."""
 
 from __future__ import annotations
 

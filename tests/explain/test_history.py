@@ -3,7 +3,7 @@
 from hasim.session import Session
 
 
-def test_start_is_attributed_to_deciding_partition() -> None:
+def test_explanation_uses_decision_of_quorate_partition() -> None:
     configuration = "property stonith-enabled=true\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     for line in (

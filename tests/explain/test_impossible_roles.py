@@ -60,7 +60,7 @@ def test_bundle_is_promotable_with_promoted_max(option: str, count: int) -> None
     assert len(find_impossible_roles(unpack_cluster(parse_config(cib).cib, 0))) == count
 
 
-def test_actual_problem_precedes_the_warning() -> None:
+def test_root_cause_precedes_impossible_role_warning() -> None:
     text = RESOURCES + "colocation c inf: ip:Promoted dbs:Promoted\nrsc_defaults target-role=Stopped"
     first, second, *_ = parse_config(text).create_explainer().format_lines("ip")
     assert "target-role=Stopped" in first

@@ -1,7 +1,8 @@
-"""Replay typical incidents and check the placement, the explanations and the remedies.
+"""Replay typical incidents and check the placement, the explanations, and the remedies.
 
-Each incident is a configuration (``.crm``, ``.xml`` or a ``.pcs`` script) and an ``.expect`` file, whose comment gives
-the source of the expected values. Its other lines are steps (`IncidentReplay.run_step`); ``|`` separates alternatives.
+Each incident consists of a configuration (``.crm``, ``.xml``, or a ``.pcs`` script) and an ``.expect`` file. The
+comment in the ``.expect`` file gives the source of the expected values. The remaining lines are steps (see
+`IncidentReplay.run_step`), in which ``|`` separates alternatives.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ def get_headline(explanation: object) -> str:
 
 
 def check_output(output: str, expected: str) -> None:
-    """Check that the output contains a text, or does not if the text starts with ``!``."""
+    """Check that the output contains `expected`. A leading ``!`` negates the check."""
     assert (" ".join(expected.lstrip("!").split()) in " ".join(output.split())) != expected.startswith("!"), output
 
 

@@ -1,4 +1,4 @@
-"""Stubs publish the attributes of monitoring agents, and unknown attributes are not blamed on the rule."""
+"""Tests that stubs set the node attributes of monitoring agents, and how unknown attributes are explained."""
 
 from pathlib import Path
 
@@ -32,7 +32,7 @@ def configure(agent: str, rule: str) -> str:
         ("ocf:pacemaker:attribute params active_value=yes", "opa-watch", "yes"),
     ],
 )
-def test_healthy_node_has_the_attribute(agent: str, name: str, value: str) -> None:
+def test_stub_sets_attribute_on_healthy_node(agent: str, name: str, value: str) -> None:
     config = parse_config(configure(agent, f"-inf: not_defined {name} or {name} ne {value}"))
     assert not [note for note in config.notes if note.key.startswith("attribute")]
     assert not config.create_explainer().why("app").is_problem
@@ -50,7 +50,7 @@ def test_attribute_tracks_link_and_resource_state() -> None:
     assert "link" not in session.view("node1").attributes.get("node1", {})  # type: ignore[union-attr]
 
 
-def test_recorded_value_is_kept() -> None:
+def test_recorded_attribute_value_is_preserved() -> None:
     session = Session.from_config(configure("ocf:pacemaker:HealthCPU", "-inf: #health-cpu eq red"))
     recorded = session.run("node1", "cibadmin -Q").stdout.replace('value="green"', 'value="red"')
     resumed = Session.from_config(recorded)
@@ -62,7 +62,7 @@ def test_recorded_value_is_kept() -> None:
 @pytest.mark.parametrize(
     "rule", ["-inf: not_defined ready", "100: ready eq 1\nproperty symmetric-cluster=false"], ids=["ban", "opt-in"]
 )
-def test_attribute_of_an_unknown_agent_is_undetermined(rule: str) -> None:
+def test_attribute_of_unknown_agent_is_undetermined(rule: str) -> None:
     config = parse_config(configure("ocf:acme:watcher", rule))
     assert any("the value of the node attribute ready is unknown" in line for line in config.list_warnings())
     for explanation in (Session.from_header(config.build_header()).why("app"), config.create_explainer().why("app")):
@@ -71,7 +71,7 @@ def test_attribute_of_an_unknown_agent_is_undetermined(rule: str) -> None:
         assert explanation.remedies == ()
 
 
-def test_rule_is_blamed_without_a_stub() -> None:
+def test_unset_attribute_is_reported_as_cause_without_stub() -> None:
     session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
     assert session.why("app").cause.startswith("app is not running: ready is not set")
 

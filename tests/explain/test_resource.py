@@ -1,4 +1,4 @@
-"""Each kind of problem is explained by its root cause, and the first remedy addresses it."""
+"""Tests that each kind of problem is explained by its root cause, and that the first remedy addresses that cause."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ LOST = ("fault", "n1")
 
 @dataclass(frozen=True, slots=True)
 class ProblemCase:
-    """A configuration, the commands on n1 or power failures that break it, and the expected texts."""
+    """A test case for one problem, with the expected `cause` and `remedy` texts.
+
+    `steps` holds the commands (run on n1) and power failures that break the configured cluster.
+    """
 
     name: str
     configure: str
@@ -122,7 +125,7 @@ def test_unsafe_remedy_is_omitted_if_safe_one_exists() -> None:
     assert not any("remove the constraint" in text for text in offered)
 
 
-def test_earlier_moment_can_be_explained() -> None:
+def test_why_explains_state_at_earlier_time() -> None:
     session = Session("tutorial")
     session.run("node1", "crm node standby node1")
     session.settle()
@@ -143,7 +146,7 @@ def test_actual_placement_is_reported_during_split_brain() -> None:
     assert session.remedies("n2") == []
 
 
-def test_unknown_names_raise() -> None:
+def test_why_raises_for_unknown_name_or_stopped_cluster() -> None:
     session = Session("tutorial")
     with pytest.raises(KeyError, match="Unknown resource or node 'nobody'"):
         session.why("nobody")

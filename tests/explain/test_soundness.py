@@ -1,4 +1,4 @@
-"""Removing the causes of an explanation solves the problem, in hasim and in the real ``crm_simulate``."""
+"""Tests that removing the reported causes solves the problem, both in hasim and in the real ``crm_simulate``."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ from tests.support import list_recordings, require_program
 from tests.support.cib_strategies import NOW, clusters, make_settings
 
 STRIDE = int(os.environ.get("HASIM_SHARE") or "20")
-"""The stride at which recorded CIBs are sampled."""
+"""The sampling interval: one in this many recorded CIBs is tested."""
 MAX_RESOURCES = 6
 """The number of resources to explain per CIB."""
 MAX_BYTES = 150_000
 """The size in bytes above which a CIB takes too long to explain completely."""
 MIN_PROVEN_SHARE = 0.8
-"""The minimum share of proven explanations; in large samples it exceeds 0.9."""
+"""The minimum fraction of explanations that must be proven. Large samples exceed 0.9."""
 NAMED_SINCE = (3, 0, 13)
 
 
 def verify_sample(verifier: ExplanationVerifier, name: str, cib: Cib, now: int, path: Path | None = None) -> None:
-    """Verify explanations for a sample of resources; with a path, also with the real program."""
+    """Verify the explanations for a sample of resources. If `path` is given, also check with the real program."""
     policy = VersionPolicy(failures_name_operation=cib.feature_set >= NAMED_SINCE)
     names = list(dict.fromkeys(leaf.id for leaf in unpack_cluster(cib, now).leaves()))
     for resource in random.Random(name).sample(names, min(MAX_RESOURCES, len(names))):
@@ -41,7 +41,7 @@ def verify_sample(verifier: ExplanationVerifier, name: str, cib: Cib, now: int, 
 
 
 def compute_proven_share(verifier: ExplanationVerifier) -> float:
-    """Return the share of problems whose explanation was proven."""
+    """Return the fraction of problems whose explanation was proven."""
     counts = {
         verdict: sum(count for (_, other), count in verifier.tally.items() if other == verdict)
         for verdict in ("true", "not proven")

@@ -1,4 +1,4 @@
-"""Tests for finding the nodes that tied with the chosen one."""
+"""Tests for finding the nodes whose score ties with the assigned node."""
 
 import pytest
 
@@ -22,7 +22,7 @@ WITH = "primitive ip ocf:pacemaker:Dummy\ncolocation both inf: ip db\n"
         (f"{OTHER}location there other inf: node2\n", "db", set()),  # node1 runs fewer resources.
     ],
 )
-def test_only_nodes_that_lose_by_name_are_tied(more: str, resource: str, equal: set[str]) -> None:
+def test_tied_nodes_differ_from_assigned_node_only_by_name(more: str, resource: str, equal: set[str]) -> None:
     configuration = f"property stonith-enabled=false\n{DB}{more}"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     session.settle()

@@ -1,4 +1,4 @@
-"""Explanations evaluate date rules in the session's time zone."""
+"""Tests that explanations evaluate date rules in the session's time zone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Verification of explanations: removing their causes must solve the problem."""
+"""Verify explanations by checking that removing their causes solves the problem."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hasim.i18n import LANGUAGES
 from tests.explain.remedies.oracle import simulate_placement
 
 MAX_HEADLINE_LENGTH = 420
-"""The maximum length of a first line, allowing for names of fifty characters."""
+"""The maximum length of an explanation's first line, allowing for 50-character names."""
 
 
 def remove_causes(explanation: Explanation, cib: Cib) -> Cib:
@@ -48,7 +48,7 @@ def is_resolved(situation: str, before: PredictedResourceRoles, after: Predicted
 
 @dataclass(slots=True)
 class ExplanationVerifier:
-    """Verifies explanations and counts them by situation and verdict in `tally`."""
+    """A verifier for explanations. `tally` counts the results by situation and verdict."""
 
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
     wrong: list[tuple[str, str, str]] = field(default_factory=list)
@@ -75,7 +75,7 @@ class ExplanationVerifier:
         return explanation
 
     def confirm(self, explanation: Explanation, cib: Cib, path: Path) -> None:
-        """Verify an explanation with the real program, if it agrees on the initial state."""
+        """Verify an explanation with the real program, unless that program disagrees about the initial state."""
         if explanation.situation not in ("stopped", "stopping") or not explanation.is_proven:
             return
         if simulate_placement(cib, path)[explanation.primitive]:

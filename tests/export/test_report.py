@@ -1,4 +1,4 @@
-"""The session report is complete, self-contained and well-formed in every language."""
+"""Tests that the session report is complete, self-contained, and well-formed in every language."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ HOSTILE = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'
 
 
 class PageOutline(HTMLParser):
-    """Checks that tags are nested correctly, and collects ids, links and alternative texts."""
+    """An HTML parser that checks the nesting of tags and collects IDs, links, and alt texts."""
 
     def __init__(self, page: str) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""The catalogs are consistent with each other and with the source code."""
+"""Tests that the message catalogs are consistent with each other and with the source code."""
 
 import ast
 import re
@@ -18,7 +18,7 @@ PACKAGE = Path(hasim.__file__).parent
 
 
 def read_entries(lang: str) -> dict[str, tuple[str, ...]]:
-    """Return the forms of each translated entry of a catalog."""
+    """Return the singular and plural forms of each translated entry in a catalog."""
     with PO_FILES[lang].open("rb") as file:
         messages = [message for message in read_po(file, abort_invalid=True) if message.id and not message.fuzzy]
     entries = {m.id[0] if m.pluralizable else m.id: m.string if m.pluralizable else (m.string,) for m in messages}
@@ -36,7 +36,7 @@ def find_literal_keys(argument: ast.expr) -> list[str]:
 
 
 def find_calls() -> Iterator[tuple[str, set[str | None]]]:
-    """Yield the key and the keywords of each call of `translate` with a literal key."""
+    """Yield the key and the keyword argument names of each `translate` call that has a literal key."""
     for path in PACKAGE.rglob("*.py"):
         source = path.read_text(encoding="utf-8")
         for node in ast.walk(ast.parse(source)) if "translate(" in source else ():
@@ -118,7 +118,7 @@ def test_count_selects_the_plural_form() -> None:
     assert ["1 node", "1.5 nodes"] == [translate("import.count.nodes", "en", count=count) for count in ("1", "1.5")]
 
 
-def test_count_before_a_plural_noun_has_plural_forms() -> None:
+def test_messages_with_counted_nouns_have_plural_forms() -> None:
     entries = read_entries("en").items()
     assert [] == [key for key, forms in entries if len(forms) == 1 and re.search(r"\{count\} \w{2,}s\b", forms[0])]
 

@@ -1,4 +1,4 @@
-"""A partial translation works as soon as its ``.po`` file is in the locale directory."""
+"""Tests that a partial translation works as soon as its ``.po`` file is added to the locale directory."""
 
 import os
 import shutil

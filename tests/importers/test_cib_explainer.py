@@ -45,7 +45,7 @@ def test_all_problems_are_listed_without_a_name(broken: Path, lang: str, capsys:
     assert {line.split()[0] for line in lines} == {"httpd", "node2"}
 
 
-def test_node_is_explained(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_why_explains_node_state(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["why", str(broken), "node2"]) == 0
     assert capsys.readouterr().out.startswith("node2 is in standby.")
 
@@ -121,7 +121,7 @@ def test_fail_count_and_pending_operation_are_listed() -> None:
         "primitive far ocf:pacemaker:remote\nprimitive app Dummy\nlocation l app inf: far",
     ],
 )
-def test_file_without_status_has_no_invented_cause(text: str) -> None:
+def test_file_without_status_reports_state_as_unknown(text: str) -> None:
     explainer = parse_config(f"node 1: a\nnode 2: b\nproperty stonith-enabled=false\n{text}").create_explainer()
     [line] = explainer.format_lines()
     assert line.startswith("The file has no status section, so the state of the cluster is unknown")

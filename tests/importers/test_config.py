@@ -21,7 +21,7 @@ from tests.support.cib_xml import cib, primitive, promotable
 CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 """The configurations in Pacemaker's scheduler regression suite."""
 MIN_LIVE_COUNTS = (54, 52, 52, 52, 52, 52, 51, 52)
-"""For each eighth of the suite, the minimum number of configurations that can be simulated."""
+"""The minimum number of configurations that must be simulated, for each of the eight batches of the suite."""
 
 
 def get_note(config: ImportedConfig, key: str) -> ImportNote:
@@ -92,7 +92,7 @@ def test_status_note_counts_history_and_fail_counts(state: str, key: str) -> Non
         ),
     ],
 )
-def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> None:
+def test_remote_guest_and_bundle_nodes_are_simulated(resources: str, key: str) -> None:
     config = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
     assert config.mode is ImportMode.LIVE
     assert key in collect_keys(config)
@@ -106,7 +106,7 @@ def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> Non
         ('<bundle id="b"><podman image="x" replicas="25"/></bundle>', "static.node-limit"),
     ],
 )
-def test_too_many_instances_are_static(resources: str, key: str) -> None:
+def test_too_many_instances_force_static_import(resources: str, key: str) -> None:
     config = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
     assert config.mode is ImportMode.STATIC
     assert key in collect_keys(config)
@@ -126,7 +126,7 @@ def test_too_many_instances_are_static(resources: str, key: str) -> None:
         (primitive("s", "stonith:external/sbd"), {}, "sbd.disks"),
     ],
 )
-def test_sbd_is_provided_when_required(resources: str, properties: dict[str, str], key: str) -> None:
+def test_sbd_is_enabled_if_configuration_requires_it(resources: str, properties: dict[str, str], key: str) -> None:
     config = parse_config(cib(resources, **properties))
     assert config.mode is ImportMode.LIVE
     assert key in collect_keys(config)
@@ -136,7 +136,7 @@ def test_sbd_is_provided_when_required(resources: str, properties: dict[str, str
     assert "have-watchdog=true" in session.run(session.nodes[0], "crm configure show").stdout
 
 
-def test_too_many_or_invalid_nodes_are_static() -> None:
+def test_too_many_or_invalid_nodes_force_static_import() -> None:
     many = parse_config(cib("", [f"n{number}" for number in range(17)]))
     unparsed = parse_config(cib("", ["n 1", "n2"]))
     twice = parse_config(cib("", ["n1", "n1"]))
@@ -234,7 +234,7 @@ def _assert_usable(config: ImportedConfig, path: Path) -> None:
 CRM_OUTPUTS = list_recordings("peer/show", "*.txt")
 """The output of the real crmsh for these configurations."""
 UNPARSABLE_COUNT = 18
-"""The number of outputs that crmsh itself cannot parse, for example because of Heartbeat-era node ids."""
+"""The number of outputs that crmsh itself cannot parse, for example because they have Heartbeat-era node IDs."""
 
 
 @pytest.mark.conformance
@@ -268,7 +268,7 @@ AGENTS = [
     st.integers(min_value=1, max_value=4),
     st.booleans(),
 )
-def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, fencing: bool) -> None:
+def test_generated_configs_can_be_simulated(chosen: list[tuple[str, bool]], nodes: int, fencing: bool) -> None:
     parts = []
     for number, (agent, cloned) in enumerate(chosen):
         parameters = {"ip": f"10.{number}.0.9"} if agent.endswith(("IPaddr2", "aws")) else {}
@@ -329,7 +329,7 @@ def test_disabled_schema_validation_stays_disabled() -> None:
     assert session.run("node1", "crm_simulate -L").exit == 0
 
 
-def test_tickets_survive_an_import_and_an_election() -> None:
+def test_tickets_survive_import_and_dc_election() -> None:
     source = Session("tutorial")
     source.run("node1", "crm_ticket --ticket site --grant --force")
     source.settle()

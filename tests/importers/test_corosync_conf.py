@@ -60,7 +60,7 @@ def test_default_token_timeout_depends_on_dialect(dialect: str, token: int) -> N
 
 
 @pytest.mark.parametrize(("conf", "detection"), [(None, 6.6), (format_conf("token: 10000\nconsensus: 20000"), 30)])
-def test_outage_lasts_for_token_and_consensus(conf: str | None, detection: float) -> None:
+def test_outage_duration_matches_token_and_consensus_timeouts(conf: str | None, detection: float) -> None:
     session = Session.from_config(NODES + APP, corosync_conf=conf)
     session.power("a", on=False)
     assert detection < session.downtime("app")["seconds"].sum() < detection + 2
@@ -68,7 +68,7 @@ def test_outage_lasts_for_token_and_consensus(conf: str | None, detection: float
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 @pytest.mark.parametrize("totem", ["transport: knet", "transport: udpu\nrrp_mode: passive\nsecauth: on"])
-def test_two_links_survive_the_loss_of_either(dialect: str, totem: str) -> None:
+def test_cluster_with_two_links_survives_loss_of_either(dialect: str, totem: str) -> None:
     session = Session.from_config(NODES + APP, corosync_conf=format_conf(totem, links=2), dialect=dialect)
     assert get_conf(session).token == (3000 if "knet" in totem else 1000)
     for link in (0, 1):
@@ -81,7 +81,7 @@ def test_two_links_survive_the_loss_of_either(dialect: str, totem: str) -> None:
     assert branch.running()["app"] == ["a", "b"]
 
 
-def test_quorum_device_decides_a_split(tmp_path: Path) -> None:
+def test_quorum_device_selects_surviving_partition(tmp_path: Path) -> None:
     path = tmp_path / "corosync.conf"
     path.write_text(format_conf(quorum=DEVICE), encoding="utf-8")
     session = Session.from_config(NODES + APP, corosync_conf=path)
@@ -90,7 +90,7 @@ def test_quorum_device_decides_a_split(tmp_path: Path) -> None:
     assert session.running()["app"] == ["b"]
 
 
-def test_nodes_and_votes_come_from_the_nodelist() -> None:
+def test_nodes_and_votes_are_read_from_nodelist() -> None:
     text = format_conf(quorum="", names="xyz").replace("name: z", "name: z\nquorum_votes: 3")
     session = Session.from_config(APP, corosync_conf=text + "quorum {\nwait_for_all: 1\n}\n")
     conf = get_conf(session)
@@ -177,7 +177,7 @@ def test_unsupported_pcs_settings_are_reported(command: str, reported: str) -> N
     assert reported in setting
 
 
-def test_pcs_config_output_keeps_the_quorum_device() -> None:
+def test_quorum_device_is_imported_from_pcs_config_output() -> None:
     conf = get_conf(Session.from_config(PCS_CONFIG))
     assert conf.device is not None
     assert (conf.device.host, conf.device.algorithm, conf.device.sync_timeout) == ("10.0.0.7", "lms", 4000)
@@ -191,7 +191,7 @@ def test_sanitized_copy_keeps_the_settings() -> None:
     assert parse_config(config.dump_sanitized() or "").stack_options == config.stack_options
 
 
-def test_status_is_restored_with_other_node_ids() -> None:
+def test_status_is_restored_when_corosync_node_ids_differ() -> None:
     original = Session("tutorial")
     original.standby("node1")
     text = format_conf().replace("name: a", "name: node2").replace("name: b", "name: node1")
@@ -199,7 +199,7 @@ def test_status_is_restored_with_other_node_ids() -> None:
 
 
 @pytest.mark.parametrize("timeout", ["40", "-1"])
-def test_assumed_watchdog_timeout_fits_the_quorum_device(timeout: str) -> None:
+def test_assumed_watchdog_timeout_allows_failover_with_quorum_device(timeout: str) -> None:
     text = f"{NODES}primitive app Dummy\nproperty stonith-watchdog-timeout={timeout}"
     session = Session.from_config(text, corosync_conf=format_conf(quorum=DEVICE))
     session.power("a", on=False)

@@ -1,4 +1,4 @@
-"""An imported status is resumed faithfully, and every difference from the scheduler's forecast is reported."""
+"""Tests that an import resumes from the recorded status and reports every difference from the scheduler's forecast."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def format_cib(
 
 
 def resume(text: str) -> Session:
-    """Import a CIB that must follow its forecast, and let it settle."""
+    """Import a CIB, let the cluster settle, and assert that the result matches the forecast."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
         warnings.filterwarnings("error", "The simulated cluster differs")
@@ -111,7 +111,7 @@ FENCED_NODE = format_cib(
 
 
 @pytest.mark.parametrize(("granted", "nodes"), [("true", ["a"]), ("false", [])])
-def test_tickets_are_kept(granted: str, nodes: list[str]) -> None:
+def test_ticket_state_is_preserved(granted: str, nodes: list[str]) -> None:
     tickets = f'<tickets><ticket_state id="site" granted="{granted}"/></tickets>'
     needs = '<rsc_ticket id="needs" rsc="app" ticket="site" loss-policy="stop"/>'
     session = resume(format_cib(APP, format_state("a", RUNNING), format_state("b"), tickets, constraints=needs))
@@ -119,7 +119,7 @@ def test_tickets_are_kept(granted: str, nodes: list[str]) -> None:
 
 
 @pytest.mark.parametrize("agent", ["pacemaker:Stateful", "linbit:drbd", "pacemaker:Dummy"])
-def test_promoted_instance_with_numbered_scores_is_kept(agent: str) -> None:
+def test_promoted_instance_with_numbered_scores_stays_promoted(agent: str) -> None:
     """The promoted instance also has a monitor entry from before its promotion."""
     first = format_state("a", format_history("db:1", *STARTED, agent=agent), attributes={"master-db:1": "20"})
     history = format_history("db:0", *STARTED, ("promote", 0, 0), agent=agent)
@@ -152,7 +152,7 @@ def test_monitors_do_not_add_promotion_scores() -> None:
 
 
 @pytest.mark.parametrize("target", ["host", "container"])
-def test_stub_in_a_bundle_is_promoted(target: str) -> None:
+def test_stub_agent_in_bundle_is_promoted(target: str) -> None:
     meta = format_pairs("meta_attributes", "box", {"container-attribute-target": target})
     bundle = (
         '<bundle id="box"><podman image="db" replicas="2" promoted-max="1"/><network ip-range-start="10.7.0.5"/>'
@@ -170,7 +170,7 @@ def test_address_without_parameters_does_not_fail(configured: bool) -> None:
     assert not any(record.kind == "monitor-failed" for record in session.records())
 
 
-def test_web_servers_do_not_share_a_process() -> None:
+def test_imported_apache_resources_use_separate_processes() -> None:
     resources = format_primitive("one", "heartbeat:apache") + format_primitive("two", "heartbeat:apache")
     history = format_history("one", *STARTED, agent="heartbeat:apache")
     running = resume(format_cib(resources, format_state("a", history), format_state("b"))).running()
@@ -191,13 +191,13 @@ def test_pending_node_stays_pending() -> None:
     assert session.running()["app"] == ["a"]
 
 
-def test_rule_on_a_node_id_still_applies() -> None:
+def test_node_id_rule_applies_after_import() -> None:
     rule = '<rule id="r" score="50"><expression id="e" attribute="#id" operation="eq" value="id-b"/></rule>'
     location = f'<rsc_location id="prefer" rsc="app">{rule}</rsc_location>'
     assert resume(format_cib(APP, format_state("a"), format_state("b"), constraints=location)).running()["app"] == ["b"]
 
 
-def test_disconnected_remote_node_is_reachable() -> None:
+def test_disconnected_remote_node_connects_after_import() -> None:
     session = resume(format_cib(format_primitive("far", "pacemaker:remote"), format_state("a"), format_state("b")))
     assert list(get_roles(session, "far").values()) == ["Started"]
 
@@ -209,7 +209,7 @@ def test_deleted_remote_node_is_disconnected_without_fencing() -> None:
     assert session.running()["app"] == ["a"]
 
 
-def test_guest_has_the_networks_of_its_addresses() -> None:
+def test_virtual_ip_starts_on_imported_guest_node() -> None:
     guest = format_primitive("vm", body=format_pairs("meta_attributes", "vm", {"remote-node": "guest"}))
     address = format_primitive(
         "vip", "heartbeat:IPaddr2", format_pairs("instance_attributes", "vip", {"ip": "10.7.0.5"})
@@ -271,7 +271,7 @@ def test_forecast_difference_has_expected_reason(text: str, reason: str, explain
     assert {(item.reason, item.explained) for item in parse_config(text).differences} == {(reason, explained)}
 
 
-def test_lost_state_is_unexplained() -> None:
+def test_lost_ticket_state_is_reported_as_unexplained_difference() -> None:
     """The simulated cluster was built from a file without the ticket."""
     needs = '<rsc_ticket id="needs" rsc="app" ticket="site" loss-policy="stop"/>'
     states = format_state("a", RUNNING), format_state("b")

@@ -45,7 +45,7 @@ property cib-bootstrap-options: \\
         '<?xml version="1.0" encoding="UTF-8"?>\n<!-- of Monday -->\n{}',
     ],
 )
-def test_cib_is_extracted_from_prompts(around: str) -> None:
+def test_cib_is_extracted_from_terminal_transcript(around: str) -> None:
     detected = detect_format(around.format(XML))
     assert detected.format is ConfigFormat.CIB
     assert parse_config(around.format(XML)).nodes == ("db-1.example.com", "db3", "db_2")
@@ -84,7 +84,7 @@ def test_cib_is_parsed_with_any_encoding_and_line_ending(data: bytes) -> None:
     ],
     ids=["plain", "CRLF", "BOM", "bash", "suse", "debian", "crm", "typed", "comment", "commands", "continued"],
 )
-def test_statements_are_extracted_from_prompts(text: str) -> None:
+def test_statements_are_extracted_from_terminal_transcript(text: str) -> None:
     config = parse_config(text)
     assert config.format is ConfigFormat.CRM
     assert config.nodes == ("alpha", "beta")

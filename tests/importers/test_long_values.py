@@ -1,4 +1,4 @@
-"""Long values take linear time. With a quadratic pattern, these tests would run for many minutes."""
+"""Tests that long values are processed in linear time. A quadratic pattern would make them run for many minutes."""
 
 from __future__ import annotations
 

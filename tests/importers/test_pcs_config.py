@@ -28,7 +28,7 @@ NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset[object]]
 
 
 def normalize_element(element: Element) -> NormalizedElement | None:
-    """Reduce an element to what ``pcs config`` shows: no nvpair ids, defaults or repeated sets."""
+    """Reduce an element to the data that ``pcs config`` shows, dropping nvpair IDs, defaults, and repeated sets."""
     if element.tag == "#comment":
         return None
     shows_id = element.tag in WITH_ID or (element.tag.startswith("rsc_") and element.tag != "rsc_expression")
@@ -70,7 +70,7 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
 
 
 def run_commands(lines: list[str], begin: str) -> str:
-    """Return the CIB after some pcs commands."""
+    """Run pcs commands on the CIB `begin` and return the resulting CIB."""
     files = MemoryFiles({"/cib.xml": begin})
     for line in filter(None, lines):
         run_simulated(files, line)
@@ -316,7 +316,7 @@ def test_unparsed_resources_are_reported() -> None:
         parse_config(f"Cluster Name: c\n{lost}")
 
 
-def test_value_keeps_parentheses_but_not_id() -> None:
+def test_parser_keeps_parentheses_in_values_and_strips_id_suffix() -> None:
     cib, _ = parse_pcs_config(
         "Resources:\n Resource: mail (class=ocf provider=heartbeat type=MailTo)\n"
         "  Attributes: email=a@b subject=Alarm(prod)\n"

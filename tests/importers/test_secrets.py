@@ -80,13 +80,13 @@ def test_no_output_contains_secrets(form: str) -> None:
         f"[root@n1 ~]# export PW=S3CRET; cibadmin -Q\n{cib('')}",
     ],
 )
-def test_surrounding_text_is_not_stored(text: str) -> None:
+def test_sanitized_copy_omits_surrounding_text(text: str) -> None:
     sanitized = parse_config(text).dump_sanitized()
     assert sanitized is not None
     assert "S3CRET" not in sanitized
 
 
-def test_clean_input_needs_no_sanitizing() -> None:
+def test_dump_sanitized_returns_none_for_clean_input() -> None:
     assert parse_config(cib("")).dump_sanitized() is None
 
 
@@ -114,7 +114,7 @@ def restore_passwords(cleaned: Cib) -> Cib:
     return Cib(back(cleaned.root))
 
 
-def test_digests_hide_passwords_but_detect_changes() -> None:
+def test_sanitized_digests_hide_passwords_but_detect_changes() -> None:
     session = Session.from_header(parse_config(STORED).build_header())
     session.settle()
     clean = session.cib()

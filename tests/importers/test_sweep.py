@@ -1,4 +1,4 @@
-"""Import every CIB of Pacemaker's scheduler regression suite, run it, and ask ``hasim why`` about it."""
+"""Import and run every CIB in Pacemaker's scheduler regression suite, and explain it with ``hasim why``."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ BATCHES = 12
 PROBLEM = re.compile(r"\* (Recover|Fence) |FAILED|UNCLEAN")
 
 NOT_SIMULATED = {"bundle-nested-colocation"}
-"""Cases in which a container uses the port of the remote node that hosts it."""
+"""Cases that cannot be simulated, because a container uses the same port as the remote node that hosts it."""
 BOUND_TO_FAIL = {"op-defaults"}
-"""Cases in which a Dummy resource sleeps for longer than its timeouts, and so would also fail on real nodes."""
+"""Cases that would also fail on real nodes, because a Dummy resource sleeps for longer than its timeouts."""
 
 
 @pytest.fixture(params=range(BATCHES))
@@ -48,7 +48,7 @@ def read_summary(name: str) -> str:
 
 
 def find_failed_resources(cib: Cib) -> set[str]:
-    """Return the resources with an unexpected result in their history, other than that of a probe."""
+    """Return the resources whose history contains an unexpected result, ignoring probes."""
     failed = set()
     for history in (element for element in cib.status.walk() if element.tag == "lrm_resource"):
         for entry in history.children:
@@ -65,7 +65,7 @@ def find_final_cib(world: World) -> Cib | None:
 
 
 def list_instances(cluster: WorkingSet, ignored_nodes: set[str]) -> set[tuple[str, str, bool]]:
-    """Return (resource, node, whether promoted) for each active instance."""
+    """Return a (resource, node, is_promoted) tuple for each active instance."""
     return {
         (resource, node, role == "Promoted")
         for resource, roles in read_roles(cluster).items()

@@ -36,7 +36,7 @@ def board(start: Session) -> Board:
 
 @pytest.fixture(scope="session")
 def lessons(run_folder: Path) -> LessonRunner:
-    """The lessons, each executed on first use."""
+    """A runner that executes each lesson on first use."""
     return LessonRunner(run_folder / "lessons")
 
 
@@ -77,7 +77,7 @@ def _launch_chromium(profile: Path) -> Any:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Iterator[None]:
-    """Keep Chromium only between browser tests: Playwright's running event loop would break other tests."""
+    """Close Chromium unless the next test uses it, because Playwright's event loop would break other tests."""
     try:
         return (yield)
     finally:
@@ -87,7 +87,7 @@ def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Iterator[None]:
 
 @pytest.fixture
 def page(profile: Path) -> Iterator[Any]:
-    """A new page with reduced motion in this worker's Chromium. Tests that use it need the `browser` marker."""
+    """A new page in this worker's Chromium, with reduced motion enabled. It requires the `browser` marker."""
     context = _launch_chromium(profile)
     opened = context.new_page()
     opened.emulate_media(reduced_motion="reduce")

@@ -86,7 +86,7 @@ class LabPage:
         return browser.run_cell(self.page, cell)
 
     def add_cell(self, source: str) -> Any:
-        """Add a cell below the one that ran last, and run it."""
+        """Insert a cell below the most recently run cell, and run it."""
         return browser.run_cell(self.page, "", source)
 
     def open_notebook_7(self, *cells: str, lang: str = "en") -> None:
@@ -159,14 +159,14 @@ class LabPage:
         self.page.locator(f"{tabs} > .lm-TabBar:visible").get_by_text(title, exact=True).click()
 
     def choose(self, selection: str, item: str) -> None:
-        """Choose an item from the menu of a selection in the diagram, or from the "overflow" menu."""
+        """Choose a menu item. `selection` is an element of the diagram, or "overflow" for the overflow menu."""
         in_diagram = f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{selection}']"
         self.page.click(f"{'.hasim-action-more' if selection == 'overflow' else in_diagram}:visible")
         self.page.click(f".hasim-menu [data-hasim-menu-item='{item}']")
 
     @contextmanager
     def use_theme(self, name: str) -> Iterator[None]:
-        """Use the "Light" or "Dark" theme, and then restore the default, because later tests share the settings."""
+        """Switch to the "Light" or "Dark" theme, and restore the default on exit because tests share settings."""
         self._set_theme(name)
         try:
             yield
@@ -189,7 +189,10 @@ class LabPage:
         return self.read_saved()
 
     def read_saved(self, *texts: str) -> str:
-        """Wait until the notebook's file contains the texts, and return it. An automatic save may be rewriting it."""
+        """Wait until the notebook file contains all `texts`, and return its content.
+
+        Waiting is necessary because an automatic save may be rewriting the file.
+        """
         for _ in range(600):
             with suppress(FileNotFoundError, ValueError):
                 saved = self.path.read_text(encoding="utf-8")

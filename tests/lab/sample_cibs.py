@@ -1,4 +1,4 @@
-"""Configurations to import: one that can be simulated, and one that is too large."""
+"""Sample configurations for import tests. One can be simulated, and the other is too large."""
 
 from tests.support.cib_xml import cib, primitive, promotable
 

@@ -1,4 +1,4 @@
-"""The page object of a terminal pane."""
+"""A page object for terminal panes."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -24,7 +24,7 @@ READ_EDITOR = """async (pane) => {
 
 @dataclass(frozen=True, slots=True)
 class PaneDriver:
-    """The left (0) or right (1) pane of the visible Terminal tab."""
+    """A page object for the left (0) or right (1) pane of the visible Terminal tab."""
 
     page: Any
     index: int = 0
@@ -43,7 +43,7 @@ class PaneDriver:
         self.root.and_(self.page.locator(", ".join(f"[data-hasim-mode={mode}]" for mode in modes))).wait_for()
 
     def run(self, line: str) -> None:
-        """Enter a line, or paste several, and wait for the reply."""
+        """Type a single line or paste multiple lines, and wait for the reply."""
         self.wait_for_mode("prompt")
         self.focus()
         if "\n" in line:
@@ -69,7 +69,7 @@ class PaneDriver:
         self.wait_for_mode("prompt")
 
     def type_editor_command(self, command: str) -> None:
-        """Type a command such as ``:wq`` as in vi."""
+        """Type a vi command such as ``:wq``."""
         self.page.keyboard.press("Escape")
         self.page.keyboard.type(command + "\n")
 

@@ -1,4 +1,4 @@
-"""The Binder and container images have consistent pins and run the lessons."""
+"""Tests that the Binder and container images have consistent pins and can run the lessons."""
 
 import os
 import re

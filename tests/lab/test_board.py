@@ -177,7 +177,7 @@ def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -
     assert board.session.history == ()
 
 
-def test_fault_accepts_power_off(board: Board) -> None:
+def test_power_off_fault_causes_failover(board: Board) -> None:
     board.fault("power-off", node="node1")
     assert (board.controller.outcome.error, where(board, "httpd")) == ("", ["node2"])
 
@@ -204,7 +204,7 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
         ("crm node standby node2", "node1", False),
     ],
 )
-def test_move_button_forces_move_only_when_effective(board: Board, command: str, node: str, is_forced: bool) -> None:
+def test_move_button_adds_ban_only_when_needed(board: Board, command: str, node: str, is_forced: bool) -> None:
     board.session.run("node1", command)
     board.session.settle()
     board.view.toolbar._on_move()

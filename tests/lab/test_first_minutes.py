@@ -24,7 +24,7 @@ def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: st
     page.click(".jp-Notebook .jp-MarkdownCell")
     read = page.inner_text(".jp-Notebook .jp-MarkdownCell")
     actions, played = 0, 0.0
-    for _ in range(5):  # The introduction, the setup cell, two kills, and the prediction.
+    for _ in range(5):  # Run the introduction, the setup cell, two kills, and the prediction.
         page.keyboard.press("Shift+Enter")
         actions += 1
         played += wait_for_animation(page)

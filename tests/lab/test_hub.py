@@ -48,7 +48,7 @@ CHART_SCHEMA = build_schema(
 )
 """The subset of the Zero to JupyterHub 3 and 4 schema (values.schema.yaml) that `values.yaml` uses.
 
-That schema accepts any string as a size, but the hub does not, so values are also checked with `CHART_TRAITS`.
+The schema accepts any string as a size, but the hub does not, so values are also checked with `CHART_TRAITS`.
 """
 
 TLJH_SCHEMA = build_schema(
@@ -66,9 +66,9 @@ CHART_TRAITS = {
     "singleuser.startTimeout": "start_timeout",
     "singleuser.defaultUrl": "default_url",
 }
-"""The spawner trait to which the Helm chart maps each value."""
+"""Maps each Helm chart value to the spawner trait that it sets."""
 TLJH_TRAITS = {"limits.memory": "mem_limit", "limits.cpu": "cpu_limit"}
-"""The trait of the systemd spawner to which The Littlest JupyterHub maps each value."""
+"""Maps each tljh-config value to the systemd spawner trait that it sets."""
 
 SPAWNER, SYSTEMD_SPAWNER = "jupyterhub.spawner:Spawner", "systemdspawner:SystemdSpawner"
 CONFIGURED = {
@@ -112,7 +112,10 @@ def test_yaml_configuration_matches_schema(name: str, schema: dict[str, Any]) ->
 
 
 def validate_trait(class_name: str, name: str, value: Any) -> Any:
-    """Validate a value for a configurable trait. Raise KeyError if the trait is unknown, or TraitError."""
+    """Validate a value for a configurable trait.
+
+    Raise KeyError if the trait is unknown, or TraitError if the value is invalid.
+    """
     kind = resolve_name(class_name)
     return kind.class_traits(config=True)[name]._validate(kind.__new__(kind), value)
 

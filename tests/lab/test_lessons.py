@@ -38,7 +38,7 @@ STATED_RESULTS = {
         "host-dies": "web1 was stopped or restarted",
     },
 }
-"""The prediction results that each lesson's text relies on. The other lessons have separate tests."""
+"""The prediction results that the lesson texts rely on. Lessons not listed here have their own tests."""
 LESSON_LANGUAGES = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
 FOLDERS = [f"{lang}{tools}" for lang in LESSON_LANGUAGES for tools in ("", "-pcs")]
 

@@ -1,4 +1,4 @@
-"""The JupyterLite site without access to other servers. See test_lite_smoke.py for the real plotting libraries."""
+"""Tests for the JupyterLite site without network access. test_lite_smoke.py covers the real plotting libraries."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tests.support import ROOT
 pytestmark = pytest.mark.browser
 
 STOP_CELL = "show"
-"""The cell of lesson 1 that follows two failovers, their cleanup, and a forced move."""
+"""The ID of the lesson 1 cell at which the test stops, after two failovers, a cleanup, and a forced move."""
 RUN_CELLS_ABOVE = """async (end) => {
   const app = window.jupyterapp, notebook = app.shell.currentWidget.content;
   const place = notebook.widgets.findIndex(cell => cell.model.id === end);
@@ -46,7 +46,7 @@ FAILED = "[data-node=node1] [data-key=httpd] .hasim-resource-note:has-text('1')"
 
 @pytest.fixture(scope="module")
 def folder(request: pytest.FixtureRequest) -> Path:
-    """The folder of the live lessons. HASIM_SITE names an existing site to use instead of building one."""
+    """The folder of the JupyterLite site. Set HASIM_SITE to use an existing site instead of building a new one."""
     return Path(os.environ.get("HASIM_SITE") or request.getfixturevalue("built_site")) / "live"
 
 

@@ -40,7 +40,7 @@ def create_lock(build: Any) -> dict[str, Any]:
 
 @pytest.fixture
 def build(monkeypatch: pytest.MonkeyPatch) -> Any:
-    """The build script, with a mock index that has a pure wheel of every package."""
+    """The build script module, patched with a mock index that has a pure-Python wheel for every package."""
     module = load_build_script()
 
     def download(wheels: Path, name: str, version: str) -> Path:

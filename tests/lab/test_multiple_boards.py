@@ -13,7 +13,7 @@ from hasim.session import Session
 
 
 def create_boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
-    """Return a Board for each session, and a list that collects the index of each Board whose view changes."""
+    """Create a Board for each session. Return the Boards and a list that records the index of each refreshed Board."""
     boards = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
     for number, board in enumerate(boards):

@@ -55,7 +55,7 @@ def test_uninstalled_or_mistyped_command_is_not_found(name: str) -> None:
     assert (result.stderr, result.exit) == (f"-bash: {name}: command not found\n", 127)
 
 
-def test_unknown_command_suggests_typo_or_missing_support() -> None:
+def test_unknown_command_prints_spelling_and_support_hint() -> None:
     result = run_shell(create_simulation(), "frobnicate")
     assert result.exit == 127
     assert result.stderr.splitlines() == [
@@ -74,7 +74,7 @@ def test_nonexistent_option_is_usage_error() -> None:
     )
 
 
-def test_real_options_are_listed_for_simulated_programs() -> None:
+def test_real_option_table_lists_only_simulated_programs() -> None:
     real = load_toml("real_names")
     assert [name for name in real["options"] if lookup(name) is None or name not in real["commands"]] == []
 
@@ -114,7 +114,7 @@ def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     "line",
     ["echo '\u201ca\u201d' # \u2013", "cat <<E\n\u201ca\u201d\nE", "# install it", "test 1 = 2 # x", "[ a = b ]"],
 )
-def test_ordinary_line_gets_no_hint(line: str) -> None:
+def test_ordinary_line_prints_no_hint(line: str) -> None:
     assert run_shell(create_simulation(), line).stderr == ""
 
 
@@ -127,7 +127,7 @@ def test_history_expansion_substitutes_previous_command() -> None:
 
 
 @pytest.mark.parametrize("opening", ["<<END", "<<-END", "<< 'END'", '<<"END"', "<< \\END"])
-def test_cell_keeps_a_here_document_together(opening: str) -> None:
+def test_cell_splitting_keeps_here_document_intact(opening: str) -> None:
     document = f"cat {opening} | sudo tee f\n# pcs status\n\nEND"
     assert split_commands(f"{document}\nls") == [document, "ls"]
 
@@ -143,7 +143,7 @@ def test_editor_in_cell_suggests_write_magic() -> None:
     assert "That replaces the file. To see it, run: cat /root/work/old" in old.stderr
 
 
-def test_seconds_counts_simulated_time_across_lines() -> None:
+def test_seconds_variable_counts_simulated_time() -> None:
     sim = create_simulation()
     run_shell(sim, "sleep 50; SECONDS=0; nodes=(a 'b c')")
     assert (

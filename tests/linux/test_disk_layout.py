@@ -1,4 +1,4 @@
-"""The disks of servers with an OS profile: the system volume group, partitioning, sharing, and NFS clients."""
+"""Tests for disks on servers with an OS profile: the system volume group, partitioning, sharing, and NFS clients."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ def test_syntax_error_includes_line_number(text: str) -> None:
         parse_config(f"# a comment with {{ and ;\n{text}", "r0.res")
 
 
-def test_second_primary_needs_the_option_on_both_nodes() -> None:
+def test_second_primary_requires_allow_two_primaries_on_both_nodes() -> None:
     play(f"""{START}
         {TWO_PRIMARIES}
         b$ drbdadm adjust r0
@@ -42,7 +42,7 @@ def test_second_primary_needs_the_option_on_both_nodes() -> None:
         = Primary""")
 
 
-def test_agent_rejects_two_promoted_instances_without_the_option() -> None:
+def test_agent_rejects_dual_promotion_without_allow_two_primaries() -> None:
     play(f"""{START}
         a$ pcs property set stonith-enabled=false
         all$ drbdadm down r0
@@ -58,7 +58,7 @@ def test_agent_rejects_two_promoted_instances_without_the_option() -> None:
         = role=Unpromoted""")
 
 
-def test_agent_needs_metadata_to_start_and_data_to_promote() -> None:
+def test_agent_starts_but_does_not_promote_without_initial_sync() -> None:
     play("""a$ pcs property set stonith-enabled=false; drbdadm create-md r0
         a$ pcs resource create copy ocf:linbit:drbd drbd_resource=r0 promotable notify=true
         runs copy a
@@ -80,7 +80,7 @@ def test_drbd_8_starts_from_unit_and_reports_both_roles() -> None:
     play(steps, os="el7", scenario="bare")
 
 
-def test_firewalls_block_replication_until_either_opens_port() -> None:
+def test_replication_is_blocked_until_one_firewall_opens_port() -> None:
     steps = f"""all$ systemctl start firewalld
         {START}
         a$ drbdadm cstate r0
@@ -90,7 +90,7 @@ def test_firewalls_block_replication_until_either_opens_port() -> None:
     play(steps, scenario="bare")
 
 
-def test_volumes_have_their_own_data_and_mounting_promotes() -> None:
+def test_volumes_are_independent_and_mount_promotes_automatically() -> None:
     steps = f"""{START}
         a$ mkfs.xfs /dev/drbd4; mkfs.ext4 /dev/drbd/by-res/r0/1; mount /dev/drbd5 /mnt; touch /mnt/kept
         b?$ mount /dev/drbd5 /mnt
@@ -102,7 +102,7 @@ def test_volumes_have_their_own_data_and_mounting_promotes() -> None:
     play(steps, "volume 0 { device minor 4; disk /dev/sdc; } volume 1 { device /dev/drbd5; disk /dev/sdd; }")
 
 
-def test_volume_group_follows_the_primary() -> None:
+def test_volume_group_is_available_only_on_primary() -> None:
     play(f"""{START}
         a$ vgcreate vg /dev/drbd0; lvcreate -n x -L 1G vg; mkfs.xfs /dev/vg/x
         b?$ vgs vg
@@ -111,7 +111,7 @@ def test_volume_group_follows_the_primary() -> None:
         b$ drbdadm primary r0; vgchange -ay vg; mount /dev/vg/x /mnt""")
 
 
-def test_link_of_an_implicit_volume_depends_on_the_global_section() -> None:
+def test_implicit_volume_symlink_depends_on_global_section() -> None:
     steps = """b$ rm /etc/drbd.d/global_common.conf
         all$ drbdadm create-md r0; drbdadm up r0
         a$ readlink /dev/drbd/by-res/r0/0
@@ -123,7 +123,7 @@ def test_missing_backing_device_is_an_error() -> None:
     play("a?$ drbdadm create-md r0\n= open(/dev/vg/none) failed", "device minor 0; disk /dev/vg/none;", scenario="bare")
 
 
-def test_pushing_an_old_status_section_keeps_the_primary() -> None:
+def test_pushing_old_status_section_does_not_change_primary() -> None:
     play(f"""{START}
         a$ drbdadm secondary r0; mkfs.xfs /dev/drbd0; pcs property set stonith-enabled=false; pcs cluster cib old
         a$ pcs -f old resource create copy ocf:linbit:drbd drbd_resource=r0 promotable notify=true
@@ -137,7 +137,7 @@ def test_pushing_an_old_status_section_keeps_the_primary() -> None:
 
 
 @pytest.mark.parametrize("os", ["el7", "el9"])
-def test_vendor_mysql_follows_a_linked_data_directory(os: str) -> None:
+def test_vendor_mysql_supports_symlinked_data_directory(os: str) -> None:
     steps = f"""{START}
         all$ yum install -y mysql-community-server
         a$ mkfs.ext4 /dev/drbd0; mount /dev/drbd0 /mnt; mv /var/lib/mysql /mnt/db
@@ -150,7 +150,7 @@ def test_vendor_mysql_follows_a_linked_data_directory(os: str) -> None:
     play(steps, os=os)
 
 
-def test_gfs2_mounts_only_in_the_cluster_of_its_lock_table() -> None:
+def test_gfs2_mount_requires_matching_cluster_name() -> None:
     play(f"""{START}
         all$ dnf install -y dlm gfs2-utils
         a$ pcs property set stonith-enabled=false

@@ -45,6 +45,6 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_extreme_input_ends_with_a_status(case: str) -> None:
+def test_extreme_input_does_not_hang_or_crash(case: str) -> None:
     line, status = CASES[case]
     assert Session(scenario="two-servers", os="el9").run("node1", line).exit == status

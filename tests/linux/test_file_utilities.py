@@ -1,4 +1,4 @@
-"""File utilities and shell syntax that tutorials use, with expected output that the real programs confirm."""
+"""Tests for the file utilities and shell syntax used in tutorials. The real programs confirm the expected output."""
 
 from __future__ import annotations
 

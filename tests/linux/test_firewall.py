@@ -134,7 +134,7 @@ def test_drop_rule_partitions_cluster(rule: str, answers_ping: bool) -> None:
         ("nft add rule inet filter input drop", 3),
     ],
 )
-def test_rejected_rules_change_nothing(line: str, status: int) -> None:
+def test_rejected_rule_leaves_chains_unchanged(line: str, status: int) -> None:
     sim = Simulation(build_world())
     assert run_shell(sim, line).exit == status
     assert sim.machines["node1"].chains == build_world().machines["node1"].chains

@@ -53,7 +53,7 @@ def test_status_page_is_404_without_handler() -> None:
     assert "404" == result.stdout
 
 
-def test_workers_of_a_killed_parent_keep_the_port() -> None:
+def test_orphaned_workers_keep_port_bound() -> None:
     """Without systemd, the orphaned workers keep serving, so a second server cannot bind to the port."""
     sim = create_simulation()
     run_shell(sim, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
@@ -127,7 +127,7 @@ def test_reload_applies_new_configuration() -> None:
     )
 
 
-def test_process_is_found_by_its_pid_file_but_not_in_proc() -> None:
+def test_pgrep_reads_pid_file_and_proc_access_is_unsupported() -> None:
     session, pid_file = Session("tutorial"), "/etc/httpd/run/httpd.pid"
     pid = session.run("node1", f"cat {pid_file}").stdout.strip()
     assert session.run("node1", f"pgrep -F {pid_file}").stdout.split() == [pid]

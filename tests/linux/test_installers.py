@@ -1,4 +1,4 @@
-"""The package managers and base images of the OS profiles."""
+"""Tests for the package managers and base images of the OS profiles."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_unknown_package_aborts_transaction(os: str, name: str, status: int, mes
 
 
 @pytest.mark.parametrize("os", INSTALL)
-def test_packages_outside_the_catalog_are_skipped_with_a_notice(os: str) -> None:
+def test_uncataloged_packages_are_skipped_with_notice(os: str) -> None:
     session = Session("bare", os=os)
     result = session.run("node1", f"{INSTALL[os]} pcp sbd mysql-router")
     notice = "hasim: skipping what is not in this simulation's package catalog: pcp mysql-router\n"
@@ -136,17 +136,17 @@ def test_repository_commands_print_one_notice(os: str, line: str) -> None:
         ("ubuntu", "apt list --installed | grep ^sbd/", "apt remove sbd"),
     ],
 )
-def test_queries_follow_installation_and_removal(os: str, query: str, removal: str) -> None:
+def test_package_queries_reflect_installation_and_removal(os: str, query: str, removal: str) -> None:
     session = Session("bare", os=os)
     run_for_stdout(session, f"{INSTALL[os]} sbd && {query} && {removal}")
     assert session.run("node1", query).exit != 0
 
 
-def test_rpm_prints_the_major_release() -> None:
+def test_rpm_eval_prints_major_release() -> None:
     assert run_for_stdout(Session("bare", os="el10"), "rpm -E %rhel; rpm --eval '%{rhel}'") == "10\n10\n"
 
 
-def test_repository_options_apply_without_a_profile() -> None:
+def test_yum_repository_options_work_without_os_profile() -> None:
     session = Session("bare")
     assert session.run("node1", "yum -y --disablerepo='*' install sbd").exit == 1
     assert session.run("node1", "yum -y --exclude='sb*' list sbd available").exit == 1
@@ -156,7 +156,7 @@ def test_repository_options_apply_without_a_profile() -> None:
 
 
 def install_on_ubuntu() -> Session:
-    """Return two servers on each of which apt has started a cluster of one node."""
+    """Return two Ubuntu servers with pcs installed. The installation starts a single-node cluster on each server."""
     session = Session("bare", os="ubuntu")
     for node in ("node1", "node2"):
         run_for_stdout(session, "apt install pcs; echo hacluster:secret | chpasswd", node)
@@ -176,7 +176,7 @@ def test_pcs_setup_requires_stopping_default_apt_cluster() -> None:
 
 
 @pytest.mark.parametrize("ids", [(1, 2), (2, 1), (11, 12)])
-def test_default_cluster_node_ids_follow_new_nodelist(ids: tuple[int, int]) -> None:
+def test_default_cluster_adopts_node_ids_from_new_nodelist(ids: tuple[int, int]) -> None:
     session = install_on_ubuntu()
     entries = "".join(f"node {{\nring0_addr: node{n}\nnodeid: {id_}\n}}\n" for n, id_ in enumerate(ids, 1))
     conf = f"totem {{\nversion: 2\n}}\nquorum {{\nprovider: corosync_votequorum\n}}\nnodelist {{\n{entries}}}\n"

@@ -18,7 +18,10 @@ def world() -> World:
 
 
 def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:
-    """Run a command on node1. If `seconds` is given, wait and return the mounts and fail counts instead."""
+    """Run a command on node1 and return its result.
+
+    If `seconds` is given, wait that long and return a listing of the mounts and fail counts instead.
+    """
     sim = Simulation(world)
     result = run_line(sim, "node1", line)
     if not seconds:
@@ -48,7 +51,7 @@ def test_cluster_remounts_unmounted_file_system(world: World, what: str) -> None
         ("umount -l /srv", ["/dev/sdb1 /mnt", "/dev/sdb1 /mnt"]),
     ],
 )
-def test_umount_removes_the_newest_mount_only(world: World, line: str, left: list[str]) -> None:
+def test_umount_removes_only_most_recent_mount(world: World, line: str, left: list[str]) -> None:
     """A directory with a nested mount is busy, unless a lazy umount detaches both."""
     sim = Simulation(world)
     for mount in (

@@ -76,7 +76,7 @@ def test_dormant_event_wakes_on_node_change_and_keeps_phase() -> None:
     assert seen == [(3_601_000, "routine")]
 
 
-def test_change_on_other_node_wakes_only_wide_events() -> None:
+def test_change_on_other_node_wakes_only_cluster_wide_events() -> None:
     sim = bare_sim()
     sim.schedule_dormant(1000, RecurringEvent(), "node1", first=1000)
     sim.machines["node2"] = sim.machines["node2"].with_file("/tmp/x", "")
@@ -102,7 +102,10 @@ def test_dormant_monitors_give_same_state_as_active_monitors() -> None:
 
 
 def _replace_executor(dormant: Simulation, active: Simulation, name: str) -> object:
-    """Check that the monitor results match, and return the stack with the dormant run's executor."""
+    """Assert that both runs have the same monitor results on a node.
+
+    Return the node's stack from the active run, with its executor replaced by the dormant run's executor.
+    """
     executor = dormant.stacks[name].executor
     assert executor is not None
     other = active.stacks[name].executor

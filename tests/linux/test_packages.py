@@ -31,7 +31,7 @@ def test_repository_package_installs_cluster_stack() -> None:
     )
 
 
-def test_distribution_packages_win_without_exclude_lines() -> None:
+def test_distribution_packages_are_preferred_without_exclude_lines() -> None:
     """The distribution's release is newer, but only the repository package provides pacemaker-all."""
     sim = create_simulation()
     run_shell(sim, f"yum -y install {RPM}; yum -y install pacemaker-all")

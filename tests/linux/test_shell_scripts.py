@@ -104,7 +104,7 @@ def test_unsupported_feature_is_reported(script: str, named: str) -> None:
     assert named in result.stderr
 
 
-def test_carriage_return_in_shebang_is_a_bad_interpreter() -> None:
+def test_carriage_return_in_shebang_causes_bad_interpreter_error() -> None:
     result = run_shell(in_folder({"script": "#!/bin/sh\r\necho hello\r\n"}), "chmod +x script; ./script")
     assert result.exit == 126
     assert "/bin/sh^M: bad interpreter" in result.stderr

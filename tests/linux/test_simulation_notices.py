@@ -74,7 +74,7 @@ def test_crm_cluster_join_warns_about_blocked_port(servers: Session) -> None:
     assert re.search("node1.*would block 5405/udp", run_for_stderr(servers, "crm cluster join -y -c node1", "node2"))
 
 
-def test_placeholder_daemon_is_announced(pcs_cluster: Session) -> None:
+def test_placeholder_daemon_prints_notice(pcs_cluster: Session) -> None:
     run_for_stderr(pcs_cluster, "dnf install -y squid nginx")
     assert "squid.service is a placeholder that listens on port 3128" in run_for_stderr(
         pcs_cluster, "systemctl start squid"
@@ -83,11 +83,11 @@ def test_placeholder_daemon_is_announced(pcs_cluster: Session) -> None:
     assert "squid is a placeholder in hasim" in run_for_stderr(pcs_cluster, "pcs resource create proxy systemd:squid")
 
 
-def test_placeholder_daemon_that_starts_on_installation_is_announced() -> None:
+def test_placeholder_daemon_started_by_installation_prints_notice() -> None:
     assert "squid.service is a placeholder" in run_for_stderr(Session("bare", os="ubuntu"), "apt install -y squid")
 
 
-def test_configuration_check_states_its_limits() -> None:
+def test_config_check_prints_notice_about_limited_validation() -> None:
     session = Session("bare", os="el9")
     run_for_stderr(session, "dnf install -y nginx haproxy")
     for line in ("nginx -t", "haproxy -c -f /etc/haproxy/haproxy.cfg"):

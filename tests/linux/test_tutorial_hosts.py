@@ -113,7 +113,7 @@ def test_mismatched_nodelist_suggests_session_argument(edit: str, hint: str) -> 
     assert hint in run_command(build("el9", "two-servers").fork(), line, status=3)
 
 
-def test_galera_starts_without_a_cluster_size() -> None:
+def test_galera_starts_but_reports_no_wsrep_status() -> None:
     session = build("el9").fork()
     run_command(
         session, "dnf -y install mariadb-server-galera; printf '[galera]\\nwsrep_on=ON\\n' > /etc/my.cnf.d/g.cnf"

@@ -25,7 +25,7 @@ def play(steps: str, os: str = "el9", nodes: str = "a,b", scenario: str = "bare"
         ("systemctl start firewalld", False),
     ],
 )
-def test_firewalld_filters_once_it_is_configured(line: str, is_open: bool) -> None:
+def test_firewalld_filters_traffic_only_after_being_configured(line: str, is_open: bool) -> None:
     play(f"""{PCSD}
         b$ {line}
         a{"" if is_open else "?"}$ nc -z b 2224""")

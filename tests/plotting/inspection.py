@@ -11,11 +11,11 @@ from matplotlib.figure import Figure
 from matplotlib.text import Text
 
 TOLERANCE_PX = 3
-"""Pixels by which text boxes may overlap, because they include the space around the glyphs."""
+"""The allowed overlap between text boxes, in pixels. The boxes include some space around the glyphs."""
 
 
 def _render(figure: Figure) -> list[Text]:
-    """Draw the figure and return the texts that were drawn, which excludes hidden ticks."""
+    """Draw the figure and return the texts that were drawn. Hidden tick labels are excluded."""
     with patch.object(Text, "draw", autospec=True, side_effect=Text.draw) as draw:
         FigureCanvasAgg(figure).draw()
     drawn = dict.fromkeys(call.args[0] for call in draw.call_args_list)

@@ -35,7 +35,7 @@ BROKEN = ClusterView(
 
 
 def plot_small(source: ViewSource, lang: str = "en") -> Figure:
-    """Plot into an Axes that fills its figure, so that any overflow is a defect."""
+    """Plot into an Axes that fills the whole figure, so that any overflow is detected as a layout defect."""
     figure = Figure((3, 2.3))
     plot_placement(source, ax=figure.add_axes((0, 0, 1, 1)), lang=lang).set_title("", loc="left")
     return figure
@@ -64,7 +64,7 @@ def test_plot_matches_running_resources(name: str) -> None:
     assert find_defects(plot_small(get_sample_session(name), "ja")) == []
 
 
-def test_untracked_and_dead_instances_are_shown() -> None:
+def test_plot_shows_manually_started_and_crashed_instances() -> None:
     session = get_sample_session("settled").fork("manual")
     session.run("node2", "systemctl start httpd")
     assert {"httpd@node1", "httpd@node2"} <= read_gids(plot_placement(session))
@@ -81,7 +81,7 @@ def test_untracked_and_dead_instances_are_shown() -> None:
         ("ja", ["スタンバイ", "クォーラムなし", "配置禁止", "未検知", "停止中: httpd"]),
     ],
 )
-def test_problems_are_labeled(lang: str, labels: list[str]) -> None:
+def test_plot_labels_failures_and_cut_links(lang: str, labels: list[str]) -> None:
     figure = plot_small(BROKEN, lang)
     text = "|".join(read_texts(figure))
     for label in (*labels, "web", "✖ 3/3", "✖ ∞", "✂ node2", "✂ 192.168.0.1"):
@@ -109,14 +109,14 @@ def test_resource_keeps_row_after_failover() -> None:
 
 
 @pytest.mark.parametrize("nodes", [1, 2, 5, 16])
-def test_small_axes_count_omitted_resources(nodes: int) -> None:
+def test_small_plot_shows_number_of_omitted_resources(nodes: int) -> None:
     figure = plot_small(create_view(nodes, 100))
     omitted = sum(int(text.split()[0]) for text in read_texts(figure) if text.endswith(" more"))
     assert len(read_gids(figure.axes[0])) + omitted == 100
     assert find_defects(figure) == []
 
 
-def test_small_axes_count_omitted_nodes() -> None:
+def test_small_plot_shows_number_of_omitted_nodes() -> None:
     figure = plot_small(create_view(32, 100))
     assert f"Nodes not shown: {32 - len(read_gids(figure.axes[0], 'node'))}" in read_texts(figure)
 
@@ -129,7 +129,7 @@ def test_default_size_shows_entire_large_cluster() -> None:
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED[::6])
-def test_recorded_configurations_fit(case: str) -> None:
+def test_recorded_configurations_fit_in_figure(case: str) -> None:
     if not is_supported(load_recorded_cib(case)):
         pytest.skip("not applicable: the configuration is not supported")
     assert find_defects(plot_small(load_recorded_cib(case))) == []
@@ -137,7 +137,7 @@ def test_recorded_configurations_fit(case: str) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("names", [[], ["a" * 90], [f"resource-number-{n}" for n in range(30)]])
-def test_stopped_resources_fit(lang: str, names: list[str]) -> None:
+def test_stopped_resources_fit_in_figure(lang: str, names: list[str]) -> None:
     view = ClusterView((NodeView("node1", "online"),), tuple(map(ResourceView, names)))
     assert find_defects(plot_small(view, lang)) == []
 

@@ -21,7 +21,7 @@ def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
     for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):
         node, peer = rng.sample(session.nodes, 2)
         victims = [(name, at) for name, nodes in session.running().items() for at in nodes if name != "switch"]
-        if victims:  # Cause a failure first so that the fault has a fail count to affect.
+        if victims:  # Cause a failure first, so that there is a fail count for the fault to affect.
             resource, node = rng.choice(victims)
             peer = rng.choice([other for other in session.nodes if other != node])
             session.kill(resource, node)

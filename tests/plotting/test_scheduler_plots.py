@@ -1,4 +1,4 @@
-"""Content and legibility of the constraint, transition and score plots."""
+"""Tests for the content and legibility of the constraint, transition, and score plots."""
 
 import re
 from collections.abc import Callable
@@ -71,7 +71,7 @@ def test_every_constraint_is_labeled(lang: str) -> None:
     assert all(name in ax.get_label() for name in ids)
 
 
-def test_omitted_constraints_are_counted() -> None:
+def test_plot_shows_number_of_omitted_constraints() -> None:
     texts = read_texts(plot_constraints(build_large_cib()).figure)
     shown = sum(bool(re.match(r"(location|colocation|order)( |$)", text)) for text in texts)
     assert f"{len(build_large_cib().constraints.children) - shown} more constraints are not shown." in texts

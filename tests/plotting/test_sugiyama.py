@@ -1,4 +1,4 @@
-"""Properties of the layered layout on arbitrary graphs."""
+"""Property-based tests for the layered layout of arbitrary graphs."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
     return [tuple(path.get_extents().extents) for each in collections for path in each.get_paths()]
 
 
-def test_lines_and_bands_match_tables() -> None:
+def test_fail_count_lines_and_outage_bands_match_tables() -> None:
     session = get_sample_session("outage")
     ax = session.plot.failcounts()
     assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
@@ -39,7 +39,7 @@ def test_bars_match_placement_table() -> None:
     assert [[max(0, left), right] for left, low, right, high in bars if low < 1 < high] == expected.to_numpy().tolist()
 
 
-def test_infinity_has_separate_level_and_no_threshold_line() -> None:
+def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     session = Session("tutorial")
     session.run("node1", "crm resource meta httpd set migration-threshold INFINITY")
     removed = session.time
@@ -126,7 +126,7 @@ def test_promotable_clone_uses_color_of_promoted_node() -> None:
     assert first == second
 
 
-def test_small_figure_keeps_failed_resource_and_separates_ticks() -> None:
+def test_small_figure_shows_failed_resource_and_readable_ticks() -> None:
     lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
     session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
     session.run("node1", "attrd_updater -n 'fail-count-a#start_0' -U INFINITY")

@@ -31,7 +31,7 @@ def test_file_can_be_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]
     assert "node2" in capsys.readouterr().out
 
 
-def test_inputs_append_and_undo_rewrites(tmp_path: Path) -> None:
+def test_inputs_append_to_file_and_undo_rewrites_it(tmp_path: Path) -> None:
     seen: list[str] = []
 
     class Spy(HostStorage):
@@ -83,7 +83,7 @@ LINES = ['{"hasim": 1, "scenario": "bare"}', '{"wait": 1}', '{"at": "node1", "ru
 
 @pytest.mark.parametrize("cut", range(len("\n".join(LINES).encode()) + 2))
 def test_truncated_file_keeps_complete_lines(tmp_path: Path, cut: int) -> None:
-    """The cut may fall inside a multi-byte character."""
+    """The file may be truncated in the middle of a multi-byte character."""
     data = ("\n".join(LINES) + "\n").encode()[:cut]
     (tmp_path / "x").write_bytes(data)
     contents = AutosaveJournal(str(tmp_path / "x"), HostStorage()).read()
@@ -138,7 +138,7 @@ def test_identical_backup_is_reused(tmp_path: Path) -> None:
     assert (tmp_path / "n.c.earlier-1.hasim.jsonl").read_text(encoding="utf-8") == "one\n"
 
 
-def test_conflict_prevents_writing(tmp_path: Path) -> None:
+def test_save_raises_if_another_writer_changed_file(tmp_path: Path) -> None:
     one, other = Session("bare"), Session("bare")
     mine, yours = (
         AutosaveJournal(str(tmp_path / "x.hasim.jsonl"), HostStorage()),
@@ -146,7 +146,7 @@ def test_conflict_prevents_writing(tmp_path: Path) -> None:
     )
     one.run("node1", "true")
     mine.save(capture_state(one))
-    other.run("node2", "true")  # Same length as the first session's line.
+    other.run("node2", "true")  # This line has the same length as the first session's line.
     with pytest.raises(JournalConflictError):
         yours.save(capture_state(other))
     assert Session.load(mine.path).dumps() == one.dumps()

@@ -1,4 +1,4 @@
-"""The environment arguments of a session: OS profile, addresses, interface and fencing hardware."""
+"""Tests for the environment arguments of a session: OS profile, addresses, interface, and fencing hardware."""
 
 from pathlib import Path
 from typing import Any

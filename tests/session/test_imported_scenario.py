@@ -57,14 +57,14 @@ def test_promotable_stub_fails_over() -> None:
     assert before != after
 
 
-def test_virtual_ip_gets_interface_in_its_network() -> None:
+def test_interface_is_created_for_virtual_ip_network() -> None:
     session = import_session(primitive("vip", "ocf:heartbeat:IPaddr2", ip="10.1.2.3", cidr_netmask="24"))
     (node,) = get_roles(session, "vip")
     assert "inet 10.1.2.3/24" in session.run(node, "ip addr").stdout
     assert get_failcounts(session) == {}
 
 
-def test_virtual_ip_gets_named_interface() -> None:
+def test_interface_is_created_from_nic_parameter() -> None:
     session = import_session(
         primitive("vip", "ocf:heartbeat:IPaddr2", ip="10.1.2.3", cidr_netmask="32", nic="bond0.17")
     )
@@ -73,7 +73,7 @@ def test_virtual_ip_gets_named_interface() -> None:
     assert get_failcounts(session) == {}
 
 
-def test_configured_addresses_are_reserved() -> None:
+def test_virtual_ip_is_not_assigned_to_any_machine() -> None:
     session = import_session(primitive("vip", "ocf:heartbeat:IPaddr2", ip="192.168.0.201"))
     assert "192.168.0.201" not in session.world.network.addresses.values()
     assert len(get_roles(session, "vip")) == 1
@@ -93,7 +93,7 @@ def test_units_and_init_scripts_are_installed(agent: str) -> None:
     assert get_failcounts(session) == {}
 
 
-def test_only_custom_apache_uses_stub() -> None:
+def test_apache_uses_stub_only_with_custom_config_file() -> None:
     usual = primitive("w", "ocf:heartbeat:apache", configfile="/etc/httpd/conf/httpd.conf")
     other = primitive("w", "ocf:heartbeat:apache", configfile="/etc/apache2/apache2.conf")
     assert HostRequirements(Cib.parse(cib(usual))).stub_agents == frozenset()
@@ -112,7 +112,7 @@ def test_ping_targets_exist_and_can_fail() -> None:
     assert {values["pingd"] for values in view.attributes.values()} == {"1"}
 
 
-def test_any_fence_agent_fences_and_can_fail() -> None:
+def test_stub_fence_device_fences_unless_unreachable() -> None:
     device = primitive(
         "f", "stonith:fence_vmware_soap", ip="10.9.9.9", pcmk_host_map="db-1.example.com:vm1;db_2:vm2;db3:vm3"
     )
@@ -132,7 +132,7 @@ def test_any_fence_agent_fences_and_can_fail() -> None:
     assert view.nodes[node] == "unclean"
 
 
-def test_dc_properties_are_replaced() -> None:
+def test_import_replaces_dc_managed_properties() -> None:
     session = import_session(
         "", **{"dc-version": "1.1.19-8", "have-watchdog": "true", "cluster-infrastructure": "cman"}
     )
@@ -152,7 +152,7 @@ def test_cluster_name_survives_dc_change(properties: dict[str, str]) -> None:
     assert "debian" not in shown
 
 
-def test_cib_is_required() -> None:
+def test_imported_scenario_requires_cib() -> None:
     with pytest.raises(ValueError, match="needs a"):
         Session("own")
 
@@ -197,7 +197,7 @@ def test_unfencing_repeats_only_when_device_changes() -> None:
 @pytest.mark.parametrize(
     ("version", "waits"), [("2.1.5-a3f44794f94", False), ("2.1.4-5.el9", True), ("2.1.7-x", True), ("", True)]
 )
-def test_remote_shutdown_bug_depends_on_release(version: str, waits: bool) -> None:
+def test_remote_shutdown_causes_failures_depending_on_release(version: str, waits: bool) -> None:
     named = {"dc-version": version} if version else {}
     session = import_session(
         primitive("far", "ocf:pacemaker:remote") + primitive("job", "ocf:pacemaker:Dummy"), ("a",), **named

@@ -58,7 +58,7 @@ def build_attributes(name: str, value: str, tag: str = "instance_attributes", *,
 
 
 def build_cib() -> str:
-    """Return a running cluster's CIB with a canary in every place that can hold text."""
+    """Return a running cluster's CIB with a marker secret in every field that can hold text."""
     parameters = {
         "login": "CANARY",
         "binfile": "/usr/bin/mysql -pCANARY",
@@ -176,7 +176,7 @@ def test_value_that_affects_outcome_is_not_masked() -> None:
         assert "mysql -pREDACTED1; key=/etc/hosts;" in session.mask_secrets().dumps()
 
 
-def test_session_without_secrets_is_not_replayed() -> None:
+def test_mask_secrets_returns_same_session_without_secrets() -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure show")
     assert session.mask_secrets() is session

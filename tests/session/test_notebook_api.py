@@ -39,7 +39,7 @@ def test_from_config_reports_bad_input() -> None:
         Session.from_config(f"{PCS}pcs resource clone nothing\n")
 
 
-def test_reprs_are_one_line_and_cells_show_text() -> None:
+def test_reprs_are_short_and_cells_display_full_text() -> None:
     session = Session("tutorial", lang="ja")
     result = session.run("node1", "cibadmin -Q")
     explanation, breakdown = session.why("httpd"), session.why("httpd", "node1")
@@ -65,7 +65,7 @@ def test_reprs_are_one_line_and_cells_show_text() -> None:
 
 
 @pytest.mark.parametrize("name", ["hasim", "hasim.session", "hasim.lab"])
-def test_lazy_names_are_listed(name: str) -> None:
+def test_dir_lists_lazily_imported_names(name: str) -> None:
     module = import_module(name)
     assert set(module.__all__) <= set(dir(module))
 

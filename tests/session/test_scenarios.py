@@ -26,7 +26,7 @@ def test_tutorial_starts_settled_at_given_time(dialect: Dialect) -> None:
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_two_servers_is_empty_with_first_node_as_dc(dialect: Dialect) -> None:
+def test_two_servers_scenario_has_no_resources_and_node1_as_dc(dialect: Dialect) -> None:
     world = servers(dialect)
     assert {name: (view.dc, view.quorate, view.resources) for name, view in read_statuses(world).items()} == {
         "node1": ("node1", True, {}),
@@ -35,7 +35,7 @@ def test_two_servers_is_empty_with_first_node_as_dc(dialect: Dialect) -> None:
     assert all(not machine.processes.find_by_name("httpd") for machine in world.machines.values())
 
 
-def test_bare_has_no_cluster() -> None:
+def test_bare_scenario_has_no_cluster() -> None:
     world = build_initial_world({"scenario": "bare", "dialect": "1.1"})
     assert (read_statuses(world), find_running(world)) == ({}, {})
 
@@ -84,7 +84,7 @@ def test_invalid_header_raises_one_line_error(header: dict[str, object]) -> None
     assert "\n" not in str(caught.value)
 
 
-def test_unsupported_feature_is_named() -> None:
+def test_unsupported_error_names_the_feature() -> None:
     many = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
     each = '<primitive id="e" class="ocf" provider="pacemaker" type="Dummy"/>'
     with pytest.raises(Unsupported, match="instances of a clone"):

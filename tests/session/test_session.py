@@ -88,7 +88,7 @@ def test_save_and_load_round_trip(killed: Session, tmp_path: Path) -> None:
     assert state(killed) == state(Session.load(file))
 
 
-def test_unknown_node_changes_nothing(killed: Session) -> None:
+def test_command_on_unknown_node_raises_and_leaves_session_unchanged(killed: Session) -> None:
     before = killed.dumps()
     with pytest.raises(SessionError, match="node9"):
         killed.run("node9", "ls")
@@ -133,7 +133,7 @@ def test_replay_mismatch_is_reported(killed: Session) -> None:
     assert Session.loads(other).replay_mismatch == ReplayMismatch(1, "0.0.1")
 
 
-def test_replay_error_has_partial_session(killed: Session) -> None:
+def test_replay_error_includes_partial_session(killed: Session) -> None:
     with pytest.raises(ReplayError, match="line 4: ") as refusal:
         Session.loads(killed.dumps() + '{"fault": "earthquake"}\n')
     assert refusal.value.partial_session.dumps() == killed.dumps()
@@ -159,6 +159,6 @@ def test_lone_surrogate_can_be_saved(tmp_path: Path) -> None:
         {"configure": "\ud83d"},
     ],
 )
-def test_invalid_header_key_is_named(header: dict[str, object]) -> None:
+def test_invalid_header_error_names_the_key(header: dict[str, object]) -> None:
     with pytest.raises(ValueError, match=next(iter(header)) if "lang" not in header else "lang"):
         Session.loads(json.dumps({"hasim": 1, "scenario": "bare", **header}))

@@ -32,14 +32,14 @@ def test_replay_of_merged_ticks_reproduces_world(cause: dict[str, Any]) -> None:
     assert [replayed.cib(node) for node in session.nodes] == [session.cib(node) for node in session.nodes]
 
 
-def test_explicit_wait_is_not_extended() -> None:
+def test_tick_is_not_merged_into_explicit_wait() -> None:
     session = Session("bare")
     session.wait(5)
     session.tick(1)
     assert [step.input.to_json()["wait"] for step in session.history] == [5, 1]
 
 
-def test_busy_period_is_split_but_undone_as_one_group(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ticks_with_many_events_are_split_but_undone_together(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(steps, "_MAX_MERGED_EVENTS", 10)
     session = Session("tutorial")
     session.kill("httpd", settle=False)

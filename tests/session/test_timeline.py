@@ -12,7 +12,7 @@ NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
 
 
 @pytest.mark.parametrize("agent", ["ocf:heartbeat:nginx", "ocf:heartbeat:pgsql", "ocf:pacemaker:Dummy"])
-def test_any_service_is_down_while_all_nodes_are_off(agent: str) -> None:
+def test_service_is_down_while_all_nodes_are_off(agent: str) -> None:
     session = Session.from_config(f"{NO_FENCING}primitive app {agent} op monitor interval=10s")
     session.wait(20)
     assert session.downtime().empty
@@ -101,7 +101,7 @@ def test_cached_timeline_follows_undo_and_forks() -> None:
     assert fork.timeline() == killed
 
 
-def test_only_commands_that_change_cluster_are_marked() -> None:
+def test_timeline_lists_only_commands_that_change_cluster() -> None:
     session = Session("tutorial")
     session.kill("vip", settle=False)
     session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
@@ -140,7 +140,7 @@ def test_unique_clone_instances_run_and_can_be_killed(agent: str) -> None:
 
 @pytest.mark.parametrize("network", ["control-port=3122", "ip-range-start=192.168.0.50"])
 @pytest.mark.parametrize("member", ["", "pcs resource create app ocf:heartbeat:Dummy bundle box"])
-def test_bundle_is_down_only_without_any_replica(network: str, member: str) -> None:
+def test_bundle_is_down_only_if_all_replicas_are_down(network: str, member: str) -> None:
     session = Session.from_config(
         "pcs property set stonith-enabled=false\n"
         f"pcs resource bundle create box container podman image=app replicas=2 network {network}\n{member}"

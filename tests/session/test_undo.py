@@ -73,7 +73,7 @@ def test_input_inside_undone_group_starts_new_group() -> None:
     assert [step.input.to_json() for step in session.history] == [{"wait": 1}]
 
 
-def test_first_input_of_group_is_not_joined() -> None:
+def test_first_input_of_group_drops_joined_flag() -> None:
     session = Session("bare")
     session.wait(1)
     with session.undo_group():

@@ -17,7 +17,7 @@ SEED = 1
 EXHAUSTIVE = False
 """Whether pytest runs with ``--exhaustive``. Tests that loop over many inputs use a sample otherwise."""
 SELF_CONTAINED = False
-"""Whether the running test is in a tier that may use only the repository and pip packages."""
+"""Whether the running test belongs to a tier that may depend only on the repository and pip packages."""
 
 
 def _check_tier(needed: str) -> None:
@@ -26,7 +26,7 @@ def _check_tier(needed: str) -> None:
 
 
 def generate_seeds(count: int, first: int = 0) -> range:
-    """Return the seeds for a number of generated cases, starting at `first` and offset by `SEED`."""
+    """Return `count` seeds for generated test cases, starting at `first` and offset by `SEED`."""
     first += (SEED - 1) * 1_000_000
     return range(first, first + count)
 
@@ -41,7 +41,10 @@ def require_shared(*parts: str) -> Path:
 
 
 def list_recordings(folder: str, pattern: str) -> list[Path]:
-    """List recorded files. If the folder is absent, skip the running test or, during collection, return none."""
+    """Return the recorded files that match `pattern`.
+
+    If the folder is missing, skip the running test, or return an empty list during test collection.
+    """
     if "PYTEST_CURRENT_TEST" in os.environ:
         require_shared(folder)
     return sorted((RECORDINGS / folder).glob(pattern))

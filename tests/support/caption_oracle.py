@@ -55,7 +55,7 @@ def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterA
 
 
 def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
-    """Return whether a clause of the second sentence holds in the final world. An unknown key is an error."""
+    """Return whether a result caption is true of the final world. An unknown caption key is an error."""
     world, key, nodes = steps[-1].world, result.key, set(result.nodes)
     statuses, running = read_statuses(world), find_running(world)
     places = [set(running.get(name, ())) for name in result.resources]
@@ -64,7 +64,8 @@ def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
     ]
     unclean = {name for status in statuses.values() for name, state in status.nodes.items() if state == "unclean"}
     if key in RUNNING_KEYS:
-        is_exact = key == "started" or all(len(place) == 1 for place in places)  # Clones also run elsewhere.
+        # A clone may also run on nodes that the caption does not name.
+        is_exact = key == "started" or all(len(place) == 1 for place in places)
         return is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)
     logged = {type(record) for step in steps for record in step.records}
     checks = {
@@ -110,7 +111,7 @@ def _find_members(world: World, node: str) -> set[str]:
 
 
 class NarrationVerifier:
-    """Collect the steps of each cell of a notebook, and check their narration in every language."""
+    """A verifier that collects the steps of each notebook cell and checks their captions in every language."""
 
     def __init__(self, shell: Any) -> None:
         self._shell = shell

@@ -80,7 +80,7 @@ def get_element(root: Element, path: tuple[int, ...]) -> Element:
 
 
 def replace_element(root: Element, path: tuple[int, ...], by: tuple[Element, ...]) -> Element:
-    """Return a copy of the tree with one element replaced by any number of others."""
+    """Return a copy of the tree in which the element at `path` is replaced by the elements in `by`."""
     number, *rest = path
     children = list(root.children)
     children[number : number + 1] = [replace_element(children[number], tuple(rest), by)] if rest else by

@@ -20,11 +20,11 @@ from hasim.core.scheduler.history.digest import compute_parameter_digest
 from tests import support
 
 EXAMPLES_OVERRIDE = int(os.environ.get("HASIM_EXAMPLES") or "0")
-"""An override for the number of examples per property."""
+"""The number of examples per property from HASIM_EXAMPLES, or 0 to use each test's default."""
 
 
 def make_settings(examples: int) -> settings:
-    """Return Hypothesis settings for this number of examples, or for a quarter of it without ``--exhaustive``."""
+    """Return Hypothesis settings that run `examples` examples, or a quarter as many without ``--exhaustive``."""
     return settings(
         max_examples=EXAMPLES_OVERRIDE or (examples if support.EXHAUSTIVE else ceil(examples / 4)),
         deadline=None,
@@ -42,7 +42,7 @@ STICKINESS = ("0", "1", "100", "INFINITY", "-1")
 
 @dataclass(frozen=True, slots=True)
 class ClusterFeatures:
-    """The features that a generated cluster may have; all by default."""
+    """The features that a generated cluster may use. All are enabled by default."""
 
     max_nodes: int = 6
     max_resources: int = 5
@@ -64,7 +64,7 @@ class ClusterFeatures:
 
 @dataclass(frozen=True, slots=True)
 class ResourceDraft:
-    """A generated top-level resource: its primitives and their containers."""
+    """The specification of a generated top-level resource. `members` lists its primitives."""
 
     id: str
     kind: str
@@ -305,7 +305,7 @@ class HistoryBuilder:
 
 @dataclass(slots=True)
 class NodeDraft:
-    """One node's part of the status section during generation."""
+    """The status of one node while a CIB is being generated."""
 
     name: str
     id: str

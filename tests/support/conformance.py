@@ -21,7 +21,10 @@ UNSUPPORTED_STATUS = 3
 
 @dataclass(slots=True)
 class CaseVerdict:
-    """The checks that a case passes. No checks are run if its input is unsupported."""
+    """The result of one regression case. `right` holds the checks that passed.
+
+    If the input is unsupported, `refused` is true and no checks are run.
+    """
 
     refused: bool = False
     right: set[str] = field(default_factory=set)
@@ -39,7 +42,7 @@ def load_baseline() -> dict[str, list[str]]:
 
 
 def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
-    """Run a case the way the suite does and compare the result with the expected output."""
+    """Run a case as Pacemaker's suite does, and compare the result with the expected output."""
     arguments = json.loads((SUITE / "args.json").read_text(encoding="utf-8")) if (SUITE / "args.json").exists() else {}
     given = ["crm_simulate", "-x", str(SUITE / "xml" / f"{name}.xml"), *arguments.get(name, [])]
     report = run_simulated([*given, "-S"])

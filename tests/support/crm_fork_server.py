@@ -29,7 +29,7 @@ from crmsh import main, ra, xmlutil  # noqa: E402
 
 
 def cache_queries(folder):
-    """Wrap the functions through which crm reads the CIB and the metadata of agents."""
+    """Add caching to the functions that crm uses to read the CIB and agent metadata."""
     call, query = xmlutil.sudocall, ra.crm_resource
     xmlutil.sudocall = lambda command: run_cached(folder, command, os.environ, lambda: call(command))
     ra.crm_resource = lambda options: run_cached(folder, f"crm_resource {options}", {}, lambda: query(options))

@@ -37,7 +37,7 @@ def make_environment(folder: PurePath) -> dict[str, str]:
 
 
 class RealCrm:
-    """The real crm, started once and only on a cache miss."""
+    """A runner for the real crm. Its process is started on the first cache miss and then reused."""
 
     def __init__(self) -> None:
         self._program = require_program("crm")
@@ -85,7 +85,7 @@ def get_real_crm() -> RealCrm:
 
 
 class SimulatedCrm:
-    """The simulated crm, operating on an in-memory CIB with the same working directory."""
+    """A runner for the simulated crm, which uses an in-memory CIB and the same working directory as the real crm."""
 
     def __init__(self, text: str, folder: PurePath) -> None:
         self.cluster = CibFile(text)
@@ -122,11 +122,11 @@ class CrmCall:
 
 
 _ADDRESS = re.compile("0x7[0-9a-f]{11}")
-"""The real crm names a comment by its memory address, which differs between runs."""
+"""A pattern for memory addresses. The real crm identifies comments by address, which differs between runs."""
 
 
 def _normalize(output: CrmOutput) -> CrmOutput:
-    """Sort the error lines, because the real checker reports problems in arbitrary order, and mask addresses."""
+    """Mask memory addresses and sort the error lines, which the real crm prints in arbitrary order."""
     return CrmOutput(
         output.exit, _ADDRESS.sub("0x7f0000000450", output.stdout), "\n".join(sorted(output.stderr.split("\n")))
     )
@@ -147,11 +147,11 @@ _CRASH_SITES = (
     "in cli_format",  # Operations with an empty statement
     "in cli_path",
 )
-"""The known crash sites of the real crm."""
+"""The functions in which the real crm is known to crash."""
 
 
 def find_crash_site(output: CrmOutput) -> str:
-    """Return the name of the crash site, or an empty string for an unknown one."""
+    """Return the known crash site that appears in the output, or "" if there is none."""
     return next((site for site in reversed(_CRASH_SITES) if site in output.stderr), "")
 
 

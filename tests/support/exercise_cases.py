@@ -16,9 +16,10 @@ SETTLE: Mapping[str, Any] = {"settle": True}
 
 @dataclass(frozen=True, slots=True)
 class ExerciseCase:
-    """The inputs that solve an exercise (none for a question), and those that exhibit each misconception.
+    """The test inputs for an exercise: a solution and an example of each misconception.
 
-    `also_right` holds alternative solutions: another tool, another order or an equivalent configuration.
+    Quizzes have no solution inputs. `also_right` holds alternative solutions that use another tool, another order, or
+    an equivalent configuration.
     """
 
     name: str
@@ -33,7 +34,7 @@ def typed(node: str, *lines: str) -> Inputs:
 
 
 def power_cycle(node: str) -> Inputs:
-    """Return inputs that power a node off and later on again."""
+    """Return inputs that power a node off and then back on."""
     return ({"fault": "power-off", "node": node}, SETTLE, {"fault": "power-on", "node": node}, SETTLE)
 
 

@@ -33,12 +33,12 @@ _UNSUPPORTED_STATUS = 3
 
 
 class GuideError(AssertionError):
-    """A step of a guide did not have the expected result."""
+    """Raised when a step of a guide does not have the expected result."""
 
 
 @dataclass(frozen=True)
 class Guide:
-    """A parsed guide. Each step is a line number and the text, including continuation lines."""
+    """A parsed guide. Each step is a (line number, text) pair, and the text includes any continuation lines."""
 
     title: str
     source: str
@@ -85,7 +85,7 @@ def _normalize(text: str) -> str:
 
 
 def _run_command(session: Session, nodes: list[str], command: str, *, must_fail: bool) -> tuple[list[str], str]:
-    """Return the output on each node, and a description of the first unexpected result or ""."""
+    """Run a command on the nodes, and return the outputs and a description of the first problem ("" if none)."""
     outputs = []
     for node in nodes:
         result = session.run(node, command)

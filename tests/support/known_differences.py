@@ -19,19 +19,19 @@ from tests.support.cib_strategies import NOW
 from tests.support.scheduler_oracle import SimulateOutput
 
 PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
-"""The parts of the output that a different placement can change, which is all but the current status."""
+"""The output parts that a placement difference can affect: everything except the current status."""
 
 
 @dataclass(frozen=True, slots=True)
 class KnownDifference:
-    """A rule that changed after 2.1.5."""
+    """A scheduler behavior that changed after Pacemaker 2.1.5."""
 
     shows: Callable[[Cib, SimulateOutput, SimulateOutput], bool]
     changes: frozenset[str]
 
 
 def find_unexplained_differences(cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> dict[str, object]:
-    """Return the differences that no known rule explains, by part of the output."""
+    """Return the differences that no known difference explains, keyed by output part."""
     remaining = dict(real.differences(ours))
     if not remaining:
         return {}
@@ -69,19 +69,25 @@ def has_multiple_colocations(cib: Cib, _real: SimulateOutput, _ours: SimulateOut
 
 
 def has_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return whether there is an anti-colocation, whose dependent no longer moves the primary since 2.1.7."""
+    """Return whether there is an anti-colocation. Since 2.1.7, its dependent no longer moves the primary."""
     return any(_score(constraint) < 0 for constraint in cib.constraints.all("rsc_colocation"))
 
 
 def has_optional_clone_colocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return whether a clone is the dependent of a finite positive colocation, which 2.1.5 ignores for instances."""
+    """Return whether a clone is the dependent in a colocation with a finite positive score.
+
+    2.1.5 ignores such colocations when placing instances.
+    """
     clones = {clone.id for clone in cib.resources.all("clone")}
     constraints = cib.constraints.all("rsc_colocation")
     return any(constraint.get("rsc") in clones and 0 < _score(constraint) < 1_000_000 for constraint in constraints)
 
 
 def has_role_colocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return whether a colocation involves roles or a promotable clone. 2.1.5 adds it to promotion scores twice."""
+    """Return whether a colocation involves roles or a promotable clone.
+
+    2.1.5 adds the score of such a colocation to the promotion scores twice.
+    """
     promotable = {clone.id for clone in cib.resources.all("clone") if _meta(clone, "promotable") == "true"}
     return any(
         {"rsc-role", "with-rsc-role"} & set(constraint.attributes)
@@ -113,9 +119,9 @@ def has_canceled_monitor(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput)
 def has_member_without_predecessor(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Return whether a group member is active while its predecessor is not.
 
-    3.0 stops the member before starting the predecessor. 2.1.5 has no such ordering: if the member cannot be stopped,
-    for
-    example because its node is in maintenance, 2.1.5 starts the predecessor elsewhere and never restarts the member.
+    3.0 stops the member before starting the predecessor, but 2.1.5 has no such ordering. If the member cannot be
+    stopped (for example, because its node is in maintenance), 2.1.5 starts the predecessor elsewhere and never restarts
+    the member.
     """
     groups = (
         descendant
@@ -137,7 +143,10 @@ def has_unmanaged_member_on_offline_node(cib: Cib, _real: SimulateOutput, _ours:
 
 
 def has_order_after_serialize(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return whether an order constraint follows a Serialize order of the same pair. 2.1.5 drops it as a duplicate."""
+    """Return whether an order constraint follows a Serialize order for the same pair of resources.
+
+    2.1.5 drops the second constraint as a duplicate.
+    """
     serialized = set()
     for constraint in cib.constraints.all("rsc_order"):
         pair = constraint.get("first"), constraint.get("then")

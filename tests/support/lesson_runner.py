@@ -28,11 +28,11 @@ EDITIONS = {
     "en-pcs": (SKIP_FIGURES, ""),
     "ja-pcs": (SKIP_FIGURES, ""),
 }
-"""The code that runs before and after each edition. One edition per language renders the figures of its cells."""
+"""Maps each lesson edition to its setup and teardown code. Only one edition per language renders cell figures."""
 
 
 class LessonRunner:
-    """Run each edition of a lesson at most once, and share the outputs with other workers through `folder`."""
+    """A runner that executes each lesson edition at most once and shares the outputs between workers in `folder`."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
@@ -68,6 +68,6 @@ def get_cell_output(notebook: nbformat.NotebookNode, cell: str) -> str:
 
 
 def get_check_output(notebook: nbformat.NotebookNode, cell: str) -> str:
-    """Return the output of the check in the cell with this id."""
+    """Return the output of the exercise check in the cell with the given ID."""
     match = next(candidate for candidate in notebook.cells if candidate.id == cell)
     return "".join(output.data["text/plain"] for output in match.outputs if "data" in output)

@@ -1,4 +1,4 @@
-"""A world of two bare servers without cluster software, for tests of machines and of the shell."""
+"""Helpers that create two bare servers without cluster software, for machine and shell tests."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ def document(
     more: str = "",
     head: str = _HEAD,
 ) -> str:
-    """Wrap arbitrary parts in a CIB."""
+    """Return a CIB that contains the given XML fragments."""
     set_ = f'<cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/>{options}'
     return (
         f"<cib {head}><configuration><crm_config>{set_}</cluster_property_set></crm_config><nodes>{nodes}</nodes>"
@@ -99,7 +99,7 @@ NOT_A_CIB = {
     "unknown-entity": "<cib>&nothing;</cib>",
     "unbound-prefix": "<x:cib/>",
 }
-"""Broken or malicious XML, which must produce a prompt one-line error without a traceback."""
+"""Broken or malicious XML documents. Each must fail quickly with a one-line error and no traceback."""
 
 BARE = {
     "only-root": "<cib/>",
@@ -116,7 +116,7 @@ BARE = {
     "state-twice": document(primitive("a"), states=_STATES + _STATES),
     "states-without-names": document(primitive("a"), states="<node_state/>" * 3),
 }
-"""Nearly empty documents and uninformative headers."""
+"""Documents that are nearly empty or have incomplete headers."""
 
 CYCLES = {
     "colocation-with-itself": document(primitive("a"), colocation(1, "a", "a")),
@@ -185,7 +185,7 @@ CYCLES = {
     "clone-in-clone": document(clone("x", clone("y", primitive("a")))),
     "child-of-two": document(group("g", primitive("a")) + group("h", primitive("a"))),
 }
-"""Cyclic references."""
+"""Documents with cyclic references."""
 
 DANGLING = {
     "location": document(primitive("a"), '<rsc_location id="l" rsc="gone" node="nowhere" score="INFINITY"/>'),
@@ -210,7 +210,7 @@ DANGLING = {
         primitive("a"), more='<fencing-topology><fencing-level target="x" index="z" devices="q,"/></fencing-topology>'
     ),
 }
-"""Dangling references."""
+"""Documents with dangling references."""
 
 DUPLICATES = {
     "primitives": document(primitive("a") + primitive("a")),
@@ -218,7 +218,7 @@ DUPLICATES = {
     "constraints": document(primitive("a") + primitive("b"), colocation(1, "a", "b") + order(1, "a", "b") * 2),
     "like-an-instance": document(clone("c", primitive("a")) + primitive("a:0") + primitive("a:1")),
 }
-"""Duplicate ids."""
+"""Documents with duplicate IDs."""
 
 
 def _score(text: str) -> str:
@@ -321,7 +321,7 @@ INVALID_VALUES = {
                             'call-id="2" op-status="0" interval="0"/>', "a:99999999999"),
     ),
 }  # fmt: skip
-"""Invalid values."""
+"""Documents with invalid values."""
 
 HUGE = {
     "deep-unknown": document(deep("x", 20_000)),
@@ -366,7 +366,7 @@ FAMILIES = {
     "nonsense": INVALID_VALUES,
     "huge": HUGE,
 }
-"""All documents, by defect."""
+"""All documents, grouped by type of defect."""
 
 MALICIOUS_NAMES = (
     "web\nreboot\n",

@@ -24,11 +24,11 @@ from typing import Any
 
 LIST_PACKAGES = (("dpkg-query", "--show"), ("rpm", "--query", "--all"))
 CLUSTER_PACKAGE = re.compile(r"pacemaker|corosync|crmsh|^pcs\b|-agents|libxml2|libxslt|lxml")
-"""Matches the system packages that determine the results."""
+"""A pattern that matches the system packages whose versions affect the results."""
 
 
 class OracleCache:
-    """Results keyed by request digest, in a file that several processes may share."""
+    """A cache of results keyed by request digest. It is stored in a file that several processes may share."""
 
     def __init__(self, path: Path) -> None:
         self._table = sqlite3.connect(path, timeout=60, isolation_level=None)
@@ -61,7 +61,7 @@ HUNG = -9
 """The exit status of a program that had to be killed."""
 
 memory: OracleCache | None = None
-"""The cache of this test run, opened by `tests/conftest.py`; None disables caching."""
+"""The cache for this test run, which `tests/conftest.py` opens. If it is None, caching is disabled."""
 
 
 @cache
@@ -81,7 +81,7 @@ def _compute_fingerprint(program: str) -> str:
 
 
 def _contents(places: Iterable[Path]) -> dict[str, str | None]:
-    """Return the text of each file (None if absent), with folders expanded to their files."""
+    """Return the text of each file, or None for a missing file. Folders are expanded to the files that they contain."""
     files: list[Path] = []
     for place in places:
         files += sorted(path for path in place.rglob("*") if not path.is_dir()) if place.is_dir() else [place]

@@ -16,7 +16,7 @@ from query_cache import run_cached
 
 
 def cache_queries(folder: str) -> None:
-    """Wrap the two functions through which pcs starts programs."""
+    """Add caching to the two functions that pcs uses to start programs."""
     function, method = utils.run, CommandRunner.run
 
     def run_function(words, *args, **kwargs):

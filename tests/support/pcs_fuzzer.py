@@ -57,7 +57,7 @@ class PcsFuzzer:
         return self.random.choice(choices)
 
     def id(self) -> str:
-        """Choose an id, which may not exist."""
+        """Choose an object ID, which may not exist in the CIB."""
         return self.one(*self.ids)
 
     def primitive(self) -> str:

@@ -49,7 +49,7 @@ quorum {
     wait_for_all: 1
 }
 """
-"""The file that `--corosync_conf corosync.conf` refers to."""
+"""The contents of the file that is passed as `--corosync_conf corosync.conf`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,11 +77,12 @@ def _require_agents() -> None:
 
 
 class RealPcs:
-    """The real pcs in a persistent process, started only on a cache miss."""
+    """A runner for the real pcs. Its process is started on the first cache miss and then reused."""
 
     def __init__(self, folder: Path) -> None:
         self._program = require_program("pcs")
-        require_program("pacemakerd")  # Its package provides the daemons that describe cluster properties.
+        # The pacemakerd package provides the daemons that pcs queries for cluster property metadata.
+        require_program("pacemakerd")
         _require_agents()
         self.path = folder / "cib.xml"
 
@@ -100,7 +101,10 @@ class RealPcs:
         self.path.write_text(cib, encoding="utf-8")
 
     def run(self, line: str) -> PcsOutput:
-        """Run a command on the file. With a leading dash it runs without -f and keeps the current corosync.conf."""
+        """Run a pcs command on the CIB file.
+
+        If `line` starts with a dash, the command runs without ``-f`` and corosync.conf is not reset.
+        """
         conf, words = self.path.parent / "corosync.conf", shlex.split(line)
         if words[0] != "-":
             conf.write_text(COROSYNC, encoding="utf-8")

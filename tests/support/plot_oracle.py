@@ -16,7 +16,7 @@ from hasim.tools.runtime.shell_runner import run_line
 
 
 def read_failcounts(ax: Axes) -> dict[str, str]:
-    """Read the final value of each fail count line from the y axis, keyed by ``resource@node`` and omitting zeros."""
+    """Return the final value of each fail count line, keyed by ``resource@node``. Zero values are omitted."""
     labels = {label.get_position()[1]: label.get_text() for label in ax.get_yticklabels()}
     lines = [line for line in ax.lines if str(line.get_gid()).startswith("failcount:")]
     heights = {line.get_gid().removeprefix("failcount:"): line.get_ydata()[-1] for line in lines}
@@ -63,7 +63,7 @@ def assert_plots_match(session: Session) -> None:
 
 
 class NotebookVerifier:
-    """Collect every state that the sessions of a notebook pass through, and check the plots of each."""
+    """A verifier that collects every state of a notebook's sessions and checks the plots for each state."""
 
     def __init__(self, shell: Any) -> None:
         self._shell = shell
@@ -73,7 +73,7 @@ class NotebookVerifier:
     def _collect(self, _: object) -> None:
         candidates = [*self._shell.user_ns.values(), *(view.controller.session for view in kernel.VIEWS)]
         for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
-            session.timeline()  # Forks share the samples.
+            session.timeline()  # Compute the timeline first so that the forks can share its samples.
             cursor = session.fork()
             for position in range(len(session.history) + 1):
                 cursor.seek(position)

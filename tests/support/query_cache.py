@@ -15,7 +15,10 @@ CIB_QUERY = re.compile(r"cibadmin (-Ql|-l -Q|--local --query)$")
 
 
 def run_cached(folder: str, command: str, environment: Mapping[str, str], run: Callable[[], Any]) -> Any:
-    """Return ``run()``, or its earlier result if the command reads only metadata or a CIB with the same content."""
+    """Call ``run()`` and return the result.
+
+    The result is cached if the command reads only metadata or a CIB. It is reused while the CIB is unchanged.
+    """
     key = sha256(command.encode())
     cib = Path(environment.get("CIB_file", ""))
     if CIB_QUERY.search(command) and cib.is_file() and not environment.get("CIB_shadow"):

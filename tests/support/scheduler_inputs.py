@@ -35,7 +35,7 @@ def collective(tag: str, id: str, *parts: str, **meta: object) -> str:
 
 
 def operation(resource: str, task: str = "start", rc: int = 0, call: int = 1, **attributes: object) -> str:
-    """Return a history entry, by default with the expected result."""
+    """Return an operation history entry. By default, the operation has its expected result."""
     expected = attributes.pop("expected", 7 if task == "monitor" and not attributes.get("interval") else 0)
     given = {
         "id": f"{resource}_{task}_{attributes.get('interval', 0)}",

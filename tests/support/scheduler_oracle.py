@@ -27,7 +27,7 @@ _TITLES = {
 }
 
 _INACTIVE = re.compile(r"promotion score (on none|\(inactive\)):").search
-"""A matcher for the scores of inactive promotable instances, which 2.1.5 and 3.0 print differently."""
+"""A function that matches the score lines of inactive promotable instances, which differ in 2.1.5 and 3.0."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,10 @@ class SimulateOutput:
     exit: int = 0
 
     def differences(self, other: SimulateOutput) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
-        """Map each differing part to the lines unique to each side (or all lines, if only order differs)."""
+        """Map each part that differs to the lines that appear on only one side.
+
+        If the lines differ only in order, all lines are included.
+        """
         differing = {}
         for part in (field.name for field in fields(self)):
             mine, yours = getattr(self, part), getattr(other, part)
@@ -89,7 +92,7 @@ def get_real_version(program: str) -> str:
 
 
 def parse(report: str, scores: str) -> SimulateOutput:
-    """Read the report of ``-S`` and the score lines of ``-sQ``."""
+    """Parse the report printed by ``-S`` and the score lines printed by ``-sQ``."""
     parts: dict[str, list[str]] = {name: [] for name in _TITLES.values()}
     part: list[str] = []
     for line in report.splitlines():

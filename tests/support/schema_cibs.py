@@ -32,7 +32,7 @@ def _tag(node: ET.Element) -> str:
 
 
 class _Scope:
-    """The definitions of a grammar; overrides in an including grammar take precedence."""
+    """The definitions in a RELAX NG grammar. Overrides from an including grammar take precedence."""
 
     def __init__(
         self, grammar: ET.Element, overrides: dict[str, list[ET.Element]] | None = None, parent: _Scope | None = None
@@ -187,7 +187,7 @@ def _walk(element: Draft) -> Iterator[tuple[Draft, str]]:
 
 
 def _refer(root: Draft, chance: random.Random) -> None:
-    """Point each reference at a suitable target, or remove it if there is none."""
+    """Point each ID reference at a suitable target, and remove the references that have no target."""
 
     def ids(*tags: str) -> list[str]:
         return [element.get("id", "") for element in root.iter() if element.tag in tags and element.get("id")]
@@ -217,7 +217,7 @@ def _refer(root: Draft, chance: random.Random) -> None:
 
 
 def list_schemas() -> list[str]:
-    """Return the released schemas that are installed, without the suffix."""
+    """Return the names of the installed release schemas, without the file extension."""
     names = (path.stem for path in SCHEMAS.glob("pacemaker-[1-9]*.rng"))
     return sorted(names, key=lambda name: [int(part) for part in name.split("-")[1].split(".")])
 

@@ -12,12 +12,12 @@ from tests.support import DATA
 
 @dataclass(frozen=True)
 class Snapshots:
-    """The stored transcripts. If `update` is true, they are rewritten instead of compared."""
+    """A store of expected transcripts. If `update` is true, the files are rewritten instead of compared."""
 
     update: bool = False
 
     def check(self, name: str, actual: str) -> None:
-        """Fail with a unified diff unless `actual` is the text of the snapshot `name`."""
+        """Assert that `actual` matches the snapshot `name`, and show a unified diff if it does not."""
         path = DATA / "snapshots" / f"{name}.txt"
         if self.update:
             path.parent.mkdir(parents=True, exist_ok=True)

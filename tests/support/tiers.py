@@ -24,9 +24,9 @@ TIERS = {
     "conformance": "compares with Pacemaker's regression suite and other external recordings",
     "slow": "runs the lessons, the guides and long randomized tests",
 }
-"""The opt-in tiers. A test with several of these markers belongs to the first one."""
+"""The opt-in tiers, in order of precedence. A test with several tier markers belongs to the first tier listed."""
 NOT_APPLICABLE = "not applicable:"
-"""The prefix of a skip reason that does not mean that something is missing."""
+"""The prefix for skip reasons that do not indicate a missing requirement."""
 EXHAUSTIVE = "exhaustive"
 _DESELECTED = pytest.StashKey[dict[str, int]]()
 
@@ -116,7 +116,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 
 
 class StrictSkips:
-    """Turn skips into failures, including those of whole modules and of empty parameter sets."""
+    """A plugin that turns skips into failures, including skipped modules and empty parameter sets."""
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_runtest_makereport(self) -> Generator[None, Any, Any]:

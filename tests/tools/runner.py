@@ -23,7 +23,7 @@ ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root"
 
 
 def normalize_output(text: str) -> str:
-    """Strip timestamps, and the XML validator and assertion messages of the real programs."""
+    """Strip timestamps, XML validator messages, and the assertion messages of the real programs."""
     text = re.sub(r"(?m)^( *\d+ [< ].*|.*validity error.*| *\d+ |\(log_assertion_as\).*)\n", "", text)
     text = re.sub(r'(Last updated: |last_update time="|last-granted=["\']).*?(?=["\'\n])', r"\1", text)
     return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)
@@ -38,7 +38,10 @@ def document(text: str) -> object:
 
 
 class SimulatedTools:
-    """The simulated tools, operating on in-memory files. Without a real folder, the time and hostname are fixed."""
+    """A runner for the simulated tools that uses in-memory files.
+
+    With the default `folder`, the time and hostname are fixed.
+    """
 
     def __init__(self, folder: PurePath = HOME) -> None:
         self.clock = (lambda: 1_790_000_000.0) if folder is HOME else time.time

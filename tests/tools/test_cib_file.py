@@ -32,7 +32,7 @@ def test_explicit_version_change_is_preserved() -> None:
     assert bump_version(old, old.with_root_attributes({"admin_epoch": "2"})).version == (2, 5, 7)
 
 
-def test_equal_content_changes_nothing() -> None:
+def test_replacing_with_equal_content_leaves_file_unchanged() -> None:
     file = CibFile(TEXT)
     file.replace(Cib.parse(TEXT))
     assert (file.changed, file.text) == (False, TEXT)

@@ -25,7 +25,7 @@ COMMAND_LANGUAGES = tuple(CommandLanguage)
 
 
 def _needs_live_cluster(line: str) -> bool:
-    """Return whether crm checks over the network that the node exists, which fails on a CIB file."""
+    """Return whether the line makes crm look up a node over the network, which fails when using a CIB file."""
     return line.startswith(("crm node standby", "crm node online"))
 
 
@@ -35,7 +35,7 @@ def _adapt_to_file(line: str) -> str:
 
 
 def apply_simulated(before: Cib, lines: list[str], dialect: Dialect = Dialect.V2_1) -> Cib:
-    """Return the document after running the simulated programs on it."""
+    """Run the lines with the simulated programs and return the resulting CIB."""
     cluster = CibFile(before.text())
     for line in lines:
         done = run_tool(_adapt_to_file(line), cluster, dialect=dialect)
@@ -44,7 +44,7 @@ def apply_simulated(before: Cib, lines: list[str], dialect: Dialect = Dialect.V2
 
 
 def apply_real(before: Cib, lines: list[str], folder: Path) -> Cib:
-    """Return the document after the real programs ran on it."""
+    """Run the lines with the real programs and return the resulting CIB."""
     path = folder / "cib.xml"
     path.write_text(before.text(), encoding="utf-8")
     for line in lines:

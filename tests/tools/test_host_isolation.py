@@ -16,7 +16,7 @@ HOST_MODULES = {
     "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }
-"""The modules that may access the host, outside `UPPER_LAYERS`."""
+"""The modules outside `UPPER_LAYERS` that are allowed to access the host."""
 UPPER_LAYERS = {"cli", "lab", "plotting", "views"}
 FORBIDDEN_MODULES = frozenset(
     {
@@ -31,12 +31,15 @@ HARMLESS = (
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
     *("concurrent.futures.wait", "threading.Lock", "pkgutil.iter_modules", "pkgutil.walk_packages"),
 )
-"""Members of forbidden modules that only process strings, use a given seed or executor, or list modules."""
+"""The allowed members of otherwise forbidden modules.
+
+They only process strings, list modules, or use a seed or executor that the caller provides.
+"""
 FORBIDDEN_CALLS = frozenset({"open", "exec", "eval", "compile", "__import__", "input", "breakpoint"})
 
 
 def list_isolated_modules() -> list[Path]:
-    """Return every module at or below the session."""
+    """Return every module in the session layer or a lower layer."""
     modules = sorted(PACKAGE.rglob("*.py"))
     inside = [(path, path.relative_to(PACKAGE)) for path in modules]
     return [path for path, name in inside if name.as_posix() not in HOST_MODULES and name.parts[0] not in UPPER_LAYERS]

@@ -56,7 +56,7 @@ def world() -> World:
 
 @cache
 def compute_outcome(line: str) -> object:
-    """Return a line's output and exit status, and the later state of the machines except for their shells.
+    """Run a line and return its output, its exit status, and the resulting machine states without their shells.
 
     A line with the prefix ``bare:`` runs on a server without cluster software, and a line with ``tty:`` runs on a
     terminal. The name of an OS profile as the prefix selects a bare server with that profile.
@@ -84,7 +84,7 @@ BOOT_TIME_MS = 20_000
 
 @cache
 def list_option_lines(program: str) -> list[str]:
-    """Return the lines that exercise a program's options, or only its name if there are none."""
+    """Return the command lines that exercise a program's options. The default is the program name alone."""
     text = Path(__file__).with_name("option_lines.txt").read_text(encoding="utf-8")
     rows = (line.partition(": ") for line in text.splitlines() if not line.startswith("#"))
     return [line for name, _, line in rows if name == program] or [f"{program} %"]
@@ -146,11 +146,11 @@ VALUES = {
     ("yum", "disablerepo"): "base", ("zypper", "t"): "pattern", ("zypper", "type"): "pattern",
     ("mktemp", "p"): "sub", ("tar", "C"): "sub",
 }  # fmt: skip
-"""Sample values for the options that do not accept 1."""
+"""Sample values for the options that do not accept the default value "1"."""
 
 
 def format_option(option: str, value: str = "1") -> str:
-    """Return an option as it is typed."""
+    """Format an option and its value for the command line."""
     name = option.rstrip("=")
     value = "xml" if name == "output-as" else value
     if len(name) == 1:
@@ -171,7 +171,10 @@ PREPARED = frozenset(
         *("pg_ctl", "psql", "showmount", "virsh", "wipefs", "iscsiadm", "nc"),
     }
 )
-"""Programs that need a disk, server, or virtual machine. `tests/data/guides` and dedicated tests cover them."""
+"""Programs that are skipped because they need a disk, server, or virtual machine.
+
+`tests/data/guides` and dedicated tests cover these programs.
+"""
 CASES = [(spec, option) for spec in list_option_summaries() if spec.program not in PREPARED for option in spec.options]
 
 
@@ -221,7 +224,7 @@ def test_journalctl_filters_by_time_range() -> None:
     assert run_line(sim, "node1", "journalctl -S 'last week'").stderr == "Failed to parse timestamp: last week\n"
 
 
-def test_expiring_timeout_is_reported_as_unsupported() -> None:
+def test_timeout_command_is_unsupported_if_it_would_expire() -> None:
     sim = Simulation(world())
     assert run_line(sim, "node1", "timeout 5 sleep 2").exit == 0
     assert run_line(sim, "node1", "timeout 5 sleep 8").exit == 3

@@ -114,7 +114,7 @@ def test_pathological_patterns_take_linear_time(grammar: RegexSyntax) -> None:
     assert 0 < sum(work) < 100 * 20_000  # The work is linear in the length of the text.
 
 
-def test_backtracking_work_is_counted() -> None:
+def test_backtracking_steps_are_reported_to_count_callback() -> None:
     work: list[int] = []
     compile_pattern("(a*)*\\1b", count=work.append).search("a" * 12)
     assert sum(work) > 500

@@ -43,7 +43,7 @@ def test_world_and_session_give_same_view(session: Session) -> None:
     assert build_cluster_view(session.world) == build_cluster_view(session)
 
 
-def test_bare_servers_run_no_cluster() -> None:
+def test_bare_servers_are_shown_as_stopped() -> None:
     session = Session("bare", dialect="1.1")
     assert [node.state for node in build_cluster_view(session).nodes] == ["stopped", "stopped"]
     assert describe_placement(build_cluster_view(session), "en") == "The cluster is not running on node1 and node2."
@@ -71,7 +71,7 @@ def test_unreachable_gateway_is_reported(session: Session) -> None:
     assert build_cluster_view(session).unreachable == [("node1", "192.168.0.1")]
 
 
-def test_other_host_is_shown_only_if_down_or_pinged(start: Session) -> None:
+def test_non_gateway_host_is_shown_only_if_down_or_pinged(start: Session) -> None:
     session = start.fork("hosts")
     other = min(session.world.network.hosts - {"192.168.0.1"})
     assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1",)
@@ -134,7 +134,7 @@ def test_view_of_cib_shows_guest_nodes_and_failures() -> None:
 
 
 @pytest.mark.parametrize("name", SAMPLE_NAMES)
-def test_graph_edges_and_alt_text_match_running(name: str) -> None:
+def test_graph_edges_and_alt_text_match_running_resources(name: str) -> None:
     session = get_sample_session(name)
     running = session.running()
     assert set(session.placement_graph().edges) == {
@@ -184,7 +184,7 @@ CIB = """<cib execution-date="1700000000"><configuration><crm_config/><nodes/>
 </rsc_defaults></configuration><status/></cib>"""
 
 
-def test_thresholds_follow_parents_templates_rules_and_defaults() -> None:
+def test_threshold_is_read_from_parents_templates_rules_and_defaults() -> None:
     thresholds = {each.id: each.threshold for each in build_cluster_view(Cib.parse(CIB)).resources}
     assert thresholds == {"vip": 2, "httpd": 5, "ping": 3, "free": None, "derived": 7, "expired": 3}
 

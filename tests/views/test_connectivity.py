@@ -14,7 +14,7 @@ PAIRS = [frozenset(pair) for pair in combinations(NAMES, 2)]
 
 
 @given(st.sets(st.sampled_from(PAIRS)))
-def test_cut_links_are_between_partitions_or_broken(
+def test_every_cut_link_separates_partitions_or_is_marked_broken(
     cut: set[frozenset[str]],
 ) -> None:
     groups = find_partitions(NAMES, cut)
@@ -31,7 +31,7 @@ def test_isolated_node_forms_partition() -> None:
     assert find_partitions(NAMES[:3], cut) == [["node1", "node3"], ["node2"]]
 
 
-def test_single_cut_link_does_not_split() -> None:
+def test_single_cut_link_does_not_create_partition() -> None:
     cut = {frozenset(("node1", "node2"))}
     partitions = find_partitions(NAMES[:3], cut)
     assert partitions == [["node1", "node3", "node2"]]

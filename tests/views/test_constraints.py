@@ -32,7 +32,7 @@ def test_graph_includes_all_constraint_kinds() -> None:
     assert (graph.nodes["d"]["parent"], graph.nodes["T"]["state"]) == ("g", "revoked")
 
 
-def test_equal_names_of_different_kinds_stay_distinct() -> None:
+def test_resource_node_and_ticket_with_same_name_are_distinct() -> None:
     graph = build_constraint_graph(Cib.parse(ALL_CONSTRAINT_KINDS.replace('"n1"', '"a"').replace('"T"', '"a"')))
     assert graph.nodes["a"]["kind"] == "primitive"
     assert {("a", "node:a"), ("k", "ticket:a")} <= set(graph.edges())

@@ -40,7 +40,7 @@ def find_time(session: Session, kind: type) -> int:
     return next(record.time for step in session.history for record in step.records if isinstance(record, kind))
 
 
-def test_healthy_pair_shows_no_mechanisms() -> None:
+def test_healthy_cluster_shows_no_countdowns_or_warnings() -> None:
     frame = draw(Session("tutorial"))
     assert frame["partitions"] == [{"nodes": ["node1", "node2"], "votes": None, "countdown": None}]
     assert [device["icon"] for device in frame["devices"]] == ["gateway"]

@@ -21,7 +21,7 @@ def test_matrix_contains_final_scores(case: str) -> None:
     assert matrix.assignments.items() <= assigned.items()
 
 
-def test_scores_match_why() -> None:
+def test_scores_match_explanation_breakdown() -> None:
     session = get_sample_session("failover")
     matrix = build_score_matrix(session)
     assert matrix is not None

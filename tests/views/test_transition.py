@@ -72,7 +72,7 @@ def test_actions_after_failure_are_skipped() -> None:
     ]
 
 
-def test_transition_of_lost_dc_is_unconfirmed() -> None:
+def test_actions_are_unconfirmed_after_dc_is_lost() -> None:
     session = get_sample_session("halfway").fork("outage")
     for node in session.nodes:
         session.fault("power-off", node=node)

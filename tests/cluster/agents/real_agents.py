@@ -32,13 +32,13 @@ PROGRAMS = (
     "fuser",
     "modprobe",
 )
-"""Programs that the agents require. Any that the host lacks are removed from the simulated machine."""
+"""The programs that the agents require. If the host lacks a program, it is removed from the simulated machine."""
 UNITS = ("nfs-server.service", "rpc-statd.service")
 
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """An agent action and its parameters. ``every`` is the interval in seconds, or 0 for a probe."""
+    """A test case: an agent action and its parameters. ``every`` is the interval in seconds, or 0 for a probe."""
 
     agent: str
     operation: str

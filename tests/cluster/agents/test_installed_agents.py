@@ -1,4 +1,4 @@
-"""Comparisons with the resource agents that are installed on this machine. Their text is never stored in hasim."""
+"""Compare the simulated agents with the real agents on this machine, whose text is never copied into hasim."""
 
 from __future__ import annotations
 
@@ -67,14 +67,15 @@ REQUIRED = {
 }
 """Parameters that each agent needs to pass validation."""
 NOT_DEFAULTS = {
-    "apache": {"configfile", "testregex"},  # Debian-specific path; a description instead of a value
+    # The configfile default is Debian-specific, and the testregex default is only a description.
+    "apache": {"configfile", "testregex"},
     "IPaddr": {"nic"},  # The agent detects the interface.
     "ping": {"pidfile", "timeout"},  # The agent computes different values.
 }
 
 
 def observe(name: str, parameters: dict[str, str]) -> list[object]:
-    """Return the results and durations of a model's life cycle, and the machine after each action."""
+    """Probe, start, monitor, and stop a simulated agent, and return each result, duration, and machine state."""
     sim, seen = Simulation(servers()), list[object]()
     for action in ("monitor", "start", "monitor", "stop"):
         standard, provider, type_ = name.split(":")

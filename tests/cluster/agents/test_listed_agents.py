@@ -36,7 +36,7 @@ def test_every_listed_agent_is_installed() -> None:
 
 
 @pytest.mark.parametrize("standard", ["ocf", "stonith"])
-def test_every_stub_starts(standard: str) -> None:
+def test_every_stub_agent_starts(standard: str) -> None:
     stubs = [name for name in LISTED if name.startswith(standard) and is_stub(name)]
     session = start_cluster()
     session.write("node1", "/root/all.crm", "\n".join(map(format_primitive, range(len(stubs)), stubs)) + "\n")
@@ -70,7 +70,7 @@ def test_promotable_stub_fails_over() -> None:
     assert session.view("node1").resources["cache"] == {nodes["Unpromoted"]: "Promoted"}
 
 
-def test_removed_stub_is_not_installed() -> None:
+def test_resource_avoids_node_where_stub_agent_was_removed() -> None:
     session = start_cluster()
     session.run("node1", "rm /usr/lib/ocf/resource.d/heartbeat/postfix")
     session.run("node2", "pcs resource create mail ocf:heartbeat:postfix")

@@ -146,7 +146,7 @@ def test_unmanaged_filesystem_is_assumed_mounted(unmanaged: str) -> None:
     ("device", "mounted"),
     [("/dev/drbd1", True), ("/dev/drbd/by-res/r1/0", True), ("/dev/drbd/by-res/r0/0", False)],
 )
-def test_mount_depends_on_drbd_resource_in_device_path(device: str, mounted: bool) -> None:
+def test_mount_requires_drbd_resource_named_in_device_path(device: str, mounted: bool) -> None:
     text = MIRROR.format(meta="target-role=Stopped").replace("/dev/drbd0", device).replace("order", "# order")
     other = "primitive more ocf:linbit:drbd params drbd_resource=r1\nms ms-more more meta notify=true\n"
     beside = "colocation fs-with-more inf: fs ms-more:Master\norder more-first Mandatory: ms-more:promote fs:start\n"

@@ -151,7 +151,7 @@ def test_killed_resource_stops_immediately_and_recovers() -> None:
     assert 0 < session.downtime("m")["seconds"].sum() <= 11
 
 
-def test_cluster_dependent_monitor_reports_latest_result() -> None:
+def test_script_that_monitors_node_attribute_fails_over() -> None:
     session = create_session(
         start="attrd_updater -n up -U 1",
         stop="attrd_updater -n up -U 0",

@@ -99,7 +99,7 @@ def test_nginx_status_page_is_checked_at_depth_10() -> None:
     assert session.running()["app"] == ["node2"]
 
 
-def test_servers_compete_for_ports_and_addresses() -> None:
+def test_server_fails_to_bind_used_port_or_missing_address() -> None:
     session = install("nginx httpd haproxy")
     run_for_stdout(session, "systemctl start httpd")
     assert "98: Address already in use" in run_failing(session, "nginx")
@@ -203,7 +203,7 @@ def test_cluster_adopts_database_started_by_systemd() -> None:
 
 
 @pytest.mark.parametrize("os", ["el9", "ubuntu"])
-def test_every_simple_server_listens(os: str) -> None:
+def test_simple_servers_listen_on_default_ports(os: str) -> None:
     packages = [
         package
         for package in list_daemon_packages(PROFILES[os].dialect, PROFILES[os])
@@ -226,7 +226,7 @@ def test_apache_without_statusurl_accepts_any_response() -> None:
     assert session.running()["web"] == ["node1"]
 
 
-def test_unique_clone_shares_address() -> None:
+def test_unique_clone_shares_address_between_nodes() -> None:
     session = Session("two-servers")
     run_for_stdout(session, "pcs property set stonith-enabled=false; pcs resource create web systemd:httpd clone")
     clone = "clone clone-max=2 clone-node-max=2 globally-unique=true"

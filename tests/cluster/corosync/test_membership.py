@@ -85,7 +85,7 @@ def test_killed_corosync_leaves_resources_running() -> None:
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
-def test_partition_runs_resources_twice_and_merge_restarts_them() -> None:
+def test_partition_duplicates_resources_and_merge_restarts_them() -> None:
     world = after(tutorial(), fault("cut", between=["node1", "node2"]))
     assert {name: (view.dc, view.quorate) for name, view in read_statuses(world).items()} == {
         "node1": ("node1", True),
@@ -236,7 +236,7 @@ def test_node_loss_clears_fail_counts() -> None:
     ],
 )
 def test_node_resolving_to_loopback_is_isolated(dialect: Dialect, transport: str, address: str, formed: bool) -> None:
-    """As recorded with Corosync 3.1.7, udpu never forms a membership if it sends from a different address."""
+    """As observed with Corosync 3.1.7, a udpu node never forms a membership if it sends from another address."""
     session = Session("two-servers", dialect=dialect)
     nodes = "".join(f" node {{\n  ring0_addr: node{i}\n  name: node{i}\n  nodeid: {i}\n }}\n" for i in (1, 2))
     quorum = "quorum {\n provider: corosync_votequorum\n two_node: 1\n}\n"

@@ -36,7 +36,7 @@ def test_wait_for_all_blocks_quorum_despite_majority() -> None:
     assert (two.total, two.quorum, two.quorate) == (2, 2, False)
 
 
-def test_last_man_standing_stops_at_two_nodes() -> None:
+def test_last_man_standing_loses_quorum_below_two_nodes() -> None:
     two = with_members(with_members(create_daemon("wait_for_all: 1\nlast_man_standing: 1"), 1, 2, 3), 1, 2)
     assert can_lower_expected_votes(two)
     two = lower_expected_votes(two)

@@ -1,4 +1,4 @@
-"""Frozen daemons, shutdown locks and self-fencing, compared with recordings of Pacemaker 2.1.5 and Corosync 3.1.7.
+"""Compare frozen daemons, shutdown locks, and self-fencing with recordings of Pacemaker 2.1.5 and Corosync 3.1.7.
 
 For each session, ``NAME.warnings.txt`` contains the distinct warnings and errors that the real nodes logged. Messages
 from the setup, and messages that depend on a race between exiting or restarting daemons, are omitted.
@@ -27,7 +27,7 @@ NOT_WRITTEN = re.compile(
     """,
     re.VERBOSE,
 )
-"""Real messages about races and retries inside a daemon, which are not simulated."""
+"""A pattern for real log messages about races and retries inside a daemon, which are not simulated."""
 
 
 def get_name(path: Path) -> str:
@@ -42,7 +42,7 @@ def mask_output(value: Any) -> Any:
 
 
 def read_warnings(log: str) -> set[str]:
-    """Return the warnings and errors of a log without their numbers, controller states, dates and details."""
+    """Return the warnings and errors in a log, with numbers, controller states, dates, and details removed."""
     messages = re.findall(r"(?m)\(\w+\) \t(?:warning|error|crit|emerg): [^|\n]*", log)
     return {re.sub(r"(?<!node)\d+|\bS_\w+| at \w{3} \d\d .*", "", message).strip() for message in messages}
 

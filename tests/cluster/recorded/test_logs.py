@@ -34,7 +34,7 @@ COMPARED_FUNCTIONS = {
     "quorum_notification_cb",
     "corosync",
 }
-"""The functions whose log lines must all be reproduced."""
+"""The Pacemaker functions whose log lines the simulation must reproduce in full."""
 STEPS: dict[str, set[str]] = {
     "13": {"log_list_item: notice: Actions: Recover httpd ( node1 )"},  # Scheduled before the fail count update.
     "a1": set(),
@@ -44,7 +44,7 @@ STEPS: dict[str, set[str]] = {
     "k1": set(),
     "l1": set(),
 }
-"""The recorded steps, mapped to the lines that the simulated daemons are not expected to log."""
+"""Maps each recorded step to the log lines that the simulation is allowed to omit."""
 
 
 def normalize_log(lines: str) -> Iterator[str]:

@@ -66,7 +66,7 @@ def test_cleanup_clears_clone_instance_failure() -> None:
     assert (list_operations(session), list_failures(session)) == (["w monitor"], [])
 
 
-def test_last_node_stops_resources_right_after_dc_shutdown() -> None:
+def test_last_node_stops_resources_on_shutdown_after_dc_leaves() -> None:
     session = create_unfenced_cluster(f"crm configure primitive d {DUMMY}")
     session.run("node1", "systemctl stop pacemaker corosync")
     session.run("node2", "systemctl stop pacemaker corosync")
@@ -97,7 +97,7 @@ def test_interrupted_dummy_sleep_makes_next_probe_fail() -> None:
     assert session.running()["slow"] == ["node2"]
 
 
-def test_apache_without_config_keeps_running_but_fails_to_start() -> None:
+def test_missing_apache_config_fails_start_and_leaves_server_running() -> None:
     session = create_tutorial()
     session.run("node1", "mv /etc/httpd/conf/httpd.conf /root/")
     session.settle()
@@ -233,7 +233,7 @@ def test_simple_and_xml_status_start_with_pacemakerd_state() -> None:
     assert not any("fence_history" in line for line in shown)
 
 
-def test_crm_node_overflows_on_32_bit_node_id() -> None:
+def test_crm_node_prints_minus_one_for_large_node_id() -> None:
     session = create_tutorial()
     assert session.run("node1", "crm_node -i").stdout == "-1\n"
     result = session.run("node1", "crm_node --name-for-id=3232235722")
@@ -259,7 +259,7 @@ def test_operation_digests_match_real_cluster() -> None:
     }
 
 
-def test_ignored_failure_is_counted_only_after_transition() -> None:
+def test_ignored_monitor_failure_is_counted_but_start_failure_is_not() -> None:
     operations = "op start interval=0 on-fail=ignore op monitor interval=5s on-fail=ignore"
     session = create_unfenced_cluster(
         f"crm configure primitive d ocf:pacemaker:Dummy params fail_start_on=node1 {operations}",
@@ -289,7 +289,7 @@ def test_process_name_is_truncated_to_15_characters() -> None:
     assert result.stderr.startswith("pgrep: pattern that searches for process name longer than 15 characters")
 
 
-def test_unanswered_ping_waits_for_share_of_monitor_timeout() -> None:
+def test_unreachable_ping_target_delays_attribute_update() -> None:
     """Two of three real monitors took 8 s, of which the last 6 s were spent waiting for a reply."""
     session = create_tutorial()
     session.fault("unreachable", node="node1", host="192.168.0.1")
@@ -312,7 +312,7 @@ def test_dc_loses_resources_when_cib_manager_is_killed() -> None:
     assert session.running()["vip"] == ["node2"]
 
 
-def test_new_dc_sets_expected_member_only_for_join_partners() -> None:
+def test_new_dc_expects_node_lost_with_old_dc_to_be_down() -> None:
     """If the old DC and another node are lost together, the other node is recorded as expected to be down."""
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     session.run(

@@ -21,7 +21,7 @@ Operation = tuple[str, str, str]
 
 
 def read_recorded_operations(step: str) -> tuple[list[Operation], float]:
-    """Return the recorded starts and stops of a step in order, and the seconds from the first to the last."""
+    """Return a step's recorded start and stop operations in order, and the time that they span in seconds."""
     times, operations = [], []
     for line in (DATA / "timelines" / f"{step}.txt").read_text(encoding="utf-8").splitlines():
         if match := LINE.match(line):
@@ -31,7 +31,7 @@ def read_recorded_operations(step: str) -> tuple[list[Operation], float]:
 
 
 def list_simulated_operations(world: World) -> tuple[list[Operation], float]:
-    """Return the operations started during the last input, and the seconds from the first to the last."""
+    """Return the operations started during the last input, and the time that they span in seconds."""
     started_at = [record for record in world.records if record.kind == "operation-begin"]
     operations = [(r.details["operation"], r.details["resource"], r.node) for r in started_at]
     return operations, (started_at[-1].time - started_at[0].time) / 1000

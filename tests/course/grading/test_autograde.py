@@ -1,4 +1,4 @@
-"""Grading replays a saved session and rejects forged headers."""
+"""Tests that grading replays a saved session and rejects forged headers."""
 
 import json
 

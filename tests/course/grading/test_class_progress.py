@@ -1,4 +1,4 @@
-"""The class progress table."""
+"""Tests for the class progress table."""
 
 from __future__ import annotations
 

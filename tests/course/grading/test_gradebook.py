@@ -1,4 +1,4 @@
-"""The CSV gradebook."""
+"""Tests for the CSV gradebook."""
 
 import csv
 import io
@@ -35,7 +35,7 @@ def test_lowest_score_of_multiple_sessions_is_used() -> None:
     ]
 
 
-def test_backups_and_untouched_sessions_do_not_lower_the_score() -> None:
+def test_backups_and_untouched_sessions_do_not_lower_score() -> None:
     backup = replace(create_grade(50, work="1"), is_backup=True)
     assert format_rows(LearnerGrades("hanako", (backup, create_grade(0), create_grade(100, work="2"))))[1][1] == "100"
     assert format_rows(LearnerGrades("hanako", (backup,)))[1][1] == "50"

@@ -1,4 +1,4 @@
-"""Each session is graded in an isolated subprocess."""
+"""Tests that each session is graded in an isolated subprocess."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-"""Finding submissions in a class folder or in home directories."""
+"""Tests for finding submissions in a class folder or in home directories."""
 
 import os
 from pathlib import Path
@@ -14,7 +14,7 @@ def put(path: Path, text: str = "") -> Path:
     return path
 
 
-def test_single_folder_is_class_folder(tmp_path: Path) -> None:
+def test_single_folder_is_treated_as_class_folder(tmp_path: Path) -> None:
     one = put(tmp_path / "hanako" / "ja" / "a.hasim.jsonl")
     two = put(tmp_path / "taro.jsonl")
     three = put(tmp_path / "taro" / "b.jsonl")
@@ -63,7 +63,7 @@ def test_missing_path_raises(tmp_path: Path) -> None:
         find_submissions([str(tmp_path / "nowhere")])
 
 
-def test_read_exercise_name(tmp_path: Path) -> None:
+def test_read_exercise_name_returns_none_for_invalid_header(tmp_path: Path) -> None:
     texts = {'{"hasim": 1, "exercise": "a/b"}\n{': "a/b", '{"hasim": 1}': "", "[" * 100_000: None, "": None, "[]": None}
     texts['{"hasim": 1, "exercise": {}}'] = None
     assert {text: read_exercise_name(put(tmp_path / "a", text)) for text in texts} == texts

@@ -1,4 +1,4 @@
-"""Lesson 1: solutions."""
+"""Solutions to the exercises in lesson 1."""
 
 from tests.support.exercise_cases import ExerciseCase, power_cycle, typed
 

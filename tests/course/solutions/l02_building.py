@@ -1,4 +1,4 @@
-"""Lesson 2: solutions."""
+"""Solutions to the exercises in lesson 2."""
 
 from typing import Final
 

@@ -1,4 +1,4 @@
-"""Lesson 3: solutions."""
+"""Solutions to the exercises in lesson 3."""
 
 from hasim.course.exercises.l03_installation import KEY
 from tests.support.exercise_cases import ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 5: solutions."""
+"""Solutions to the exercises in lesson 5."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

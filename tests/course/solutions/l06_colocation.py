@@ -1,4 +1,4 @@
-"""Lesson 6: solutions."""
+"""Solutions to the exercises in lesson 6."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

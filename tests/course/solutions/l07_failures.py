@@ -1,4 +1,4 @@
-"""Lesson 7: solutions."""
+"""Solutions to the exercises in lesson 7."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

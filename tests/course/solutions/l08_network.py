@@ -1,4 +1,4 @@
-"""Lesson 8: solutions."""
+"""Solutions to the exercises in lesson 8."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

@@ -1,4 +1,4 @@
-"""Lesson 9: solutions."""
+"""Solutions to the exercises in lesson 9."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

@@ -1,4 +1,4 @@
-"""Lesson 10: solutions."""
+"""Solutions to the exercises in lesson 10."""
 
 from hasim.course.exercises.l10_fencing import ADD_FENCE_DEVICE
 from tests.support.exercise_cases import ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 11: solutions."""
+"""Solutions to the exercises in lesson 11."""
 
 from tests.support.exercise_cases import SETTLE, ExerciseCase, typed
 

@@ -1,4 +1,4 @@
-"""Lesson 12: solutions."""
+"""Solutions to the exercises in lesson 12."""
 
 from hasim.course.exercises.l12_clones import LOCK
 from tests.support.exercise_cases import ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 13: solutions."""
+"""Solutions to the exercises in lesson 13."""
 
 from tests.support.exercise_cases import ExerciseCase, power_cycle, typed
 

@@ -1,4 +1,4 @@
-"""Lesson 14: solutions."""
+"""Solutions to the exercises in lesson 14."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

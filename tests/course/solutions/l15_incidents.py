@@ -1,4 +1,4 @@
-"""Lesson 15: solutions."""
+"""Solutions to the exercises in lesson 15."""
 
 from tests.support.exercise_cases import ExerciseCase, typed
 

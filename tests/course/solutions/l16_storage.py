@@ -1,4 +1,4 @@
-"""Lesson 16: solutions."""
+"""Solutions to the exercises in lesson 16."""
 
 from hasim.course.exercises.l16_storage import DISK, FS, VIP, load_config
 from tests.support.exercise_cases import SETTLE, ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 17: solutions."""
+"""Solutions to the exercises in lesson 17."""
 
 from hasim.course.exercises.l17_watchdog import ENABLE_SBD, SET_WATCHDOG_TIMEOUT
 from tests.support.exercise_cases import ExerciseCase, typed

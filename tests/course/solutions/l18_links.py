@@ -1,4 +1,4 @@
-"""Lesson 18: solutions."""
+"""Solutions to the exercises in lesson 18."""
 
 from hasim.course.exercises.l18_links import ALERT_AGENT, SCRIPT
 from tests.support.exercise_cases import ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 19: solutions."""
+"""Solutions to the exercises in lesson 19."""
 
 from hasim.course.exercises.l19_remote import KEY
 from tests.support.exercise_cases import ExerciseCase, typed

@@ -1,4 +1,4 @@
-"""Lesson 20: solutions."""
+"""Solutions to the exercises in lesson 20."""
 
 from tests.support.exercise_cases import ExerciseCase, Inputs, typed
 

@@ -1,4 +1,4 @@
-"""Lesson 21: solutions."""
+"""Solutions to the exercises in lesson 21."""
 
 from hasim.course.exercises.l21_ocf_agent import AGENT, format_agent
 from tests.support.exercise_cases import ExerciseCase, Inputs, typed

@@ -1,4 +1,4 @@
-"""For each generated defect, a fault that exposes it and a command that repairs it."""
+"""Solutions for the generated exercise: a fault that exposes each defect, and a command that repairs it."""
 
 from collections.abc import Callable, Mapping
 
@@ -28,11 +28,11 @@ REPAIRS: Mapping[str, Callable[[BaseCluster], tuple[str, str]]] = {
     "leave_maintenance": lambda c: (f"power-off:{c.home}", "crm configure property maintenance-mode=false"),
     "ignore_quorum": lambda c: (f"cut:{c.home}:{c.peer}", "crm configure property no-quorum-policy=stop"),
 }
-"""Maps each defect to a fatal fault and the command that removes the defect."""
+"""Maps each defect to a fault that causes an outage and to the command that repairs the defect."""
 
 
 def get_solution(number: int) -> tuple[str, str]:
-    """Return the fault and the repair command for a number."""
+    """Return the fault and the repair command for the given variant number."""
     return REPAIRS[choose_defect(number).__name__.strip("_")](choose_cluster(number))
 
 

@@ -1,4 +1,4 @@
-"""Explanations and remedies for a start that failed for lack of a constraint."""
+"""Tests for the explanations and remedies of a start that failed because a constraint is missing."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def is_running(session: Session, resource: str) -> bool:
 
 
 @pytest.mark.parametrize("tools", ["commands", "pcs"])
-def test_remedies_start_the_database(tools: str) -> None:
+def test_suggested_constraints_start_database(tools: str) -> None:
     session = start_cluster(DATABASE + TOGETHER)
     for resource, other in (("files", "volumes"), ("db", "files")):
         assert not is_running(session, resource)

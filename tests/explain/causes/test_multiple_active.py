@@ -1,4 +1,4 @@
-"""Explanations and remedies for resources that are active on several nodes."""
+"""Tests for the explanations and remedies of resources that are active on several nodes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Explanations for constraints that form a cycle."""
+"""Tests for the explanations of constraints that form a cycle."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def test_resource_waiting_for_cycle_is_explained() -> None:
     assert "start d → start a → stop b → start a" in str(explanation)
 
 
-def test_remedy_lists_stopped_resources() -> None:
+def test_remedy_lists_resources_that_it_would_stop() -> None:
     session = standby(CYCLE_CONFIG)
     remedies = {remedy.commands[0].split()[-1]: remedy for remedy in session.why("a").remedies}
     assert [effect.resource for effect in remedies["first-a"].effects] == ["b"]

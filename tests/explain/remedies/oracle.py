@@ -1,4 +1,4 @@
-"""The placement that the real ``crm_simulate`` reaches after a transition."""
+"""Compute the placement after a transition with the real ``crm_simulate``."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ from hasim.cib.xml import parse_xml
 from tests.support.scheduler_oracle import run_real
 
 _NEWER = re.compile(r'name="fencing-(enabled|action|timeout)"')
-"""Options that were renamed in Pacemaker 3.0, whose new names the installed version may not recognize."""
+"""A pattern for the option names introduced in Pacemaker 3.0, which the installed version may not recognize."""
 
 
 def simulate_placement(cib: Cib, path: Path) -> dict[str, set[str]]:
-    """Write the CIB to `path` and return the simulated nodes of each primitive; empty if the CIB is rejected.
+    """Write the CIB to `path`, run ``crm_simulate``, and return the nodes on which each primitive runs.
 
-    Exit status 1 means that some actions form a cycle; the others still run.
+    The result is empty if the CIB is rejected. Exit status 1 means that some actions form a cycle, but the remaining
+    actions still run.
     """
     path.write_text(_NEWER.sub(r'name="stonith-\1"', cib.text()), encoding="utf-8")
     result = run_real("crm_simulate", ["-x", str(path), "-S", "--output-as=xml"])

@@ -1,4 +1,4 @@
-"""After applying a remedy, the real ``crm_simulate`` places the resource on the requested node."""
+"""Tests that the real ``crm_simulate`` places a resource on the requested node after a remedy is applied."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.support.known_differences import find_unexplained_differences
 from tests.support.scheduler_oracle import query_real, query_simulated
 
 SAMPLE = 5
-"""The stride at which regression cases are sampled."""
+"""The sampling interval: one in this many regression cases is tested."""
 
 
 @pytest.fixture(scope="module")

@@ -26,7 +26,7 @@ def test_search_is_bounded_on_large_cluster() -> None:
     assert result.is_truncated == bool(result.format_notes())
 
 
-def test_clone_max_can_be_raised() -> None:
+def test_remedies_include_raising_clone_max() -> None:
     clone = collective("clone", "c", primitive("a"), clone_max=1)
     result = find_remedies(cib(clone, running={"a": "n1"}), NOW, "a", "n2")
     assert {change.crm for remedy in result.remedies for change in remedy.changes} >= {
@@ -46,7 +46,7 @@ def test_side_effects_are_listed() -> None:
     assert [effect.describe("ja") for effect in result.remedies[0].effects] == ["b が n1 から n2 へ移動"]
 
 
-def test_offline_node_can_be_started() -> None:
+def test_first_remedy_starts_offline_node() -> None:
     document = cib(primitive("a"), offline=["n2"], running={"a": "n1"})
     result = find_remedies(document, NOW, "a", "n2")
     assert result.remedies[0].changes[0].key == "start-node"

@@ -1,4 +1,4 @@
-"""Running the commands of a remedy in a session has the predicted result."""
+"""Tests that running a remedy's commands in a session has the predicted result."""
 
 from __future__ import annotations
 
@@ -96,7 +96,7 @@ def search(session: Session, resource: str, node: str) -> RemedySearchResult:
 
 
 def apply_change(session: Session, change: RemedyChange, line: str) -> None:
-    """Run the command of a change, or power its node on if it is off."""
+    """Run the command for a change. If the change's node is off, power the node on instead."""
     if change.node and session.world.machines[change.node].power == "off":
         session.fault("power-on", node=change.node)
     else:
@@ -131,7 +131,7 @@ def test_commands_place_resource_on_node(states: dict[str, Session], state: str,
 
 
 @pytest.mark.parametrize("state", sorted(STATES.keys() - {"healthy"}))
-def test_every_state_has_a_remedy(states: dict[str, Session], state: str) -> None:
+def test_remedy_is_found_for_every_sample_state(states: dict[str, Session], state: str) -> None:
     results = [
         search(states[state], resource, node) for resource, node in product(["vip", "httpd"], ["node1", "node2"])
     ]

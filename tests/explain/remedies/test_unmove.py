@@ -1,4 +1,4 @@
-"""The remedy for constraints left by a move or ban removes all of them."""
+"""Tests that a remedy removes all the constraints left by a move or ban."""
 
 from __future__ import annotations
 

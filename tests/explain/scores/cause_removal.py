@@ -1,4 +1,4 @@
-"""Removal of a score term's source from a CIB, and prediction of the remaining score.
+"""Remove the source of a score term from a CIB, and predict the remaining score.
 
 Only terms that stem from a constraint, option, attribute or history entry can be removed.
 """
@@ -21,7 +21,10 @@ CONSTRAINTS = (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.DEPENDENT, Ca
 
 
 def remove_cause(cluster: WorkingSet, cause: ScoreCause, owner: str, node: str) -> Cib | None:
-    """Return the CIB without the source of a term in the score of `owner` on `node`; None if it is not removable."""
+    """Return a copy of the CIB without the source of `cause`, or None if the source cannot be removed.
+
+    `cause` is a term in the score of the resource `owner` on `node`.
+    """
     cib = cluster.cib
     resource = cluster.resource(cause.resource or owner)
     if resource is None:
@@ -74,7 +77,7 @@ def _make_managed(cib: Cib, resource: Resource, node: str, cause: ScoreCause) ->
 
 
 def predict_score(breakdown: ScoreBreakdown, removed: ScoreCause) -> int | None:
-    """Return the sum of the terms with a different source than `removed`, or None if it is not predictable."""
+    """Return the expected score after the source of `removed` is deleted, or None if it cannot be predicted."""
     dependents = _find_dependents(breakdown, removed)
     kept = [cause for cause in breakdown.causes if _get_intermediary(cause) not in dependents]
     return _sum(_predict_term(cause, breakdown.resource, removed, breakdown.resource) for cause in kept)
@@ -103,12 +106,12 @@ def _sum(parts: Iterable[int | None]) -> int | None:
 
 
 def _predict_term(cause: ScoreCause, owner: str, removed: ScoreCause, removed_owner: str) -> int | None:
-    """Return what remains of a term after the removal, or None if it is not predictable."""
+    """Return the value of a term after the removal, or None if it cannot be predicted."""
     if _has_same_source(cause, owner, removed, removed_owner):
         return 0
     key = cause.detail.key if cause.detail is not None else ""
     if key == "set-aside" or (key == "not-available" and removed.kind is CauseKind.UNMANAGED):
-        return None  # the term may become active, or share node maintenance as its source
+        return None  # The term may become active, or both terms may come from node maintenance.
     inner = cause.resource or owner
     rest = _sum(_predict_term(term, inner, removed, removed_owner) for term in cause.because)
     if rest == sum_causes(cause.because):
@@ -141,7 +144,7 @@ def _without_constraint(cib: Cib, id: str) -> Cib | None:
 
 
 def _with_meta(cib: Cib, resource: Resource, name: str, value: str) -> Cib:
-    """Set a meta-attribute on the resource itself, which overrides its parents."""
+    """Set a meta-attribute directly on the resource, overriding any value inherited from its parents."""
     return cib_edits.set_meta_attribute(cib, resource.configured_id, name, value)
 
 

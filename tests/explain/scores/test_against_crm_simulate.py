@@ -1,8 +1,7 @@
-"""After removing the source of a score term, the real ``crm_simulate`` prints the sum of the other terms.
+"""Tests that the real ``crm_simulate`` prints the sum of the remaining terms after a term's source is removed.
 
-This holds while the other named resources stay in place and no term appears or disappears as a side effect.
-Otherwise
-the new breakdown must match the real score.
+This holds as long as the other resources named in the breakdown do not move and no term appears or disappears as a side
+effect. Otherwise, the new breakdown must match the real score.
 """
 
 from __future__ import annotations
@@ -39,12 +38,12 @@ KINDS = frozenset(CauseKind) - {
     CauseKind.FLOOR,
     CauseKind.LAUNCHER,
 }
-"""The kinds of term that have a removable source."""
+"""The kinds of score terms whose source can be removed."""
 
 
 @dataclass(slots=True)
 class BreakdownVerifier:
-    """Compares breakdowns with the real program before and after removing each term."""
+    """A verifier that compares score breakdowns with the real program before and after each term is removed."""
 
     path: Path
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
@@ -57,7 +56,10 @@ class BreakdownVerifier:
         return {(match[1], match[2]): parse_score(match[3]) for match in matches if match is not None}
 
     def document(self, cib: Cib, now: int, chosen: Iterable[tuple[str, str]] | None = None) -> None:
-        """Verify all terms of the chosen breakdowns, by default all, whose total matches the real score."""
+        """Verify each term of the `chosen` (resource, node) breakdowns, or of all breakdowns by default.
+
+        A breakdown is skipped if its total differs from the real score.
+        """
         decision = schedule(cib, now, explain=True)
         index, real_scores = ScoreIndex(decision.scores), self.scores(cib)
         for resource, node in chosen if chosen is not None else list_pairs(decision):

@@ -22,7 +22,7 @@ def compare(session: Session, resource: str) -> ResourceScores:
     return compare_scores(cib, int(session.timestamp()), resource)
 
 
-def test_primitives_and_instances_can_be_compared(start: Session) -> None:
+def test_comparison_accepts_primitives_but_not_groups(start: Session) -> None:
     assert list_primitives(start.cib(), int(start.timestamp())) == ["vip", "httpd", "ping:0", "ping:1"]  # type: ignore[arg-type]
     with pytest.raises(KeyError, match="no such resource"):
         compare(start, "web")

@@ -65,7 +65,7 @@ PLAYING = f"""() =>
   && document.querySelector('.hasim-event-list li:nth-child(3)')
   && [({PLAYBACK_STATE})(), document.querySelector('.hasim-viewport').getBoundingClientRect().top
     - document.querySelector('.hasim-caption').getBoundingClientRect().top]"""
-"""JavaScript that also returns the caption height, while the animation shows the failed resource."""
+"""JavaScript that returns the playback state and caption height while the animation shows the failed resource."""
 
 
 @pytest.mark.exhaustive

@@ -1,4 +1,4 @@
-"""The diagram stays in view and accessible with every panel open, and exercises focus the terminal."""
+"""Tests that the diagram stays visible and accessible with any panel open, and that exercises focus the terminal."""
 
 from typing import Any
 
@@ -18,7 +18,7 @@ SETTLED = "() => !document.getAnimations().some((each) => each instanceof CSSTra
 
 
 def find_violations(page: Any) -> list[str]:
-    """Return axe's serious and critical findings in the Board and its menu."""
+    """Run axe on the Board and its menu, and return the serious and critical accessibility violations."""
     from axe_playwright_python.sync_playwright import Axe
 
     page.wait_for_function(SETTLED)

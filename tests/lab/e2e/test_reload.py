@@ -28,11 +28,11 @@ DELAY_MODEL_POLLS = """{
     return setTimer(callback, isPoll ? 5000 : ms, ...rest);
   };
 }"""
-"""JavaScript that makes ipywidgets miss the arrival of the widget models, as it does on a busy page."""
+"""JavaScript that simulates a busy page, on which ipywidgets fails to notice that the widget models have loaded."""
 
 
 def reload_and_check_place(page: Any) -> None:
-    """Reload, and wait until the prediction is again 20 px above the top of the notebook."""
+    """Reload the page, and wait until the prediction cell has scrolled back to 20 px above the top of the notebook."""
     page.reload()
     page.wait_for_function(browser.READY)
     page.wait_for_selector(".hasim-docked")

@@ -1,4 +1,4 @@
-"""The plot in the Plots tab is current and visible after every step."""
+"""Tests that the plot in the Plots tab is up to date and visible after every step."""
 
 import json
 

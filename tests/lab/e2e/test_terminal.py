@@ -1,4 +1,4 @@
-"""The Terminal tab in a browser."""
+"""Browser tests for the Terminal tab."""
 
 from typing import Any
 
@@ -22,7 +22,7 @@ HOLD_REQUESTS = """() => {
     return held.map(([, data]) => (typeof data === 'string' ? data : new TextDecoder().decode(data))).join();
   };
 }"""
-"""JavaScript that queues all messages to the kernel until `releaseRequests` sends them and returns their text."""
+"""JavaScript that queues all messages to the kernel. `releaseRequests` sends the messages and returns their text."""
 BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
   .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
 
@@ -71,7 +71,7 @@ def check_typing_ahead(page: Any, pane: PaneDriver) -> None:
 
 
 def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
-    """Leave the editor open with a rejected text and an unsaved change."""
+    """Submit invalid text in the editor, and leave the editor open with an unsaved change."""
     page = lab_page.page
     pane.run("crm configure edit")
     press(page, "ControlOrMeta+End")

@@ -1,4 +1,4 @@
-"""The prepared lectures play to the end and match their notes."""
+"""Tests that the prepared lectures play to the end and match their notes."""
 
 from typing import Any
 
@@ -25,7 +25,7 @@ def test_every_lesson_has_demo() -> None:
 
 
 @pytest.mark.parametrize("name", ALL)
-def test_scenes_are_few_and_have_short_translated_notes(name: str) -> None:
+def test_demos_are_short_and_have_translated_notes(name: str) -> None:
     _, scenes = script(name)
     assert 4 <= len(scenes) <= 8
     for scene in scenes:

@@ -1,4 +1,4 @@
-"""The exercise panel shows goals and hints without revealing the solution."""
+"""Tests that the exercise panel shows goals and hints without revealing the solution."""
 
 from pathlib import Path
 

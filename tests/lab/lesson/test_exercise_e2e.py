@@ -1,4 +1,4 @@
-"""Browser tests: exercises keep the learner's work, and cells act on the selected exercise."""
+"""Browser tests that exercises preserve the learner's work and that cells act on the selected exercise."""
 
 import pytest
 
@@ -15,7 +15,7 @@ panel
 
 
 @pytest.mark.browser
-def test_shift_enter_after_a_check_keeps_the_solution(lab_page: LabPage) -> None:
+def test_shift_enter_after_check_preserves_solution(lab_page: LabPage) -> None:
     page = lab_page.page
     lab_page.open_lab(CELL, lang="en")
     lab_page.wait_for_board()

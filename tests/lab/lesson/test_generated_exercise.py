@@ -10,7 +10,7 @@ from hasim.lab.lesson.exercise import GeneratedExercisePanel, exercise
 from hasim.lab.model import autosave
 
 
-def test_found_fault_survives_undo() -> None:
+def test_fault_finding_goal_stays_met_after_undo() -> None:
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)
     assert panel.board.controller.tab == "terminal"
@@ -21,7 +21,7 @@ def test_found_fault_survives_undo() -> None:
     assert [True, True, False] == [met for _, met in verdict.goals]
 
 
-def test_next_variant_starts_fresh() -> None:
+def test_next_variant_starts_new_session() -> None:
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)
     panel.board.fault("unplug", node=choose_cluster(PRACTICE_EXAM).home)

@@ -51,7 +51,7 @@ def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
 
 
 def solve(lab_page: LabPage, lang: str) -> None:
-    """Solve the task, first with too low a score and then with a sufficient one."""
+    """Attempt the task with a score that is too low, and then solve it with a sufficient score."""
     panel = lab_page.page.locator(".hasim-exercise").last
     verdict = panel.locator(".hasim-verdict")
     for score, text in (

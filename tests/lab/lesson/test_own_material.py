@@ -1,4 +1,4 @@
-"""An instructor's own exercises and demos in the notebook."""
+"""Tests for instructor-written exercises and demos in the notebook."""
 
 from pathlib import Path
 

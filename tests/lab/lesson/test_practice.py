@@ -1,4 +1,4 @@
-"""Spaced repetition and the pre/post-test panel."""
+"""Tests for spaced repetition and for the pre-test and post-test panel."""
 
 from datetime import date, timedelta
 from pathlib import Path
@@ -36,7 +36,7 @@ def after(day: int) -> date:
     return MONDAY + timedelta(day)
 
 
-def test_interval_grows_and_resets() -> None:
+def test_review_interval_grows_and_resets() -> None:
     attempts = [PracticeAttempt(NAME, MONDAY, True)]
     assert schedule_reviews(attempts)[0].day == after(INTERVAL_DAYS[0])
     attempts.append(PracticeAttempt(NAME, after(1), True))
@@ -56,7 +56,7 @@ def test_corrupt_log_lines_are_skipped(folder: Path) -> None:
     assert [attempt.solved for attempt in read_attempts(folder)] == [True, False]
 
 
-def test_feedback_decreases_with_streak(folder: Path) -> None:
+def test_feedback_decreases_after_consecutive_successes(folder: Path) -> None:
     for day, feedback in ((0, FeedbackLevel.GOALS), (1, FeedbackLevel.NONE)):
         record_attempt(folder, PracticeAttempt(NAME, after(day), True))
         panel = practice(lang="en", today=after(60))

@@ -1,4 +1,4 @@
-"""The sandbox notebook and its form."""
+"""Tests for the sandbox notebook and its form."""
 
 import re
 from typing import Any
@@ -29,7 +29,7 @@ def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[
     assert "nodes=[&quot;web1&quot;, &quot;web2&quot;]" in panel.message.value
 
 
-def test_invalid_form_keeps_the_session_and_the_entries() -> None:
+def test_invalid_form_preserves_session_and_field_values() -> None:
     panel = open_sandbox(lang="ja", nodes=["a", "b"])
     session = panel.board.session
     panel.fields["addresses"].value = "10.0.0.5"

@@ -1,4 +1,4 @@
-"""Lesson 1: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 1 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 2: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 2 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 3: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 3 match its text."""
 
 import pytest
 

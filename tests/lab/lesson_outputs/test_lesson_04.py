@@ -1,4 +1,4 @@
-"""Lesson 4: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 4 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 5: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 5 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 6: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 6 match its text."""
 
 import pytest
 

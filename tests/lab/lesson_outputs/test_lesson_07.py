@@ -1,4 +1,4 @@
-"""Lesson 7: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 7 match its text."""
 
 import pytest
 

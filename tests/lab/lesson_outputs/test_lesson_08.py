@@ -1,4 +1,4 @@
-"""Lesson 8: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 8 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 9: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 9 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 10: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 10 match its text."""
 
 import re
 

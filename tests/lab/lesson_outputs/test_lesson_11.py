@@ -1,4 +1,4 @@
-"""Lesson 11: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 11 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 12: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 12 match its text."""
 
 import pytest
 

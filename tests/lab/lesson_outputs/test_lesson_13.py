@@ -1,4 +1,4 @@
-"""Lesson 13: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 13 match its text."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Lesson 14: the cell outputs match the lesson text."""
+"""Tests that the cell outputs of lesson 14 match its text."""
 
 import re
 

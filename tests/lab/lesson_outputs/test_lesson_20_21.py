@@ -1,4 +1,4 @@
-"""The numbers and results that lessons 20 and 21 describe are those that their cells compute."""
+"""Tests that the numbers and results in the text of lessons 20 and 21 match the cell outputs."""
 
 import re
 
@@ -9,7 +9,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 pytestmark = [pytest.mark.slow, pytest.mark.exhaustive(sample=1), pytest.mark.parametrize("edition", ["en", "en-pcs"])]
 
 
-def test_outage_averages_half_and_peaks_at_one_interval(lessons: LessonRunner, edition: str) -> None:
+def test_mean_outage_is_half_of_monitor_interval(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "20-tuning.ipynb")
     (table,) = (cell.outputs[0].data["text/plain"] for cell in notebook.cells if cell.id == "sweep")
     rows = [[float(value) for value in line.split()] for line in table.splitlines()[2:]]

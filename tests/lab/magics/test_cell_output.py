@@ -1,4 +1,4 @@
-"""Each cell that changed the cluster ends with one caption and one figure."""
+"""Tests that each cell that changes the cluster displays one caption and one figure."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ CAPTIONS = {
     "own plot": "httpd failed",
     "without a Board": "スタンバイ",
 }
-"""The cells that display a result, and part of its caption."""
+"""Maps each cell that displays a result to a substring of its caption."""
 
 
 @pytest.fixture(scope="module")
@@ -52,7 +52,7 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
 
 
 @pytest.mark.slow
-def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -> None:
+def test_only_cells_that_change_cluster_display_result(notebook: nbformat.NotebookNode) -> None:
     results = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in results.items()} == {name: int(name in CAPTIONS) for name in CELLS}
     animations = []
@@ -71,5 +71,5 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
 def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
     assert page.count('class="hasim-result"') == len(CAPTIONS)
-    # The plot that a cell draws itself is the exception.
+    # One cell draws its own plot, which is not counted.
     assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1

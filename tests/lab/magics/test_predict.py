@@ -1,4 +1,4 @@
-"""The ``%%predict`` cell magic."""
+"""Tests for the ``%%predict`` cell magic."""
 
 from typing import Any
 
@@ -14,7 +14,7 @@ from hasim.session import Session
 from scripts import browser
 
 
-def test_online_question_uses_the_nodes_view(start: Session) -> None:
+def test_online_question_uses_view_of_given_node(start: Session) -> None:
     session = start.fork("")
     one, two = (ClusterQuestion("online", node=node) for node in session.nodes)
     assert one.solve(session) == two.solve(session) == "node1,node2"
@@ -47,7 +47,7 @@ def test_non_interactive_mode_prints_answer(
 
 
 @pytest.mark.parametrize("nodes", [["node1", "node2"], ["node1", "node2", "node3"]])
-def test_split_brain_is_among_choices(nodes: list[str]) -> None:
+def test_where_question_offers_split_brain_choice(nodes: list[str]) -> None:
     configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
     session = Session("two-servers", nodes=nodes, configure=configuration)
     session.settle()
@@ -85,7 +85,7 @@ DELAY_TIMERS = """() => {
   const schedule = window.setTimeout;
   window.setTimeout = (callback, delay, ...rest) => schedule(callback, delay || 200, ...rest);
 }"""
-"""JavaScript that delays timers so that key presses overtake them, as they do on a busy page."""
+"""JavaScript that simulates a busy page by delaying timers until after key presses are handled."""
 
 
 @pytest.mark.browser
@@ -186,7 +186,7 @@ def test_question_can_refer_to_resource_created_by_cell(start: Session) -> None:
     assert ClusterQuestion("role", "db", "node1").solve(start) == "Stopped"
 
 
-def test_prompt_counts_only_the_events_of_its_cell(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_prediction_ignores_events_from_earlier_cells(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     board = Board(start.fork(""))
     board.session.kill("httpd")
     monkeypatch.setattr(predict, "_run", lambda _: board.session.wait(30))

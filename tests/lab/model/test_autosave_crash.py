@@ -27,7 +27,7 @@ pytestmark = [
 SEED = 20260503
 KILLS, KERNEL_KILLS = 200, 10
 State = tuple[tuple[Any, ...], tuple[Any, ...]]
-"""The inputs in the history and on the redo stack."""
+"""A session state, as the inputs in its history and the inputs on its redo stack."""
 
 
 def generate_actions(seed: int) -> list[tuple[str, int]]:
@@ -219,7 +219,7 @@ def _execute(client: Any, code: str) -> str:
 
 
 def test_crash_comparison_distinguishes_states() -> None:
-    """Successive actions produce different states, so the crash tests above can fail."""
+    """Successive actions must produce different states, or the crash tests above could never fail."""
     start = Session("bare")
     states = [_compute_state(start, 1, count) for count in range(12)]
     assert len({json.dumps(each) for each in states}) > 6

@@ -62,7 +62,7 @@ def test_diagram_shows_current_time_and_latest_headline(board: Board, wait: Wait
     assert board.view.cluster_widget.view_data["summary"] == headlines[-1]
 
 
-def test_quiet_ticks_do_not_refresh_or_save(start: Session, wait: Wait, tmp_path: Path) -> None:
+def test_idle_ticks_do_not_refresh_or_save(start: Session, wait: Wait, tmp_path: Path) -> None:
     board = Board(start.fork(""), autosave=str(tmp_path))
     board.cleanup("httpd")
     board.controller.toggle_clock()

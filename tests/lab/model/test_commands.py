@@ -102,7 +102,7 @@ PCS_ALTERNATIVES = {
     "ready": "pcs node attribute",
     "clearstate": "pcs stonith confirm",
 }
-"""Verbs for which the translator chooses a different but equivalent pcs command."""
+"""The verbs for which the translator generates an equivalent pcs command that differs from the template."""
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Tests for the equivalents of the last command in other tools."""
+"""Tests for translating the last command into equivalent commands for other tools."""
 
 import pytest
 
@@ -36,7 +36,7 @@ def test_command_is_translated_to_all_tools(start: Session, line: str, expected:
     assert find_last_equivalents(session) == expected
 
 
-def test_fault_has_python_equivalent_and_write_has_none(start: Session) -> None:
+def test_fault_has_python_equivalent_but_file_write_has_none(start: Session) -> None:
     session = start.fork("")
     assert find_last_equivalents(session) == ()
     session.run("node1", "hostname")
@@ -46,7 +46,7 @@ def test_fault_has_python_equivalent_and_write_has_none(start: Session) -> None:
     assert find_last_equivalents(session) == ()
 
 
-def test_panel_follows_clicks_and_undo(board: Board) -> None:
+def test_commands_panel_updates_after_click_and_undo(board: Board) -> None:
     commands = board.view.panels.open("commands").commands
     assert commands.lines == []
     board.standby("node1")

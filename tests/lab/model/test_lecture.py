@@ -94,7 +94,7 @@ def test_previous_scene_first_reverts_off_script_steps(board: Board) -> None:
     assert board.controller.lecture.position == 1
 
 
-def test_redoing_step_returns_to_script(board: Board) -> None:
+def test_redoing_step_clears_off_script_state(board: Board) -> None:
     for _ in range(3):
         board.controller.lecture.next_scene()
     board.controller.seek_by(-1)

@@ -8,7 +8,7 @@ def get_title(board: Board) -> str:
     return str(board.view.cluster_widget.scores.get("title", ""))
 
 
-def test_scores_follow_the_selection_until_they_are_hidden() -> None:
+def test_scores_follow_selection_until_hidden() -> None:
     board = Board(Session("tutorial"), autosave=False)
     board.kill("httpd")
     assert get_title(board) == ""
@@ -23,7 +23,7 @@ def test_scores_follow_the_selection_until_they_are_hidden() -> None:
     assert get_title(board) == ""
 
 
-def test_scores_follow_a_new_constraint_while_it_exists() -> None:
+def test_scores_are_shown_for_new_constraint_until_it_is_removed() -> None:
     board = Board(Session("tutorial"), autosave=False)
     board.move("web", "node2")
     assert get_title(board) == "Score of web"

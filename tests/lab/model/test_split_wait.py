@@ -23,7 +23,7 @@ INTERVENTIONS: list[dict[str, Any]] = [
     {"wait": 7.5},
 ]
 IGNORED_FIELDS = {"records", "agenda", "dormant", "number", "stacks"}
-"""World fields that depend on the input boundaries, such as event numbers and dormant monitors."""
+"""The World fields that depend on how time is split into inputs, such as event numbers and dormant monitors."""
 
 
 def get_observable_state(session: Session) -> dict[str, Any]:

@@ -57,7 +57,7 @@ def test_command_description_includes_shell_prompt(cwd: str, shown: str) -> None
     )
 
 
-def test_power_action_is_fault_with_translated_note() -> None:
+def test_power_action_injects_fault_with_translated_note() -> None:
     assert create_power_action("node1", False, "en").data == {"fault": "power-off", "node": "node1"}
     assert create_power_action("node1", True, "ja").note == "（node1 の電源を入れる）"
 
@@ -98,7 +98,7 @@ def test_break_command_depends_on_resource_type(daemons: Session) -> None:
     }
 
 
-def test_break_command_stops_resource(daemons: Session) -> None:
+def test_break_command_stops_each_resource_type(daemons: Session) -> None:
     for name, nodes in daemons.running().items():
         session = daemons.fork(name)
         line = build_break_command(element(session, name), nodes[0], session.world)

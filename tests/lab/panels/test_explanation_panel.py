@@ -99,7 +99,7 @@ def test_stopped_resource_shows_cause_and_statement(start: Session, line: str, c
     assert statement in shown.partition("Possible fixes:")[0]
 
 
-def test_lost_gateway_shows_location_rule(start: Session) -> None:
+def test_explanation_shows_location_rule_after_gateway_loss(start: Session) -> None:
     session = start.fork("test")
     session.fault("host-down", host="192.168.0.1")
     session.settle()

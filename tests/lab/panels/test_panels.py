@@ -1,4 +1,4 @@
-"""The tabs of a Board, and navigation in the History tab."""
+"""Tests for the Board's tabs and for navigation in the History tab."""
 
 import json
 
@@ -58,7 +58,7 @@ def test_blank_or_duplicate_branch_name_is_rejected(board: Board, name: str, why
     assert board.controller.branches.names == ("main",)
 
 
-def test_node_menu_cuts_and_heals_any_link_of_a_larger_cluster() -> None:
+def test_node_menu_cuts_and_heals_any_link_in_large_cluster() -> None:
     board = Board(Session("two-servers", nodes=["a", "b", "c"]))
     board.view.run_menu_item("node:a", "cut:c")
     assert board.session.world.network.cuts == {frozenset("ac")}

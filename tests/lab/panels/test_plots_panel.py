@@ -1,4 +1,4 @@
-"""The Plots tab shows the chosen plot of the current state, and saves it as a file."""
+"""Tests that the Plots tab shows the selected plot for the current state and can save it to a file."""
 
 from base64 import b64decode
 from unittest.mock import patch
@@ -22,7 +22,7 @@ def test_each_plot_can_be_chosen_and_has_alternative_text(start: Session, kind: 
     assert request_plot(board)["alt"] == ax.get_label()
 
 
-def test_plot_follows_each_step_and_undo(board: Board) -> None:
+def test_plot_updates_after_each_step_and_undo(board: Board) -> None:
     board.view.plots._kind.value = "scores"
     before = request_plot(board)
     board.standby("node1")

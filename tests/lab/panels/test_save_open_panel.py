@@ -78,7 +78,7 @@ def test_report_includes_predictions(board: Board) -> None:
     assert {"en": "1 of 1 correct", "ja": "1 問中 1 問正解"}[board.lang] in page
 
 
-def test_opened_file_replaces_nodes(board: Board) -> None:
+def test_opening_session_file_replaces_board_nodes(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
     panel = open_panel(board, "save")

@@ -20,7 +20,7 @@ def send(pane: TerminalPane, kind: str, **fields: Any) -> dict[str, Any]:
     return dict(pane.reply)
 
 
-def test_each_node_keeps_its_screen(panel: TerminalPanel) -> None:
+def test_terminal_scrollback_is_preserved_per_node(panel: TerminalPanel) -> None:
     left, right = panel.panes
     assert send(left, "submit", text="cd /etc; hostname") == {"id": "request"}
     assert left.text.endswith("[root@node1 ~]# cd /etc; hostname\nnode1\n")
@@ -35,7 +35,7 @@ def test_each_node_keeps_its_screen(panel: TerminalPanel) -> None:
     assert (left.state["node"], left.text) == ("node1", "")
 
 
-def test_paste_settles_and_is_one_undo(board: Board, panel: TerminalPanel) -> None:
+def test_pasted_lines_settle_and_form_single_undo_step(board: Board, panel: TerminalPanel) -> None:
     send(panel.panes[0], "submit", text="false\ncrm node standby node1")
     assert board.session.running()["httpd"] == ["node2"]
     board.undo()
@@ -54,7 +54,7 @@ def test_completion_counts_utf16_code_units(panel: TerminalPanel) -> None:
     assert (reply["line"], reply["cursor"]) == ("echo 𠮷; crm_mon -1", 17)
 
 
-def test_failed_request_is_answered(panel: TerminalPanel, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_request_gets_reply_even_if_handler_raises(panel: TerminalPanel, monkeypatch: pytest.MonkeyPatch) -> None:
     pane = panel.panes[0]
     monkeypatch.setattr(pane.terminal, "clear", lambda: 1 / 0)
     with pytest.raises(ZeroDivisionError):
@@ -62,7 +62,7 @@ def test_failed_request_is_answered(panel: TerminalPanel, monkeypatch: pytest.Mo
     assert pane.reply == {"id": "request"}
 
 
-def test_editor_keeps_its_key_until_it_closes(board: Board, panel: TerminalPanel) -> None:
+def test_editor_key_is_stable_until_editor_closes(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[0]
     send(pane, "submit", text="crm configure edit")
     key, text = pane.state["key"], pane.state["text"]
@@ -76,7 +76,7 @@ def test_editor_keeps_its_key_until_it_closes(board: Board, panel: TerminalPanel
     assert pane.state["key"] != key
 
 
-def test_live_program_follows_the_clock_until_disposed(board: Board, panel: TerminalPanel) -> None:
+def test_watch_output_updates_with_clock_until_panel_is_disposed(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[1]
     send(pane, "submit", text="watch date")
     first = pane.state["screen"]

@@ -18,7 +18,7 @@ from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
 
 
-def test_first_frame_of_a_long_command_does_not_show_its_end(board: Board) -> None:
+def test_first_frame_of_long_command_shows_initial_state(board: Board) -> None:
     sent: list[dict[str, Any]] = []
     board.view.cluster_widget.observe(lambda change: sent.append(change["new"]), "view_data")
     board.controller.run_in_terminal(lambda: print(board.session.run("node1", "crm node standby node1; sleep 60")))

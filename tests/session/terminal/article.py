@@ -1,4 +1,4 @@
-"""The steps of a two-node Apache tutorial, from bare servers to ``unmove``, for the model test and the browser test.
+"""The steps of a two-node Apache tutorial, from bare servers to ``unmove``, shared by the unit and browser tests.
 
 Pane 0 is logged in to node1 and pane 1 to node2. The cluster settles after every step that adds an input.
 """

@@ -51,7 +51,7 @@ def list_inputs(session: Session) -> list[dict[str, object]]:
     return [step.input.to_json() for step in session.history]
 
 
-def test_plain_command_is_recorded_and_streams_are_ordered(session: Session, terminal: Terminal) -> None:
+def test_command_is_recorded_and_output_order_is_preserved(session: Session, terminal: Terminal) -> None:
     line = "echo a >&2; echo b; cd /etc"
     assert enter(terminal, f"\n# note\n{line}") == f"{SHELL.prompt}\n{SHELL.prompt}# note\n{SHELL.prompt}{line}\na\nb\n"
     assert list_inputs(session) == [{"at": "node1", "run": line}]
@@ -75,7 +75,7 @@ def test_interrupt_discards_incomplete_command(session: Session, terminal: Termi
     assert (terminal.mode, session.history) == (SHELL, ())
 
 
-def test_output_is_plain_and_bounded(terminal: Terminal) -> None:
+def test_output_is_sanitized_and_truncated(terminal: Terminal) -> None:
     assert enter(terminal, r"printf '\033[2J\033]0;x\007a'").endswith("\n]0;xa\n")
     assert "characters …]" in enter(terminal, "seq 10000")
     terminal.submit("\n".join(["seq 4000"] * 8))
@@ -103,7 +103,7 @@ def test_prompt_follows_crm_level(dialect: str, host: str) -> None:
     assert (terminal.mode, terminal.history) == (SHELL, ("crm",))
 
 
-def test_changes_are_staged_until_commit_and_again_after_undo(session: Session, terminal: Terminal) -> None:
+def test_changes_are_staged_until_commit_and_restaged_by_undo(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure\nprimitive db Dummy \\\n op monitor interval=5\ntemplate list")
     assert "not simulated by hasim" in terminal.text
     assert "primitive db" in enter(terminal, "show")
@@ -120,7 +120,7 @@ def test_changes_are_staged_until_commit_and_again_after_undo(session: Session, 
     assert "primitive db" not in peek(session)
 
 
-def test_pasting_equals_typing() -> None:
+def test_pasting_has_same_effect_as_typing() -> None:
     lines = ["crm", "configure", "primitive a Dummy", "bad", "show a", "commit", "primitive b Dummy", "up", "y", "bye"]
     typed, pasted = (Terminal(Session("tutorial"), "node1") for _ in range(2))
     for line in lines:
@@ -159,7 +159,7 @@ def test_conflicting_staged_change_is_reported(session: Session, terminal: Termi
     assert "discarded an uncommitted change: primitive db Dummy" in enter(terminal, "show db")
 
 
-def test_invalid_edit_keeps_text(session: Session, terminal: Terminal) -> None:
+def test_invalid_edit_preserves_editor_text(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure edit httpd")
     text = get_editor(terminal).text
     assert text == peek(session, "crm configure show httpd")
@@ -232,7 +232,9 @@ def test_pcs_and_crm_edit_commands_open_editor(
         ("journalctl -fu pacemaker | grep --line-buffered Recover | tr a-z A-Z", "RECOVER "),
     ],
 )
-def test_live_program_follows_session(session: Session, terminal: Terminal, line: str, expected: str) -> None:
+def test_live_program_output_tracks_session_state(
+    session: Session, terminal: Terminal, line: str, expected: str
+) -> None:
     terminal.submit(line)
     first = get_screen(terminal)
     assert expected not in first
@@ -265,13 +267,13 @@ def test_crm_mon_waits_for_cluster(session: Session, terminal: Terminal) -> None
     assert "Online: [ node1 node2 ]" in get_screen(terminal)
 
 
-def test_watch_warns_that_changes_have_no_effect(terminal: Terminal) -> None:
+def test_watch_warns_about_command_with_side_effects(terminal: Terminal) -> None:
     terminal.submit("watch pkill httpd")
     assert "its changes have no effect" in get_screen(terminal)
 
 
 @pytest.mark.parametrize("line", ["crm_mon -1", "crm_mon > f", "crm_mon | head -1", "echo $(journalctl -f)"])
-def test_non_interactive_output_returns_to_prompt(terminal: Terminal, line: str) -> None:
+def test_non_interactive_command_returns_to_shell_prompt(terminal: Terminal, line: str) -> None:
     terminal.submit(line)
     assert terminal.mode == SHELL
 
@@ -482,4 +484,5 @@ def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[i
     for terminal in panes:
         terminal.sync()
         assert terminal.host == terminal.node
-        assert isinstance(terminal.mode, PromptMode | EditorMode)  # A command that is not recorded yet stays open.
+        # A command that has not been recorded yet remains in progress.
+        assert isinstance(terminal.mode, PromptMode | EditorMode)

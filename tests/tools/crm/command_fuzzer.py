@@ -28,7 +28,7 @@ VALUES = ("1", "10s", "foo", "INFINITY", "-INFINITY", "true", "false", "0", "", 
 
 
 class CommandFuzzer(StatementFuzzer):
-    """A generator of commands that refer to the objects of a CIB and of `StatementFuzzer`."""
+    """A generator of crm commands that refer to objects in a CIB or to objects that `StatementFuzzer` creates."""
 
     def __init__(self, seed: int, cib: str) -> None:
         super().__init__(seed)
@@ -41,7 +41,7 @@ class CommandFuzzer(StatementFuzzer):
         self.nodes = [element.get("uname", "") or "" for element in elements if element.tag == "node"]
 
     def id(self) -> str:
-        """Choose an id, usually of an existing object."""
+        """Choose an ID, which usually belongs to an existing object."""
         known = self.random.choice([self.ids, self.all, self.ids])
         return self.random.choice(known) if known and self.random.random() < 0.8 else super().id()
 
@@ -211,7 +211,7 @@ def without_comments(text: str) -> str:
 
 
 def compare_on_recorded_cib(seed: int, folder: Path) -> Iterator[CrmComparison]:
-    """Generate calls for one of the recorded CIBs."""
+    """Run random calls on a recorded CIB through the real and the simulated crm, and yield the comparisons."""
     paths = list_recordings("peer/xml", "*.xml")
     cib = without_comments(
         update_feature_set(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8"))

@@ -25,7 +25,7 @@ EXCLUDED_CASES = {
     "ls": "leaves out no name but breaks rows where they do not divide by three",
     "resource cleanup and refresh": "crm_resource ends with a segmentation fault on a file without status",
 }
-"""Cases in which crm 4.4.1 crashes or is inconsistent or nondeterministic, mapped to a description."""
+"""Descriptions of the cases that are excluded because crm 4.4.1 crashes, is inconsistent, or is nondeterministic."""
 
 SHADOW = r"""
 configure property stonith-enabled=false

@@ -85,7 +85,7 @@ def test_erase_in_standby_matches_recorded_cluster(session):
     )
 
 
-def test_dialect_1_1_is_silent(legacy_session):
+def test_standby_and_unmove_print_nothing_in_dialect_1_1(legacy_session):
     assert crm(legacy_session, "node standby node2") == (0, "", "")
     assert crm(legacy_session, "node online node2") == (0, "", "")
     assert crm(legacy_session, "resource unmove web") == (0, "", "")
@@ -194,7 +194,7 @@ def test_shadow_changes_apply_only_after_commit(session):
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_empty_shadow_matches_dialect(dialect):
+def test_empty_shadow_cib_uses_schema_of_live_cluster(dialect):
     session = Session("two-servers", dialect=dialect)
     session.settle()
     assert crm(session, "cib new bare empty")[0] == 0

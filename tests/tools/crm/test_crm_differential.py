@@ -17,11 +17,11 @@ from tests.tools.crm.crm_sequences import CIB, SEQUENCES
 from tests.tools.crm.statement_fuzzer import StatementFuzzer
 
 BATCH_SIZE = 12
-"""The number of lines per batch; batching saves crm from querying agent metadata for every line."""
+"""The number of lines per batch. Batching avoids querying the agent metadata for every line."""
 
 
 def parse_calls(text: str) -> Iterator[CrmCall]:
-    """Yield one call per line. The parts of an interactive session become its standard input."""
+    """Yield one call per line. For an interactive session, the parts of the line become the standard input."""
     for line in text.strip().split("\n"):
         if line.startswith("<"):
             yield CrmCall((), line[1:].replace("|", "\n") + "\n")
@@ -30,7 +30,7 @@ def parse_calls(text: str) -> Iterator[CrmCall]:
 
 
 def batch_calls(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
-    """Batch the commands that have no options or input; run the others individually."""
+    """Combine consecutive simple calls into batches. Calls with options or standard input are yielded unchanged."""
     waiting: list[str] = []
     for call in calls:
         alone = bool(call.stdin) or len(call.arguments) < 2 or call.arguments[0].startswith("-")
@@ -70,13 +70,13 @@ def test_generated_statements_match_real_crm(seed, tmp_path):
 
 
 def get_command_name(words: list[str]) -> str:
-    """Return the level and command of a line."""
+    """Return the crm level and command name of a line."""
     words = [word for word in words if not word.startswith("-")] or ["(options)"]
     return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib", "cibstatus") else words[0]
 
 
 def test_differential_cases_include_at_least_800_commands():
-    """Print the number of commands by level and command name."""
+    """This test also prints the number of commands by level and command name."""
     count: Counter[str] = Counter()
     for text in LINES.values():
         count.update(get_command_name(line.lstrip("<").replace("|", " ").split()) for line in text.strip().split("\n"))

@@ -1,4 +1,4 @@
-"""Seeded random mutations of a CIB's structure.
+"""Apply seeded random mutations to the structure of a CIB.
 
 `mutate_cib(text, seed)` applies up to eight changes, each of which keeps the CIB valid.
 """

@@ -219,7 +219,7 @@ def _new_primitive(draft: MutableCib, parent: ET.Element, id: str = "") -> ET.El
 
 
 def remove_resource(draft: MutableCib) -> None:
-    """Remove a resource and the references to it, but keep its histories."""
+    """Remove a resource and the references to it, but keep its operation history."""
     tops = list(draft.section("resources"))
     inner = [element for element in draft.resources("primitive") if draft.parent(element).tag == "group"]
     if not tops:
@@ -288,7 +288,7 @@ def _wrap(draft: MutableCib, inner: ET.Element, outer: ET.Element) -> None:
 
 
 def dissolve_container(draft: MutableCib) -> None:
-    """Dissolve a clone or group and remove the references to it."""
+    """Remove a clone or group and the references to it, but keep its members."""
     outer = [element for element in draft.section("resources") if element.tag in ("clone", "group", "master")]
     if outer:
         chosen = draft.one(*outer)
@@ -630,7 +630,7 @@ def rename_resource(draft: MutableCib) -> None:
 
 
 def add_set_reference(draft: MutableCib) -> None:
-    """Make an attribute set a reference to another."""
+    """Replace an attribute set with a reference to another set."""
     for kind in draft.some(("meta_attributes", "instance_attributes", "operations")):
         candidates = [
             element

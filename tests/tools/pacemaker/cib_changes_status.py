@@ -45,7 +45,7 @@ def change_node_state(draft: MutableCib) -> None:
 
 
 def remove_state(draft: MutableCib) -> None:
-    """Remove a node's state, histories or attributes."""
+    """Remove a node's state, operation history, or transient attributes."""
     if states := draft.states():
         state = draft.one(*states)
         part = state.find(draft.one("lrm", "transient_attributes"))
@@ -56,7 +56,7 @@ def remove_state(draft: MutableCib) -> None:
 
 
 def add_state(draft: MutableCib) -> None:
-    """Add a state for a node that has none, possibly an unconfigured or remote one."""
+    """Add a ``node_state`` element for a node that has none. The node may be unconfigured or remote."""
     known = {state.get("id") for state in draft.states()}
     free = [node for node in draft.nodes() if node.get("id") not in known]
     if free:
@@ -71,7 +71,7 @@ def add_state(draft: MutableCib) -> None:
 
 
 def add_remote_state(draft: MutableCib) -> None:
-    """Add a state for a remote or guest node."""
+    """Add a ``node_state`` element for a remote or guest node."""
     names = [element.get("id", "") for element in draft.resources("primitive") if element.get("type") == "remote"]
     pairs = draft.section("resources").iter("nvpair")
     names += [pair.get("value", "") for pair in pairs if pair.get("name") == "remote-node"]
@@ -170,7 +170,7 @@ def alter_operation(draft: MutableCib) -> None:
 
 
 def add_operation(draft: MutableCib) -> None:
-    """Add an operation to a history."""
+    """Add an entry to a resource's operation history."""
     if not (histories := draft.histories()):
         return
     history = draft.one(*histories)
@@ -250,7 +250,7 @@ def _history(draft: MutableCib, state: ET.Element, id: str) -> ET.Element:
 
 
 def copy_history(draft: MutableCib) -> None:
-    """Copy a history to another node."""
+    """Copy a resource's operation history to another node."""
     if (histories := draft.histories()) and (states := draft.states()):
         history, state = draft.one(*histories), draft.one(*states)
         holder = state.find("lrm/lrm_resources")
@@ -291,7 +291,7 @@ def record_state(draft: MutableCib) -> None:
 
 
 def add_orphan(draft: MutableCib) -> None:
-    """Add a history for an unconfigured resource or instance."""
+    """Add an operation history for a resource or instance that is not configured."""
     if histories := draft.histories():
         history = draft.one(*histories)
         old = history.get("id", "")
@@ -307,7 +307,7 @@ def add_orphan(draft: MutableCib) -> None:
 
 
 def remove_history(draft: MutableCib) -> None:
-    """Remove a history or one of its entries."""
+    """Remove a resource's operation history or one of its entries."""
     if candidates := [*draft.histories(), *draft.operations()]:
         victim = draft.one(*candidates)
         draft.parent(victim).remove(victim)

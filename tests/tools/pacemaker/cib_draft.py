@@ -29,7 +29,7 @@ class MutableCib:
         self._counter = 0
 
     def text(self) -> str:
-        """Return the document."""
+        """Return the document as XML text."""
         return ET.tostring(self.root, encoding="unicode") + "\n"
 
     # Random choices
@@ -43,7 +43,7 @@ class MutableCib:
         return self.random.sample(list(values), min(len(values), self.random.randint(1, most)))
 
     def likely(self, chance: float) -> bool:
-        """Return True with this probability."""
+        """Return True with probability `chance`."""
         return self.random.random() < chance
 
     # Accessors
@@ -87,19 +87,19 @@ class MutableCib:
         return [node.get("uname", "") for node in self.nodes()] or ["nosuch"]
 
     def states(self) -> list[ET.Element]:
-        """Return the states of the nodes in the status section."""
+        """Return the ``node_state`` elements in the status section."""
         return list(self.status.findall("node_state"))
 
     def histories(self) -> list[ET.Element]:
-        """Return the histories of resources on nodes."""
+        """Return the operation history of each resource on each node."""
         return list(self.status.iter("lrm_resource"))
 
     def operations(self) -> list[ET.Element]:
-        """Return the entries of all histories."""
+        """Return the entries of all operation histories."""
         return list(self.status.iter("lrm_rsc_op"))
 
     def ids(self, *tags: str) -> list[str]:
-        """Return the ids of all resources of these kinds."""
+        """Return the IDs of all resources with the given tags."""
         return [element.get("id", "") for element in self.resources(*tags)]
 
     def new_id(self, stem: str = "x") -> str:

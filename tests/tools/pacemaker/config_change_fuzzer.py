@@ -54,7 +54,10 @@ def _with_value(cib: Cib, holder: Element, tag: str, set_id: str, name: str, val
 
 
 class ConfigChangeFuzzer:
-    """A generator of changes. Each method returns a changed CIB, or the same CIB if it does not apply."""
+    """A generator of configuration changes.
+
+    Each method returns a changed CIB, or the original CIB if the change does not apply.
+    """
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)

@@ -15,7 +15,7 @@ from hasim.tools.common.cib_file import CibFile, MemoryFiles
 from tests.support import oracle_cache, require_program
 
 NOW = 1_588_498_631
-"""The time of the tests, 2020-05-03 09:37:11 UTC, in epoch seconds."""
+"""The current time in the tests (2020-05-03 09:37:11 UTC), in seconds since the epoch."""
 
 _IDS = {"node1": "3232235721", "node2": "3232235722"}
 _PRIMITIVES = {
@@ -87,7 +87,10 @@ def _state(node: str, active: tuple[str, ...], failures: int, failed_at: int) ->
 def tutorial_cib(
     *, web_on: str = "node1", httpd_runs: bool = True, failures: int = 0, failed_at: int = 0, versions: bool = True
 ) -> str:
-    """Return the tutorial's CIB, with the group web, a ping clone, and `failures` failures of httpd on node1."""
+    """Return the tutorial's CIB, which has the web group and a ping clone.
+
+    `failures` is the fail count of httpd on node1.
+    """
     options = {"no-quorum-policy": "ignore", "stonith-enabled": "false"}
     if versions:
         options |= {"dc-version": "1.1.21-1.el7-f14e36f", "cluster-infrastructure": "corosync"}

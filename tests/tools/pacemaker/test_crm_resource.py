@@ -197,7 +197,7 @@ def test_find_active_nodes_returns_node_names() -> None:
     assert nodes == [["node1"], ["node2", "node1"], []]
 
 
-def test_move_removes_only_ban_on_target() -> None:
+def test_move_removes_ban_only_on_target_node() -> None:
     cluster = FakeLiveCluster(tutorial_cib())
     for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
         assert run_tool(f"crm_resource -r web {options}", cluster).status == 0

@@ -61,7 +61,7 @@ def test_agent_output_matches_real_tool(tmp_path: Path) -> None:
         assert (line, ours.exit, ours.stdout, ours.stderr) == (line, done.returncode, done.stdout, done.stderr)
 
 
-def test_cluster_detects_manual_actions() -> None:
+def test_cluster_detects_force_stop_as_failure() -> None:
     session = Session("tutorial")
     assert session.run("node1", "crm_resource --force-stop -r httpd").exit == 0
     assert session.run("node1", "crm_resource --force-check -r httpd").exit == 7
@@ -85,6 +85,6 @@ def test_force_check_uses_legacy_message_in_1_1() -> None:
 
 
 @pytest.mark.parametrize("line", ["--validate -r httpd", "--show-metadata ocf:heartbeat:apache"])
-def test_unsupported_features_are_rejected_by_name(line: str) -> None:
+def test_unsupported_error_names_the_feature(line: str) -> None:
     result = Session("tutorial").run("node1", f"crm_resource {line}")
     assert (result.exit, "ocf:heartbeat:apache" in result.stderr) == (3, True)

@@ -50,7 +50,7 @@ def validate_documents(texts: list[str]) -> list[str]:
 
 
 def collect_xml_output(session: Session, *lines: str) -> list[str]:
-    """Run the lines on a node and return their output."""
+    """Run the command lines on a node and return the output of each."""
     return [session.run("node1", f"{line} --output-as=xml").stdout for line in lines]
 
 

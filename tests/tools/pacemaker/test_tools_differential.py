@@ -61,8 +61,8 @@ def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> Non
     play(draw(seed), tmp_path)
 
 
-def test_sequences_are_numerous_and_unique(capsys: pytest.CaptureFixture[str]) -> None:
-    """Print the number of commands per tool as well."""
+def test_at_least_200_unique_sequences_are_compared(capsys: pytest.CaptureFixture[str]) -> None:
+    """This test also prints the number of commands per tool."""
     drawn = [draw(seed) for seed in generate_seeds(GENERATED_COUNT)]
     listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]
     counted = Counter(line.split()[0] for sequence in listed for line in sequence)

@@ -1,6 +1,6 @@
-"""Known cases in which the 2.1.5 tools crash, are inconsistent or depend on the host, and hasim deviates.
+"""Known differences from the 2.1.5 tools, in cases where those tools crash, are inconsistent, or depend on the host.
 
-Each is a named rule. Matching commands still run, but the parts that the rule excludes are not compared.
+Each difference is a named rule. Matching commands still run, but the parts that the rule excludes are not compared.
 """
 
 from __future__ import annotations
@@ -28,7 +28,10 @@ class ToolOutcome:
 
 @dataclass(frozen=True, slots=True)
 class ToolDifference:
-    """A rule that matches commands and real outcomes, and names the parts to exclude from comparison."""
+    """A known difference from the real tools.
+
+    If `holds` is true for a command line and its real outcome, the output `parts` are not compared.
+    """
 
     name: str
     holds: Callable[[str, ToolOutcome], bool]

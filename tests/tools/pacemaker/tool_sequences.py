@@ -129,7 +129,7 @@ def cib() -> str:
 
 
 def other_cib() -> str:
-    """Return a CIB that differs from the initial one in every possible way, for crm_diff."""
+    """Return a CIB for crm_diff tests that has every kind of difference from the initial CIB."""
     changes = {
         'value="192.168.0.203"': 'value="192.168.0.204"',
         '<rsc_location id="loc-vip" rsc="vip" node="node1" score="100"/>': "",

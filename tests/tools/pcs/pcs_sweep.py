@@ -22,7 +22,7 @@ _LENGTH = 7
 
 
 def format_difference(theirs: PcsOutput, simulated: PcsOutput) -> str:
-    """Describe the difference between two results in a few lines; empty if there is none."""
+    """Return a short description of the difference between two results, or "" if they are equal."""
     expected, other = (
         "\n".join([str(output.status), output.out, output.err, write_xml(output.configuration)])
         for output in (theirs, simulated)
@@ -58,7 +58,7 @@ def play(real: RealPcs, path: Path, seed: int) -> str:
 
 
 def main(folder: str, sequences: int = 100, seed: int = 0) -> int:
-    """Run sequences and return how many differ."""
+    """Run random sequences and return the number of sequences whose results differ."""
     real = RealPcs(Path(tempfile.mkdtemp()))
     paths, different = sorted(Path(folder).glob("*.xml")), 0
     for number in range(seed, seed + sequences):

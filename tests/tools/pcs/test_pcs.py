@@ -94,7 +94,7 @@ def test_changes_can_be_staged_in_cib_file(tutorial: Session) -> None:
     assert "web (disabled)" in run_unchecked(tutorial, "pcs resource")[1]
 
 
-def test_unsupported_features_are_rejected_by_name(tutorial: Session) -> None:
+def test_unsupported_error_names_the_feature(tutorial: Session) -> None:
     assert run_unchecked(tutorial, "pcs status booth") == (3, "not simulated by hasim: pcs status booth\n")
     assert run_unchecked(tutorial, "pcs booth")[0] == 3
 

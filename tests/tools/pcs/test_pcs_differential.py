@@ -20,7 +20,7 @@ from tests.support.pcs_sequences import BASE, SEQUENCES
 
 @pytest.fixture(scope="module")
 def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
-    """The real pcs."""
+    """A runner for the real pcs."""
     program = RealPcs(tmp_path_factory.mktemp("pcs"))
     yield program
     program.close()

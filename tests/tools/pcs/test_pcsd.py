@@ -76,7 +76,7 @@ def test_credentials_are_read_from_stdin(servers: Session) -> None:
 
 
 @pytest.mark.parametrize(("typed", "answer"), [("acorn", "elm: Authorized"), ("walnut", "password is incorrect")])
-def test_passwords_are_prompted_in_terminal(servers: Session, typed: str, answer: str) -> None:
+def test_terminal_prompts_for_passwords(servers: Session, typed: str, answer: str) -> None:
     terminal = Terminal(servers, "ash")
     terminal.submit(f"pcs host auth elm\nhacluster\n{typed}")
     assert answer in terminal.text

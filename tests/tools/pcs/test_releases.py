@@ -1,6 +1,6 @@
 """Tests for pcs 0.9 (dialect 1.1), pcs 0.12 (dialect 3.0), and late 0.11 syntax (dialect 2.1).
 
-The expected output for 0.12 comes from pcs 0.12.0. That for 0.9 follows published sessions on CentOS 7.
+The expected output for 0.12 comes from pcs 0.12.0. For 0.9, it follows published sessions on CentOS 7.
 """
 
 from __future__ import annotations
@@ -175,7 +175,7 @@ def _import(text: str) -> Cib:
 
 
 @pytest.mark.parametrize("dialect", SCRIPTS)
-def test_config_output_and_script_import_identically(dialect: str) -> None:
+def test_pcs_config_output_and_script_import_to_same_cib(dialect: str) -> None:
     shown = _import(run_until_settled(fork(dialect), "pcs config"))
     typed = _import("\n".join(SCRIPTS[dialect]))
     assert len(shown.constraints.children) == sum("constraint" in line for line in SCRIPTS[dialect])
@@ -279,7 +279,7 @@ def test_several_resources_are_stopped_and_deleted(dialect: str) -> None:
 
 
 @pytest.mark.parametrize("dialect", ["2.1", "3.0"])
-def test_future_syntax_adds_resource_to_group(dialect: str) -> None:
+def test_create_with_future_option_adds_resource_to_group(dialect: str) -> None:
     session = fork(dialect)
     run_until_settled(session, f"pcs resource create first {DUMMY} group site before app --future")
     assert run_until_settled(session, "pcs resource group list") == "site: first app\n"

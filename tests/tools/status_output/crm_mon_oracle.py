@@ -1,4 +1,4 @@
-"""Differential testing of crm_mon: the option sets, and their comparison on one CIB file."""
+"""Compare the real and the simulated crm_mon on a CIB file, with various option sets."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ DIFFERENCES: dict[str, Callable[[str, str], bool]] = {
         re.search('in_ccm="[0-9]{6}|<node_state id="[^"]*" in_ccm', text) is not None
     ),
 }
-"""Known differences for a CIB, or for a CIB with certain options."""
+"""Maps each known difference to a predicate that takes the CIB text and the command line."""
 
 
 def fill_in_names(options: str, text: str, turn: int) -> str:
-    """Fill in node and resource names from the CIB, selected by `turn`."""
+    """Replace the placeholders in `options` with node and resource names from the CIB. `turn` selects the names."""
     nodes = re.findall(r'<node [^>]*uname="([^"]+)"', text) or ["nosuch"]
     resources = re.findall(r'<(?:primitive|group|clone|master|bundle) [^>]*?\bid="([^"]+)"', text) or ["nosuch"]
     node, resource = nodes[turn % len(nodes)], resources[turn % len(resources)]
@@ -65,7 +65,7 @@ def _mask_dates(text: str) -> str:
 
 
 def _run_real(path: Path, line: str) -> tuple[int, str]:
-    """Return the real tool's exit status (a negative signal number if it crashes or hangs) and output."""
+    """Return the real tool's exit status and output. The status is a negative signal number after a crash or hang."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     require_program("crm_mon")
     done = oracle_cache.run_cached_program(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
@@ -81,7 +81,7 @@ def _run_simulated(path: Path, line: str) -> tuple[int, str]:
 
 
 def diff_output(path: Path, line: str) -> str:
-    """Return the differing lines, or an empty string if there are none or the real tool crashes or hangs."""
+    """Return the lines that differ, or "" if the outputs match or if the real tool crashes or hangs."""
     theirs, ours = _run_real(path, line), _run_simulated(path, line)
     if (
         ours == theirs

@@ -62,7 +62,7 @@ def _drawn() -> list[str]:
 
 
 def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
-    """Return the CIB for a seed, and its source."""
+    """Return the CIB generated from a seed and a description of its origin."""
     chance = random.Random(seed)
     if drawn:
         source, text = "strategies", chance.choice(_drawn())

@@ -184,7 +184,7 @@ def test_options_match_real_crm_mon(options: str, healthy: bool, tmp_path: Path)
     compare_with_real(f"crm_mon {options}", file, cib_changes=False)
 
 
-def test_pacemakerd_status_follows_stack_since_2_1_6() -> None:
+def test_stack_line_includes_pacemakerd_status_since_2_1_6() -> None:
     lines = run_tool("crm_mon -1", FakeLiveCluster(tutorial_cib()), Dialect.V3_0).out.splitlines()
     assert lines[:2] == ["Cluster Summary:", "  * Stack: corosync (Pacemaker is running)"]
     assert "  * Last updated: Sun May  3 09:37:11 2020 on node1" in lines

@@ -29,7 +29,7 @@ def _compare(path: Path, option_set: str, turn: int) -> str:
 @pytest.mark.exhaustive(sample=37)
 @pytest.mark.parametrize("option_set", OPTION_SETS)
 def test_corpus_output_matches_real_crm_mon(option_set: str) -> None:
-    """Each option set is tried on a different six clusters of the corpus."""
+    """Each option set is tested on a different sample of six clusters from the corpus."""
     chosen = choose_cibs(option_set)
     assert [mismatch for turn, path in enumerate(chosen) if (mismatch := _compare(path, option_set, turn))] == []
 
@@ -52,7 +52,7 @@ def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> No
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("option_set", OPTION_SETS)
 def test_recorded_cib_output_matches_real_crm_mon(option_set: str) -> None:
-    """Each option set is tried on a different twentieth of the large and unusual clusters."""
+    """Each option set is tested on a different 5% sample of the large and unusual clusters."""
     number = OPTION_SETS.index(option_set)
     chosen = PEERS[number % 20 :: 20]
     assert [

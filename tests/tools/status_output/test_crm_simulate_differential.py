@@ -51,8 +51,8 @@ def cib() -> str:
 def normalize_document(text: str | None) -> object:
     """Return the elements of a CIB or graph without timestamps and release-specific attributes.
 
-    2.1.5 increments version numbers, tags failed operations with their resource and node, and counts a fatal failure as
-    1.
+    2.1.5 increments version numbers, tags failed operations with their resource and node, and sets the fail count to 1
+    after a fatal failure.
     """
     if text is None:
         return None
@@ -86,7 +86,7 @@ def read_simulated(files: SimulatedTools, path: PurePath) -> str | None:
 
 
 def run_real_on_cib(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
-    """Run the real program on a CIB, and return its result and simulated tools that have the same initial file."""
+    """Run the real program on a CIB. Return its result and a `SimulatedTools` instance with the same initial CIB."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     require_program("crm_simulate")
     done = oracle_cache.run_cached_program(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
@@ -122,14 +122,14 @@ def normalize_xml_output(text: str) -> str:
 
 
 def run_both(line: str, cib_text: str, folder: Path) -> tuple[tuple[int, str], tuple[int, str]]:
-    """Return the exit status and document of the real and the simulated program, in that order."""
+    """Run both programs and return an (exit status, XML output) pair for each, with the real program first."""
     done, files = run_real_on_cib(line, cib_text, folder)
     ours = files.run(line)
     return (done.returncode, normalize_xml_output(done.stdout)), (ours.status, normalize_xml_output(ours.out))
 
 
 ONLY_SCORES = ("-s", "-U", "-d")
-"""Options that print scores, or (-d) take the next word as a node."""
+"""The options that print scores, plus ``-d``, which takes the next word as a node name."""
 
 
 @pytest.mark.differential
@@ -180,7 +180,7 @@ def test_unknown_node_is_rejected(change: str) -> None:
     assert ours.run(f"crm_simulate -x cib.xml -S {change}").status == 105
 
 
-def test_quorum_option_is_saved_unlike_in_2_1_5() -> None:
+def test_quorum_option_is_written_to_saved_cib() -> None:
     ours = SimulatedTools()
     ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run("crm_simulate -x cib.xml -q false -I out.xml -Q").status == 0

@@ -35,7 +35,7 @@ def _split_names(words: str) -> set[str]:
 
 
 def parse_claims(text: str) -> Iterator[tuple[str, str, set[str]]]:
-    """Yield the resource, message key and nodes of each statement in an English text."""
+    """Parse an English caption, and yield the resource, message key, and nodes of each statement."""
     for clause in re.split(r"\. |\.$", LATER.sub("", text)):
         matches = ((key, match) for key, pattern in PATTERNS.items() if (match := pattern.fullmatch(clause)))
         key, match = next(matches, ("", None))
@@ -53,7 +53,7 @@ def _locate_resources(view: ClusterView) -> dict[str, set[str]]:
 
 
 def check_claims(animation: ClusterAnimation) -> None:
-    """Compare the locations in the texts with the frames."""
+    """Assert that the resource locations in each caption match its frame."""
     for frame in animation.frames:
         locations = _locate_resources(frame.view)
         for name, key, nodes in parse_claims(frame.text):
@@ -70,7 +70,7 @@ def _events(session: Session) -> list[Disturbance]:
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", ["tutorial 2.1", "four 2.1", "rich 2.1", "fenced 2.1"])
-def test_summary_is_true_after_every_fault(name: str) -> None:
+def test_captions_are_accurate_after_every_fault(name: str) -> None:
     origin = start_session(name)
     origin.settle()
     kinds = set()
@@ -96,7 +96,7 @@ location db-on-3 db 100: node3
     return session
 
 
-def test_moved_then_stopped_is_reported_as_stopped() -> None:
+def test_resource_that_moves_and_then_stops_is_reported_as_stopped() -> None:
     session = Session("tutorial")
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
     assert animation.summary.endswith("vip and httpd are stopped.")
@@ -109,7 +109,7 @@ def test_single_instance_is_not_reported_as_duplicate() -> None:
     assert not [frame for frame in animation.frames if "also started" in frame.text]
 
 
-def test_resource_is_shown_without_cluster_software() -> None:
+def test_resource_stays_visible_after_cluster_services_stop() -> None:
     session = Session("tutorial")
     animate(session, *run_and_settle("crm configure property maintenance-mode=true"))
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
@@ -123,7 +123,7 @@ def test_restarted_daemon_is_not_reported_as_stopped() -> None:
     assert "stopped" not in animate(session, done, {"settle": True}).summary
 
 
-def test_starts_on_different_nodes_are_distinguished() -> None:
+def test_caption_reports_start_on_multiple_nodes() -> None:
     session = start_session("rich 2.1")
     animation = animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)"))
     assert "started on multiple nodes" in " ".join(frame.text for frame in animation.frames)

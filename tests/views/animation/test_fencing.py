@@ -30,7 +30,7 @@ def list_states(animation: ClusterAnimation, node: str) -> list[str]:
     ("lang", "off", "up"),
     [("en", "node2 was fenced", "node2 rebooted"), ("ja", "node2 がフェンシングされ", "node2 が再起動し")],
 )
-def test_isolated_fenced_node_is_off_then_up(lang: str, off: str, up: str) -> None:
+def test_captions_report_power_off_then_rejoin_of_fenced_node(lang: str, off: str, up: str) -> None:
     session = create_session()
     animation = animate(session, *CUT, lang=lang)
     check_invariants(animation, session, lang)
@@ -40,7 +40,7 @@ def test_isolated_fenced_node_is_off_then_up(lang: str, off: str, up: str) -> No
     assert animation.summary.index(off) < animation.summary.index(up)
 
 
-def test_fenced_node_rejoins() -> None:
+def test_captions_report_manual_fencing_then_rejoin() -> None:
     session = create_session()
     animation = animate(session, *run_and_settle("crm -F node fence node2"))
     assert list_states(animation, "node2")[-2:] == ["booting", "online"]
@@ -50,7 +50,7 @@ def test_fenced_node_rejoins() -> None:
     ]
 
 
-def test_fenced_node_is_up_without_cluster_software() -> None:
+def test_caption_reports_reboot_if_cluster_services_are_disabled() -> None:
     session = create_session()
     animate(session, *run_and_settle("systemctl disable corosync pacemaker", "node2"))
     animation = animate(session, *CUT)

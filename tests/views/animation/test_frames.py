@@ -77,7 +77,7 @@ def test_split_brain_marks_duplicate_instances(lang: str, mark: str, word: str) 
     assert not [i for node in animation.frames[-1].to_json(lang)["nodes"] for i in node["resources"] if i["css_class"]]
 
 
-def test_split_names_partitions() -> None:
+def test_split_summary_names_partitions() -> None:
     session = start_session("four 2.1")
     animation = animate(session, {"fault": "unplug", "node": "node4"}, {"settle": True})
     text = " ".join(frame.text for frame in animation.frames)
@@ -133,7 +133,7 @@ def test_removed_target_role_of_group_member_is_not_reported() -> None:
     assert "enabled" not in animation.summary
 
 
-def test_client_is_checked_in_each_frame() -> None:
+def test_reported_downtime_is_visible_in_frames() -> None:
     """If the summary reports downtime, at least one frame shows it."""
     session = Session("tutorial")
     for number in range(6):

@@ -70,7 +70,7 @@ def test_downtime_includes_outage_that_began_before_next_request() -> None:
 
 
 @pytest.mark.slow
-def test_hundred_resources_fit_into_two_lines() -> None:
+def test_headline_summarizes_failover_of_100_resources() -> None:
     primitives = [f"primitive database-{number} ocf:pacemaker:Dummy" for number in range(100)]
     configuration = "\n".join(["property stonith-enabled=false", "rsc_defaults resource-stickiness=100", *primitives])
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
@@ -83,7 +83,7 @@ def test_hundred_resources_fit_into_two_lines() -> None:
     assert len([event for frame in check_narration(before, steps, "ja").frames for event in frame.events]) < 12
 
 
-def test_redundant_link_is_mentioned_until_both_have_failed() -> None:
+def test_summary_mentions_redundant_link_only_while_it_works() -> None:
     header = {"hasim": 1, "scenario": "two-servers", "links": 2, "configure": "property stonith-enabled=false"}
     session, cut = Session.loads(json.dumps(header) + "\n"), {"fault": "cut", "between": ["node1", "node2"]}
     assert animate(session, cut, SETTLE).summary == (
@@ -102,7 +102,7 @@ def test_configuration_change_is_reported_in_either_partition(node: str) -> None
     assert "migration-threshold was set to 5" in build_headline(before, session.history[-1:], "en")
 
 
-def test_different_links_are_not_merged() -> None:
+def test_headline_lists_each_cut_link() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     for node in ("node2", "node3"):
         session.fault("cut", between=["node1", node])

@@ -12,7 +12,7 @@ def select_keys(captions: list[Caption]) -> list[list[str]]:
     return [[caption.key for caption in keyframe.captions] for keyframe in select_keyframes(captions)]
 
 
-def test_two_starts_stay_separate() -> None:
+def test_two_starts_get_separate_keyframes() -> None:
     assert select_keys([create_start("vip", "node2", 0), create_start("web", "node2", 250)]) == [
         ["started"],
         ["started"],
@@ -41,14 +41,14 @@ def test_stop_is_shown_when_it_affects_clients() -> None:
     assert select_keys([cause, stop, refused, end]) == [["move_requested"], ["stops", ""], ["started"]]
 
 
-def test_hint_is_kept_only_before_consequence() -> None:
+def test_hint_is_dropped_if_it_follows_its_consequence() -> None:
     hint, end = Caption("attribute", HINT, (), ("node1",), time=0), create_start("web", "node2", 500)
     assert select_keys([hint, end]) == [["attribute"], ["started"]]
     assert select_keys([end, hint]) == [["started"]]
     assert select_keys([hint]) == [["attribute"]]
 
 
-def test_long_sequence_keeps_first_and_last() -> None:
+def test_long_sequence_keeps_first_and_last_keyframes() -> None:
     captions = [Caption("killed", CAUSE, (), (f"node{n}",), {"n": n}, time=10_000 * n) for n in range(20)]
     keyframes = select_keyframes(captions)
     assert len(keyframes) == MAX_KEYFRAMES

@@ -13,7 +13,7 @@ KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
 
 
 def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
-    """Return the tutorial after running some commands."""
+    """Return a tutorial session after running the given commands."""
     session = Session("tutorial")
     for node, line in lines:
         session.run(node, line)

@@ -221,7 +221,7 @@ def test_edit_leaves_other_objects_unchanged(path):
         ("primitive x ocf:heartbeat:NoSuch", 2, "ERROR: ocf:heartbeat:NoSuch: no such resource agent"),
     ],
 )
-def test_bad_practice_is_reported(statement, level, expected):
+def test_questionable_statement_produces_diagnostic(statement, level, expected):
     draft = create_draft()
     assert apply_statement(draft, statement)
     messages = DiagnosticList()
@@ -247,7 +247,7 @@ def test_hyphenated_parameter_is_normalized():
     assert [pair.get("name") for pair in match.walk() if pair.tag == "nvpair"] == ["ip", "cidr_netmask"]
 
 
-def test_edits_return_new_documents():
+def test_edit_does_not_modify_original_cib():
     cib = Cib.empty()
     draft = DraftCib(cib)
     apply_statement(draft, "property a=b")

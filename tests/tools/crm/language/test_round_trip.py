@@ -30,7 +30,7 @@ def format_cib(cib: Cib) -> str:
 
 
 def has_duplicate_names(configuration: Element) -> bool:
-    """Return whether a set repeats a name; statements keep only the last value."""
+    """Return whether an attribute set repeats a name. crm statements keep only the last value for such a name."""
     sets = [[pair.get("name") for pair in element.all("nvpair")] for element in configuration.walk()]
     return any(len(names) != len(set(names)) for names in sets)
 
@@ -65,7 +65,7 @@ def test_generated_configuration_round_trips(schema, seed):
 @pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
 @pytest.mark.parametrize("first", range(4))
 def test_recorded_configurations_round_trip(first):
-    """Each configuration is loaded as XML with one load method, in rotation."""
+    """The load method alternates from one configuration to the next."""
 
     def problem(number: int, path: Path) -> str:
         try:

@@ -10,7 +10,7 @@ from hasim.tools.crm.language.schema import CibSchema
 from tests.support import RECORDINGS, list_recordings, require_shared
 
 ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"
-"""crmsh names a comment between objects by its memory address, which is unpredictable."""
+"""The start of an unpredictable crmsh error, which identifies a comment between objects by its memory address."""
 
 
 def get_schema(cib: Cib) -> CibSchema:

@@ -134,7 +134,7 @@ def test_syntax_error_reports_position(line, message):
     assert str(caught.value) == message
 
 
-def test_syntax_error_has_token():
+def test_syntax_error_includes_token_position():
     line = "location l9 p1 100 node1"
     with pytest.raises(StatementSyntaxError) as caught:
         parse_line(line, ParseContext())
