@@ -29,7 +29,7 @@ _SYSTEM_FOLDERS = {"/etc/corosync/": "COROSYNC_MAIN_CONFIG_FILE", "/var/lib/pace
 def read_text(path: str, *, cut: bool = False, regular_only: bool = False) -> str:
     """Read a file with `read_bytes`, decode it with `decode_bytes` and normalize its line endings.
 
-    With `cut`, drop an incomplete final character. Raises OSError, also if the encoding is unknown.
+    With `cut`, drop an incomplete final character. Raise OSError on a read or decoding error.
     """
     return _decode_text(read_bytes(path, regular_only=regular_only), path, cut)
 
@@ -189,7 +189,7 @@ def _replace_file(target: Path, data: bytes, allowed_mode: int) -> None:
 
 
 def _choose_compression(path: str) -> str:
-    """Return the suffix for the compression of an existing file, or else the suffix of its name."""
+    """Return the suffix for the compression format: detected from an existing file, or else taken from `path`."""
     with suppress(OSError), open(path, "rb") as file:
         if start := file.read(4):
             return detect_compression(start)
@@ -205,7 +205,7 @@ def _stat_regular_file(path: str) -> os.stat_result | None:
 
 
 def _encode_text(text: str) -> bytes:
-    # A lone surrogate has no UTF-8 form. In JSON, its escape reads back as the same character.
+    # A lone surrogate cannot be encoded as UTF-8, but JSON decodes its escape to the same character.
     return text.encode(errors="backslashreplace")
 
 
@@ -290,13 +290,13 @@ class HostFiles:
         return sorted({*os.listdir(path), *pending})
 
     def remove(self, path: str) -> None:
-        """Discard what was written to a file, or else delete the file."""
+        """Discard the buffered writes to a file or, if there are none, delete the file."""
         if self._pending.pop(path, None) is None:
             self._check_permission(path)
             os.unlink(path)
 
     def commit(self) -> None:
-        """Write the buffered files. Raise OSError, before writing any, if other output would replace an input CIB."""
+        """Write the buffered files. If non-CIB output would replace an input CIB, raise OSError and write nothing."""
         texts = {path: "".join(pieces) for path, pieces in self._pending.items()}
         for path, text in texts.items():
             check_output_path(path, () if _is_cib(text) else self._cib_paths)
@@ -307,7 +307,7 @@ class HostFiles:
         self._pending.clear()
 
     def _check_permission(self, path: str) -> None:
-        """Protect the cluster configuration of the real machine from the default paths of a tool."""
+        """Prevent a tool's default output paths from overwriting the real machine's cluster configuration."""
         for folder, variable in _SYSTEM_FOLDERS.items():
             if path.startswith(folder) and not os.environ.get(variable) and Path(path).name not in self._named:
                 reason = f"hasim does not change this machine's cluster files; set {variable} to use a copy"

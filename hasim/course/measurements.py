@@ -26,7 +26,7 @@ def list_quorate_nodes(session: Session) -> list[str]:
 
 
 def list_dc_nodes(session: Session) -> list[str]:
-    """List the nodes that act as DC. Each partition has its own."""
+    """List the nodes that act as DC. Each partition has its own DC."""
     return [node for node in session.nodes if (view := session.view(node)) is not None and view.dc == node]
 
 
@@ -51,7 +51,7 @@ def list_running_services(session: Session) -> list[str]:
 
 
 def list_stopped_services(session: Session, before: Session | None) -> list[str]:
-    """List the services running in `before` of which an instance has stopped since, even if it started again."""
+    """List the services that were running in `before` and have had an instance stop since, even temporarily."""
     stops = _find_stops(session) - (_find_stops(before) if before else set())
     services = list_running_services(before) if before else session.timeline().primitives
     return [service for service in services if any(stop.resource == service for stop in stops)]
@@ -77,9 +77,10 @@ def read_scores(session: Session, resource: str) -> dict[str, int] | None:
 
 
 def measure_outage(session: Session, before: Session | None, resource: str = "") -> float | None:
-    """Return the seconds of downtime after `before`, or None if the cluster does not recover by itself.
+    """Return the seconds of downtime since `before`, or None if the cluster does not recover by itself.
 
-    Without `resource`, this is the web client's view, or that of all services if no page is served.
+    Without `resource`, measure the downtime seen by the web client. If no page is served, consider all services
+    instead.
     """
     outages = _list_outages(session, resource)
     if any(end is None for _, end in outages):

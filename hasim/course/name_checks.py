@@ -1,7 +1,7 @@
 """Detect mistyped resource and node names in the goals that instructors write.
 
-A name is valid if it exists in the initial cluster, exists in the learner's cluster, or is declared as one that the
-learner creates. A valid name that is missing is the learner's problem; any other name is the author's.
+A name is valid if it exists in the initial cluster or the learner's cluster, or if the exercise declares that the
+learner creates it. A missing valid name is the learner's mistake. An invalid name is the author's mistake.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ STATUS_VALUES: Final = {
     "state": ("online", "offline", "standby", "maintenance", "unclean", "pending"),
     "role": ("Started", "Stopped", "Promoted", "Unpromoted"),
 }
-"""The node states and resource roles with which a goal may compare those in `ClusterStatus`."""
+"""The valid node states and resource roles that a goal may compare with values from `ClusterStatus`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class ValidNames:
 
 @dataclass(frozen=True, slots=True)
 class _Checker:
-    """A wrapper for the values that one goal reads. `namespace` holds the globals of the goal's function."""
+    """A name checker for the values that one goal reads. `namespace` holds the goal function's globals."""
 
     names: ValidNames
     namespace: object
@@ -61,7 +61,7 @@ class _Checker:
             raise ValueError(translate("author.impossible_value", self.names.lang, value=value, choices=choices))
 
     def wrap(self, value: Any, *kinds: str) -> Any:
-        """Return a checked copy of a value. `kinds` has the kind of name at each depth."""
+        """Return a copy of `value` that validates names. `kinds` gives the kind of name at each nesting level."""
         if kinds and isinstance(value, dict):
             return _CheckedDict(value, self, kinds)
         if kinds and isinstance(value, list):
@@ -74,7 +74,7 @@ class _Checker:
 
 
 class _CheckedString(str):
-    """A string that rejects an invalid literal with which the goal compares it."""
+    """A string that raises an error when a goal compares it with an invalid literal."""
 
     check: Callable[[str], None]
     namespace: object
@@ -168,7 +168,7 @@ class _CheckedDict(dict[str, Any]):
 
 
 class CheckedSession(Session):
-    """A fork whose `running` and `view` raise an error when a goal looks up or compares with an invalid name."""
+    """A session fork whose `running` and `view` results raise an error when a goal uses an invalid name."""
 
     _checker: _Checker
 

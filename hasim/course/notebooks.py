@@ -1,4 +1,4 @@
-"""The lesson notebooks: their location, the learner's copy, and the language of the open one."""
+"""Locate and copy the lesson notebooks, and detect the language of the open notebook."""
 
 import locale
 import os
@@ -32,7 +32,10 @@ def list_lessons(lang: str) -> list[str]:
 
 
 def find_lesson(name: str, lang: str) -> str | None:
-    """Resolve a lesson name or number ("1", "01", "failover"). "" is the first lesson; unknown names give None."""
+    """Return the lesson that matches a name or number, such as "1", "01" or "failover", or None.
+
+    An empty string selects the first lesson.
+    """
     lessons = list_lessons(lang)
     if not name:
         return LESSONS[0].name

@@ -47,7 +47,7 @@ def get_location(session: Session, resource: str) -> str:
 
 
 def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[str]:
-    """Return the nodes that tied with the chosen one at the resource's last start after `since` (seconds)."""
+    """Return the nodes whose score tied with the chosen node when the resource last started after `since` (seconds)."""
     from hasim.explain import live_cluster  # Not needed for the first cluster view.
 
     records = [record for record in session.records() if record.time >= since * 1000]
@@ -85,7 +85,7 @@ def get_cluster_option(session: Session, name: str) -> str:
 
 
 def get_meta_attribute(session: Session, resource: str, name: str) -> str:
-    """Return a meta attribute or its resource default, or "". Raises KeyError for an unknown resource."""
+    """Return a meta-attribute, falling back to the resource default or "". Raise KeyError for an unknown resource."""
     element = find_element(session, resource)
     if element is None:
         raise KeyError(resource)

@@ -25,7 +25,7 @@ COLUMNS = {
 
 @dataclass(frozen=True, slots=True)
 class Prediction:
-    """An answer to a question, given at `time` (simulated seconds). `before` is a fork from that time."""
+    """An answer to a question, given at `time` (simulated seconds). `before` is a session fork taken at that time."""
 
     question: ClusterQuestion
     answer: str
@@ -37,7 +37,7 @@ class Prediction:
         return GradedPrediction(self, self.question.solve(session, self.before), session.time)
 
     def is_tied(self, session: Session) -> bool:
-        """Return whether the predicted node lost only a scheduler tie-break."""
+        """Return whether the predicted node tied with the chosen node and lost only the tie-break."""
         return self.question.is_tied(self.answer, session, self.time)
 
     def to_json(self) -> list[Any]:
@@ -66,7 +66,7 @@ class GradedPrediction:
 
 @dataclass(slots=True)
 class PredictionLog:
-    """Pending and graded predictions, oldest first. `on_change` is called when they need saving."""
+    """A log of pending and graded predictions, oldest first. `on_change` is called when it needs to be saved."""
 
     on_change: Callable[[], None] = field(default=lambda: None)
     _pending: dict[ClusterQuestion, Prediction] = field(default_factory=dict)

@@ -18,11 +18,11 @@ from hasim.session import Session
 from hasim.views.resource_hierarchy import list_primitives
 
 NOWHERE: Final = "nowhere"
-"""The empty set of nodes or resources."""
+"""The answer that denotes an empty set of nodes or resources."""
 SEVERAL: Final = "several"
 """An answer that matches any set of two or more nodes."""
 MANUAL: Final = "manual"
-"""The length of an outage from which the cluster does not recover by itself."""
+"""The answer to a downtime question if the cluster does not recover by itself."""
 MAX_SUBSET_SIZE: Final = 3
 """The largest number of names for which every subset is offered as an answer."""
 
@@ -83,7 +83,7 @@ class ClusterQuestion:
         return KINDS[self.kind].solve(self, session, before)
 
     def check(self, names: ValidNames) -> None:
-        """Raise UnknownNameError if the kind is unknown, or if its resource or node is missing or not in `names`."""
+        """Raise UnknownNameError if the kind is unknown, or if a required resource or node is missing or invalid."""
         check_name("question", self.kind, KINDS, names.lang)
         arguments = KINDS[self.kind].arguments.split()
         if "RESOURCE" in arguments or self.resource:
@@ -113,7 +113,7 @@ class ClusterQuestion:
 
 @dataclass(frozen=True, slots=True)
 class QuestionKind:
-    """How one kind of question is solved and answered.
+    """The solver, answer choices and messages for one kind of question.
 
     Attributes
     ----------
@@ -122,7 +122,7 @@ class QuestionKind:
     solve : callable
         ``solve(question, session, before)`` returns the correct answer.
     list_answers : callable
-        ``list_answers(question, before)`` returns answers of which exactly one matches any outcome.
+        ``list_answers(question, before)`` returns the choices. Every outcome matches exactly one of them.
     labels : mapping of str to str
         The message keys of answers that need a label specific to this kind.
     facts : mapping of str to str
@@ -189,14 +189,14 @@ def _get_fields(question: ClusterQuestion, lang: str) -> dict[str, str]:
 
 
 def list_subset_answers(names: Sequence[str]) -> list[str]:
-    """List every subset of a few names. With more names, list the possible sizes of a subset instead."""
+    """List every subset of `names` or, if there are more than `MAX_SUBSET_SIZE` names, the possible subset sizes."""
     if len(names) > MAX_SUBSET_SIZE:
         return [NOWHERE, *(f"#{size}" for size in range(1, len(names) + 1))]
     return [_join(subset) for size in range(len(names) + 1) for subset in combinations(sorted(names), size)]
 
 
 def _list_single_answers(nodes: Sequence[str]) -> list[str]:
-    """List the answers to a question that usually has one node as its answer."""
+    """List the choices for a question whose answer is usually a single node."""
     return list_subset_answers(nodes) if len(nodes) <= 2 else [NOWHERE, *sorted(nodes), SEVERAL]
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Final
 
 INTERVAL_DAYS: Final = (1, 3, 7, 14, 30, 60)
-"""The review interval for a streak of 1, 2, 3, ..."""
+"""The review intervals in days, for streaks of 1, 2, 3 and more successes."""
 LOG_FILE: Final = "practice.jsonl"
 
 
@@ -29,7 +29,7 @@ class PracticeAttempt:
 
 @dataclass(frozen=True, slots=True)
 class ScheduledReview:
-    """The day an exercise is due. `streak` counts consecutive practice days on which it was solved."""
+    """The next review of an exercise. `streak` counts the consecutive practice days on which it was solved."""
 
     exercise: str
     day: date

@@ -1,6 +1,7 @@
-"""Tables in TOML files, and the files of the simulated machines in ``rootfs``. Each is read on first use.
+"""Packaged data: TOML tables and, in ``rootfs``, the files of the simulated machines.
 
-Names are always constants of the package, never input, so the simulation still cannot reach other files of the host.
+Each file is read on first use. File names are always package constants, never user input, so the simulation cannot
+reach other files on the host.
 """
 
 from __future__ import annotations
@@ -20,13 +21,13 @@ def load_toml(name: str) -> dict[str, Any]:
 
 @cache
 def split_toml(name: str) -> dict[str, str]:
-    """Return the unparsed body of each table ``["key"]`` of a file that is too large to parse at start-up."""
+    """Split a TOML file into the unparsed bodies of its ``["key"]`` tables, to avoid parsing it at startup."""
     _, *parts = re.split(r'\n\["(.+)"\]\n', _read_text(f"{name}.toml"))
     return dict(zip(parts[::2], parts[1::2], strict=True))
 
 
 def read_rootfs(path: str, **values: str) -> str:
-    """Return the text of a machine's file, with each ``@NAME@`` replaced by the argument ``name``."""
+    """Return the text of a file in ``rootfs``, replacing each ``@NAME@`` with the keyword argument ``name``."""
     text = _read_text(f"rootfs{path}")
     for name, value in values.items():
         text = text.replace(f"@{name.upper()}@", value)

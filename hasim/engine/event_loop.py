@@ -33,7 +33,7 @@ def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
 
 
 def register_handlers(modules: Sequence[str]) -> None:
-    """Import the given modules, and call their handlers in this order regardless of the order of imports."""
+    """Import the given modules. Their handlers run in the order of `modules`, regardless of import order."""
     for module in modules:
         import_module(module)
     ranks = {module: rank for rank, module in enumerate(modules)}
@@ -42,7 +42,7 @@ def register_handlers(modules: Sequence[str]) -> None:
 
 
 class EventLoop:
-    """A simulated clock with a queue of future events and a list of records of past ones.
+    """A simulated clock with a queue of future events and a history of past events.
 
     Parameters
     ----------
@@ -78,7 +78,7 @@ class EventLoop:
         return self._number
 
     def cancel(self, number: int) -> None:
-        """Cancel a scheduled event, ignoring one that has already run."""
+        """Cancel a scheduled event. Do nothing if it has already run."""
         if self._dormant.pop(number, None) is None:
             self._canceled.add(number)
 
@@ -87,7 +87,7 @@ class EventLoop:
         return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._canceled)
 
     def has_pending(self, background: Collection[type], ignored: Collection[int] = ()) -> bool:
-        """Return whether an event is scheduled whose type is not in ``background`` and number not in ``ignored``."""
+        """Return whether any event is scheduled, excluding types in ``background`` and numbers in ``ignored``."""
         return any(
             type(e.data) not in background and e.number not in self._canceled and e.number not in ignored
             for e in self._agenda
@@ -103,16 +103,18 @@ class EventLoop:
         self._dispatch(ScheduledEvent(self.time, self._number, node, data))
 
     def request(self, data: object, node: str) -> Any:
-        """Return the result of the only handler for the type of ``data``, which may belong to a higher layer."""
+        """Call the single handler for the type of ``data`` and return its result. It may belong to a higher layer."""
         (handler,) = _handlers[type(data)]
         return handler(self, ScheduledEvent(self.time, self._number, node, data))
 
     def schedule_dormant(self, period: int, data: object, node: str, *, first: int, wide: bool = False) -> int:
-        """Schedule a periodic event whose result does not change, such as a healthy monitor.
+        """Schedule a periodic event whose result rarely changes, such as a healthy monitor.
 
-        It is due after ``first`` ms and then every ``period`` ms, but is skipped while its node's machine (with
-        ``wide``, every machine), the network and the disks are unchanged. After a change it is queued for its
-        next due time, and its handler can call this method again. Return its number for :meth:`cancel`.
+        The event is due after ``first`` ms and then every ``period`` ms. It is skipped as long as the network, the
+        disks and the node's machine are unchanged. With ``wide``, a change to any machine counts. After a change, the
+        event is queued for its next due time, and its handler can call this method again.
+
+        Return the event number for :meth:`cancel`.
         """
         self._number += 1
         event = ScheduledEvent(self.time + first, self._number, node, data, period, wide)

@@ -46,6 +46,6 @@ class EventRecord:
 
     @property
     def details(self) -> dict[str, Any]:
-        """The fields that the subclass adds, by name, except optional ones that are not set."""
+        """The fields that the subclass adds, by name. Optional fields that are not set are omitted."""
         values = ((field, getattr(self, field.name)) for field in fields(self)[3:])
         return {field.name: value for field, value in values if field.default is MISSING or value != field.default}

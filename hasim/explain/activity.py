@@ -1,4 +1,4 @@
-"""Failures, pending operations and planned actions, which count even if every resource ends up running."""
+"""Report failures, pending operations and planned actions, which matter even if every resource ends up running."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hasim.i18n import translate
 
 
 class Activity(IntEnum):
-    """What has happened or will happen to a primitive, most serious first."""
+    """The kinds of past or planned activity of a primitive, most serious first."""
 
     FAILED = 0
     CHANGING = 1
@@ -26,7 +26,7 @@ class Activity(IntEnum):
 
 
 def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
-    """Return the primitives that have a failure or a planned action."""
+    """Map each primitive that has a failure or a planned action to its kind of activity."""
     cluster = decision.cluster
     changing = {row.resource for row in decision.summary.resources}
     ranks = dict.fromkeys((failure.resource for failure in cluster.failures), Activity.FAILED_EARLIER)
@@ -39,7 +39,7 @@ def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
 def describe_operations(
     decision: Decision, leaves: Collection[Primitive], lang: str, causes: Iterable[Cause]
 ) -> list[str]:
-    """Describe the failed and unfinished operations of primitives, except those that `causes` already name."""
+    """Describe the failed and unfinished operations of primitives, omitting any already named in `causes`."""
     mentioned = {(id_, node) for cause in causes for id_ in cause.elements for node in cause.nodes}
     cluster = decision.cluster
     failures = [failure for failure in cluster.failures if failure.resource in leaves]

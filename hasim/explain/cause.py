@@ -15,9 +15,9 @@ class CauseDepth(IntEnum):
     """The distance of a fact from the root of a problem. Causes with a lower depth are reported first."""
 
     STATE = 0
-    """An event or a requested state: a failure, a missing node, target-role."""
+    """An event or a requested state, such as a failure, a missing node or a target-role."""
     RULE = 1
-    """A setting that keeps a resource off nodes: a ban, a policy."""
+    """A setting that keeps a resource off nodes, such as a ban or a policy."""
     RELATION = 2
     """A dependency, which matters only if the other resource has a problem."""
 
@@ -33,7 +33,7 @@ class ResourceDependency:
     """The id of the constraint; "" for the members of a group."""
 
     def describe(self, lang: str) -> str:
-        """Return the link as a clause."""
+        """Describe the dependency as a clause."""
         return translate(f"dependency.{self.key}", lang, resource=self.resource, other=self.other)
 
 
@@ -41,9 +41,9 @@ class ResourceDependency:
 class Cause:
     """A fact that affects a resource. Its message is ``explain.<key>``, formatted with `fields`.
 
-    `nodes` is empty if it applies to all nodes. `edit` removes it from a CIB, whereas `remedies` are changes that
-    a user can make. `links` lead from the explained resource to the affected one, and `elements` are the ids and
-    option names to show as evidence.
+    `nodes` is empty if the cause applies to all nodes. `edit` removes the cause from a CIB, whereas `remedies` are
+    changes that a user can make. `links` is the dependency chain from the explained resource to the affected resource.
+    `elements` holds the ids and option names to show as evidence.
     """
 
     key: str
@@ -57,21 +57,21 @@ class Cause:
 
     @property
     def identity(self) -> tuple[object, ...]:
-        """A key that ignores the nodes and links."""
+        """A key for detecting duplicate causes, which ignores `nodes` and `links`."""
         return self.key, tuple(sorted(self.fields.items()))
 
     @property
     def is_uncertain(self) -> bool:
-        """Whether the cause rests on a value that hasim does not know."""
+        """Whether the cause depends on a value that hasim does not know."""
         return self.key.startswith("unknown-")
 
     def describe(self, lang: str) -> str:
-        """Return the fact as a clause."""
+        """Describe the cause as a clause."""
         fields = {"count": len(self.nodes), **self.fields}
         return translate(f"explain.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: ResourceDependency) -> Cause:
-        """Return a copy with a link prepended."""
+        """Return a copy with `link` prepended to the dependency chain."""
         return replace(self, links=(link, *self.links))
 
 

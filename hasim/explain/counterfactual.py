@@ -70,7 +70,7 @@ def prove_causes(suspects: Sequence[Cause], runner: CounterfactualRunner, is_res
 def _select_necessary(
     cluster_wide: Sequence[Cause], groups: Sequence[Sequence[Cause]], suffices: SufficiencyTest
 ) -> list[Cause]:
-    """Minimize the cluster-wide causes, then each group of local causes."""
+    """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
     local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
     return deduplicate_causes([*needed, *(cause for group in local for cause in group)])
@@ -82,7 +82,7 @@ def deduplicate_causes(causes: Iterable[Cause]) -> list[Cause]:
 
 
 def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
-    """Return each distinct set of local causes that applies to a node."""
+    """Group the node-specific causes by node, and return the distinct groups."""
     local = [cause for cause in causes if cause.nodes]
     nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
     groups = {tuple(index for index, cause in enumerate(local) if node in cause.nodes): None for node in nodes}

@@ -26,11 +26,11 @@ OPTION_BY_CAUSE: Final = {
     CauseKind.HEALTH: "node-health-strategy",
     CauseKind.CAPACITY: "placement-strategy",
 }
-"""The options that are the source of causes without a constraint."""
+"""The option behind each kind of score cause that does not come from a constraint."""
 
 
 CONTEXT_STATEMENTS: Final = 2
-"""How many statements to show before and after the one in question."""
+"""The number of statements to show before and after the highlighted statement."""
 
 
 class StatementIndex:
@@ -52,12 +52,12 @@ class StatementIndex:
         return self._format(parent) if parent is not None and cause.id.startswith("#group") else ""
 
     def find_by_id(self, id_: str) -> str:
-        """Return the statement that has or contains an id."""
+        """Return the statement that defines the given id, directly or in a nested element."""
         item = self._find_container(id_)
         return self._format(item) if item is not None else ""
 
     def find_by_option(self, name: str, subject: str = "") -> str:
-        """Return the statement from which a resource or node gets an option."""
+        """Return the statement that sets an option for a resource or node."""
         return next(
             (self._format(item) for item in self._iter_option_holders(subject) if _has_option(item.element, name)), ""
         )
@@ -72,7 +72,7 @@ class StatementIndex:
         return [self._format(item) for item in sort_for_display(self._presenter.inventory.items)]
 
     def get_context(self, statement: str) -> list[tuple[str, bool]]:
-        """Return a statement and its neighbors as (text, is the statement) pairs."""
+        """Return a statement and its neighbors as (text, flag) pairs. The flag is True for the statement itself."""
         if statement not in self.statements:
             return [(statement, True)]
         position = self.statements.index(statement)
@@ -117,7 +117,7 @@ def _has_option(element: Element, name: str) -> bool:
 
 
 class EvidenceFinder:
-    """An evidence lookup for one cluster, which renders the configuration only on demand."""
+    """A finder of evidence for the causes in one cluster. It renders the configuration only on demand."""
 
     def __init__(self, cluster: WorkingSet, zone: tzinfo) -> None:
         self._cluster, self._zone = cluster, zone

@@ -12,7 +12,7 @@ from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
-"""The maximum number of characters that the causes take up in the first line."""
+"""The maximum length of the causes in the first line, in characters."""
 EXPECTED_SITUATIONS = (
     *("running", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
     *("instance.leaves", "node-", "removed"),
@@ -35,7 +35,7 @@ class Explanation:
     causes : tuple of Cause
         The facts behind the state, most direct first.
     is_proven : bool
-        False if removing the causes did not change the scheduler's decision, so that they are only likely.
+        False if removing the causes did not change the scheduler's decision, so they are unconfirmed.
     notes : tuple of str
         Additional sentences, such as a note about planned fencing.
     lang : str
@@ -203,7 +203,7 @@ class Explanation:
 
 
 def describe_links(causes: Iterable[Cause], lang: str) -> list[str]:
-    """Describe up to three distinct links through which the causes affect the resource."""
+    """Describe up to three distinct dependencies through which the causes affect the resource."""
     links: dict[ResourceDependency, None] = {}
     for cause in causes:
         for link in cause.links:

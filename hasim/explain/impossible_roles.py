@@ -21,7 +21,8 @@ class ImpossibleRole:
     """A constraint that applies a promotion role or action to a resource that is not promotable.
 
     `setting` is the offending attribute, such as ``rsc-role=Promoted``. `related` holds the ids of the top-level
-    resources in the constraint, and `is_ignored` says whether the scheduler certainly ignores it for this resource.
+    resources in the constraint. `is_ignored` is True if the scheduler is known to ignore the constraint for this
+    resource.
     """
 
     constraint: str
@@ -41,7 +42,7 @@ class ImpossibleRole:
 
 
 def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
-    """Check all location, colocation, ordering and ticket constraints, including their resource sets."""
+    """Find impossible roles in location, colocation, ordering and ticket constraints, including resource sets."""
     found: dict[tuple[str, str], ImpossibleRole] = {}
     for constraint in cluster.cib.constraints.children:
         references = list(_iter_references(cluster, constraint))
@@ -56,7 +57,7 @@ def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
             )
             mistaken = [resource for resource in resources if not _is_promotable(resource)]
             if constraint.get("rsc-pattern") and len(mistaken) < len(resources):
-                continue  # The role selects among the matches.
+                continue  # Here the role only filters the matching resources.
             for resource in mistaken:
                 finding = ImpossibleRole(constraint.id, resource.id, f"{name}={value}", related, is_ignored)
                 found.setdefault((constraint.id, resource.id), finding)

@@ -29,7 +29,7 @@ PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 
 @dataclass(frozen=True, slots=True)
 class PastTransition:
-    """The CIB on which a transition was decided, and when its action completed on `node`."""
+    """A past transition: its input CIB, and the time at which its action completed on `node`."""
 
     node: str
     completed_ms: int
@@ -59,9 +59,10 @@ def _is_outside_partition(cib: Cib, node: str) -> bool:
 
 
 def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Iterator[PastTransition]:
-    """Yield the six transitions before a node's last fencing, newest first.
+    """Yield the six transitions before a node was last fenced, newest first.
 
-    During a split both partitions run transitions, so the responsible one may not be the newest.
+    In a split cluster, both partitions run transitions, so the newest transition may not be the one that caused the
+    fencing.
     """
     remaining = 6
     fencing: EventRecord | None = None
@@ -74,10 +75,9 @@ def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Itera
 
 
 def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float, zone: tzinfo) -> frozenset[str]:
-    """Return the nodes that tied with the one on which a primitive was last started.
+    """Return the nodes whose score tied with the node on which a primitive was last started.
 
-    `start` is the session start in epoch seconds. During a split, the last transition that chose the node is
-    used.
+    `start` is the session start in epoch seconds. In a split cluster, the last transition that chose the node is used.
     """
     node = ""
     for record in reversed(records):
@@ -95,7 +95,7 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
 
 
 def _find_colocation_root(leaf: Primitive) -> Primitive:
-    """Follow mandatory colocations to the primitive that was placed first, such as the first of a group."""
+    """Follow mandatory colocations to the primitive that was placed first, such as a group's first member."""
     chain = [leaf]
     while True:
         primaries = (item.primary for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0)
@@ -127,7 +127,7 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
 
 
 def explain_problems(world: World, records: Sequence[EventRecord], lang: str) -> list[Explanation]:
-    """Explain every resource and node that has a problem; [] if no CIB manager is running."""
+    """Explain every resource and node that has a problem. Return an empty list if no CIB manager is running."""
     node = next(iter(read_statuses(world)), None)
     cib = get_node_cib(world, node) if node is not None else None
     status = read_status(world, node) if node is not None else None
@@ -144,7 +144,7 @@ def _describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
     running = [name for name in world.nodes if world.machines[name].on and name in addresses]
     pairs = [(a, b) for a in running for b in running if a != b and node in (a, b)]
     for owner in (name for name in running if world.machines[name].chains):
-        sim = Simulation(world)  # Without the other firewalls, only this one can be the cause.
+        sim = Simulation(world)  # Disable the other firewalls to test this one in isolation.
         for name in running:
             if name != owner:
                 sim.machines[name] = replace(world.machines[name], chains={})
@@ -162,7 +162,7 @@ def _describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
 
 
 def _add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Add when and why the resource was placed on its node."""
+    """Extend an explanation with the time and reason of the resource's placement."""
     transition = find_last_placement(records, explanation.primitive)
     if transition is None or transition.decided_ms == 0:
         return explanation
@@ -175,7 +175,7 @@ def _add_history(explanation: Explanation, world: World, records: Sequence[Event
 
 
 def _add_fencing(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Add when and why the node was last fenced."""
+    """Extend an explanation with the time and reason of the node's last fencing."""
     when = reason = ""
     for transition in find_fencing_transitions(records, explanation.subject):
         when = _format_time(world, transition.completed_ms)

@@ -56,7 +56,7 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
 
 
 def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
-    """Return why the scheduler decided to fence a node, or "" if it did not."""
+    """Return the reason why the scheduler decided to fence a node, or "" if it did not."""
     decision = schedule(cib, now, zone=zone)
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:

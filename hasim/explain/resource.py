@@ -49,10 +49,10 @@ SITUATIONS = (
 HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
 FAILURE_CAUSES = ("restarted", "recovers", "recovers-repeatedly")
-"""The causes for which a running resource has remedies."""
+"""The keys of the causes for which remedies are suggested even though the resource is running."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
-"""How many times to look for causes that are masked by those already found."""
+"""The maximum number of searches for causes that are masked by the causes already found."""
 
 
 def explain_resource(
@@ -82,7 +82,7 @@ def explain_resource(
     zone : datetime.tzinfo, default UTC
         Time zone for date rules and for times in the text.
     policy : VersionPolicy, optional
-        How to read the CIB where Pacemaker releases differ. By default, as 3.0 does.
+        How to read the CIB where Pacemaker releases differ. Defaults to the behavior of Pacemaker 3.0.
 
     Returns
     -------
@@ -105,7 +105,7 @@ def explain_resource(
 
 @dataclass(slots=True)
 class PrimitiveSituation:
-    """A primitive with its state and situation. `is_resolved` tests whether another state solves the problem."""
+    """The state and situation of a primitive. `is_resolved` tests whether the problem is solved in another state."""
 
     leaf: Primitive
     state: PredictedResourceRoles
@@ -142,7 +142,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
 def find_problem_resources(
     cib: Cib, now: int, *, zone: tzinfo = UTC, policy: VersionPolicy = PACEMAKER_3_0
 ) -> list[str]:
-    """Return the id of the worst member of each top-level resource that has a problem."""
+    """For each top-level resource that has a problem, return the id of its most seriously affected member."""
     return _list_problems(TransitionPrediction(schedule(cib, now, zone=zone, policy=policy)))
 
 
@@ -170,7 +170,7 @@ def _list_problems(prediction: TransitionPrediction) -> list[str]:
 
 
 class ResourceExplainer:
-    """An explainer that finds the causes of one resource's state and their remedies."""
+    """An analyzer that finds the causes of one resource's state, and remedies for them."""
 
     def __init__(
         self,
@@ -332,7 +332,7 @@ class ResourceExplainer:
     # -- remedies --
 
     def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
-        """Return verified remedies: single changes if any suffice, otherwise a combination."""
+        """Return verified remedies. Changes are combined only if no single change is sufficient."""
         changes = list(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
         results = (
             self._verify_remedy((change,)) for change in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))]
@@ -357,7 +357,7 @@ class ResourceExplainer:
         return Remedy(adapt_changes(changes, cib), effects, assess_risk(cib, changes), self._lang)
 
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
-        """Yield the remedy extended by changes that place the resource on a node, if there are any."""
+        """Yield extended versions of a remedy that also place the resource on `node`."""
         cib = combine_edits(remedy.changes)(self._scheduler.cib)
         result = find_remedies(
             cib, self._scheduler.now, self._status.leaf.configured_id, node, zone=self._scheduler.zone

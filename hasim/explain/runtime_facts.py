@@ -24,7 +24,7 @@ from hasim.cluster.world import Simulation, World
 
 @dataclass(frozen=True, slots=True)
 class QuorumVotes:
-    """The votes of a partition. `waiting` means that ``wait_for_all`` withholds quorum."""
+    """The vote count of a partition. `waiting` is True if ``wait_for_all`` withholds quorum."""
 
     present: int
     expected: int
@@ -46,18 +46,18 @@ class FencingProblem:
 
 @dataclass(frozen=True, slots=True)
 class RuntimeFacts:
-    """The facts from outside the CIB; mostly empty if only a CIB file is available."""
+    """Facts that are not stored in the CIB. Most fields are empty if only a CIB file is available."""
 
     votes: QuorumVotes | None = None
     fencing: Mapping[str, FencingProblem] = field(default_factory=dict)
     missing_nodes: Mapping[str, str] = field(default_factory=dict)
-    """The real cause for each missing node: ``power``, ``software`` or ``network``."""
+    """The actual reason why each missing node is absent: ``power``, ``software`` or ``network``."""
     unknown_attributes: frozenset[str] = frozenset()
     """Node attributes that may be set on the real nodes although the CIB lacks them."""
     is_status_assumed: bool = False
-    """Whether the status section is the result of a simulated start rather than a record."""
+    """Whether the status section comes from a simulated startup rather than from a real cluster."""
     notices: Mapping[str, AgentNotice] = field(default_factory=dict)
-    """The limits of the simulation that affect a primitive, by its id."""
+    """Notices about simulation limits, keyed by the id of the affected primitive."""
 
 
 NO_FACTS = RuntimeFacts()
@@ -82,7 +82,7 @@ def collect_runtime_facts(world: World) -> RuntimeFacts:
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
-    """Yield each non-member with the cause: "power", "software" or "network"."""
+    """Yield each node that is not a cluster member, with the reason: "power", "software" or "network"."""
     corosync = world.stacks[node].corosync
     for name in world.nodes:
         if corosync is None or name in corosync.members:
@@ -104,7 +104,7 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 
 
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
-    """Return why a target cannot be fenced: no device covers it, none may run, or the last attempt failed."""
+    """Diagnose why a target cannot be fenced: no device covers it, no device can run, or the last attempt failed."""
     devices = list_configured_devices(sim, node)
     if not devices:
         is_watchdog_unused = sim.stacks[node].sbd is not None and not get_watchdog_timeout(sim, node)
@@ -131,7 +131,7 @@ def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem
 
 
 def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:
-    """Derive from a CIB alone which nodes no fence device covers."""
+    """Infer runtime facts from a CIB alone, namely the nodes that no fence device covers."""
     devices = read_devices(cib, now)
     names = [node.get("uname") or node.id for node in cib.nodes.all("node")]
     device_ids = tuple(device.id for device in devices)

@@ -236,7 +236,7 @@ class ScoreIndex:
         return ScoreBreakdown(resource, node, record.score, record.causes)
 
     def trace_dominant_cause(self, resource: str, node: str) -> tuple[ScoreCause, ...]:
-        """Return the largest term of a score, then the largest term behind it, and so on through colocations."""
+        """Return the chain of dominant terms: the largest term of a score, its largest subterm, and so on."""
         chain: list[ScoreCause] = []
         visited = {resource}
         breakdown = self.get_breakdown(resource, node)
@@ -309,7 +309,7 @@ class ResourceScores:
     unavailable_nodes: frozenset[str] = frozenset()
 
     def compute_margin(self, other: ScoreBreakdown) -> int | None:
-        """Compute the lead of the assigned node over another.
+        """Compute the score difference between the assigned node and another node.
 
         Parameters
         ----------

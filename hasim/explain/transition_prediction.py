@@ -32,7 +32,7 @@ class PredictedResourceRoles:
 
 
 def resolve_primitives(cluster: WorkingSet, resource: str) -> list[Primitive]:
-    """Return the primitives that a resource or instance name denotes; [] if it is unknown."""
+    """Return the primitives that a resource or instance name refers to, or an empty list if it is unknown."""
     match = cluster.resource(resource)
     if match is None:
         return [leaf for leaf in cluster.leaves() if leaf.configured_id == resource]
@@ -74,7 +74,7 @@ class TransitionPrediction:
         return PredictedResourceRoles(current, planned, self._find_awaited_fencing(starts), tasks, managed, blocked)
 
     def get_placement(self) -> dict[str, tuple[str, ...]]:
-        """Return the future nodes of each primitive. Instances of an anonymous clone share one entry."""
+        """Return the planned nodes of each primitive. Instances of an anonymous clone share one entry."""
         placement: dict[str, tuple[str, ...]] = {}
         for leaf in self.cluster.leaves():
             remaining = [node.name for node in leaf.active_on if ("stop", node.name) not in self._get_tasks(leaf)]
@@ -87,7 +87,7 @@ class TransitionPrediction:
         return self._done.get(leaf.id, {}) | self._done.get(leaf.attribute_name, {})
 
     def _predict_roles(self, leaf: Primitive) -> dict[str, Role]:
-        """Return the future role of one instance by node."""
+        """Return the planned role of one instance, by node."""
         actions = self._get_tasks(leaf)
         node = leaf.assigned
         if node is None:  # an unmanaged resource stays as it is

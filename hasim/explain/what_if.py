@@ -15,7 +15,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 CibEdit = Callable[[Cib], Cib]
 
 EDIT_ERRORS = (CibError, KeyError)
-"""The exceptions that show that an edit does not apply or makes the CIB invalid."""
+"""The exceptions raised when an edit does not apply or makes the CIB invalid."""
 
 
 def compose_edits(*edits: CibEdit) -> CibEdit:
@@ -24,7 +24,10 @@ def compose_edits(*edits: CibEdit) -> CibEdit:
 
 
 def count_affordable_runs(cluster: WorkingSet, work: int, minimum: int, maximum: int) -> int:
-    """Divide a work limit by the cluster size. Limiting runs rather than time keeps results deterministic."""
+    """Return the number of scheduler runs that a work limit allows for a cluster of this size.
+
+    Limiting runs rather than time keeps results deterministic.
+    """
     return max(minimum, min(maximum, work // max(measure_size(cluster), 1)))
 
 
@@ -35,7 +38,7 @@ def measure_size(cluster: WorkingSet) -> int:
 
 @dataclass(frozen=True, slots=True)
 class WhatIfScheduler:
-    """A CIB and the scheduler options with which to evaluate edits of it. `now` is in epoch seconds."""
+    """A scheduler for evaluating hypothetical edits to a CIB. `now` is in epoch seconds."""
 
     cib: Cib
     now: int
@@ -49,7 +52,7 @@ class WhatIfScheduler:
         return schedule(cib, self.now, explain=explain, policy=self.policy, zone=self.zone, sanitized=self.sanitized)
 
     def try_schedule(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
-        """Schedule as `schedule` does, but return None if the edits are invalid."""
+        """Call `schedule`, returning None if the edits are invalid."""
         try:
             return self.schedule(*edits, explain=explain)
         except EDIT_ERRORS:

@@ -80,7 +80,7 @@ def render_report(
     session : Session
         The session to report on. It is not modified.
     lang : str, optional
-        The language of the page. Defaults to that of the session.
+        The language of the page. Defaults to the session's language.
     predictions : sequence of PredictionRow, optional
         The learner's graded predictions.
     progress : callable, optional

@@ -37,7 +37,7 @@ def render_table(
     row_attributes: Sequence[Mapping[str, str]] = (),
     **attributes: str,
 ) -> str:
-    """Render a table of plain text or `SafeHtml`. `attributes` are those of the ``table`` element."""
+    """Render a table of plain text or `SafeHtml`. `attributes` are set on the ``table`` element."""
     styling = {"cell_style": cell_style, "row_attributes": row_attributes, "attributes": attributes}
     return render_template("table.html", headers=list(headers), rows=rows, caption=caption, **styling)
 

@@ -39,7 +39,7 @@ def translate(key: str, lang: str, **fields: object) -> str:
     '3 nodes'
     """
     count = str(fields.get("count", 1))
-    # gettext has plural rules for integers only. Other values, such as "1.5", take the form of 2.
+    # gettext has plural rules for integers only. Other values, such as "1.5", use the plural form for 2.
     number = int(count) if count.isdecimal() else 2
     return _format(get_template(key, lang, number), fields, lang, lambda: get_template(key, "en", number))
 

@@ -25,7 +25,7 @@ _MIN_EXPLAINED, _MAX_EXPLAINED = 3, 60
 
 
 class CibExplainer:
-    """Explain resources and nodes in a CIB. One without a status is assumed to be fully started.
+    """An explainer for the resources and nodes in a CIB. A CIB without a status is assumed to be fully started.
 
     `zone` is the time zone for date rules. `is_status_assumed` means that the status comes from `simulate_startup`.
     """
@@ -48,7 +48,7 @@ class CibExplainer:
         return ResourceExplainer(self._scheduler, name, self._lang, self._facts, self._decision).explain()
 
     def format_lines(self, name: str = "") -> list[str]:
-        """Return the full explanation of `name` or, without one, a line for each finding."""
+        """Return the full explanation of `name`, or one line per finding if `name` is empty."""
         if name:
             return self.why(name).format_lines()
         lines = list(dict.fromkeys(self._iter_findings()))
@@ -61,7 +61,7 @@ class CibExplainer:
         )
 
     def _iter_findings(self) -> Iterator[str]:
-        """Yield configuration mistakes, then resources and nodes that are not at rest, then failed operations."""
+        """Yield configuration mistakes, then unsettled resources and unavailable nodes, then failed operations."""
         decision, cluster, lang = self._decision, self._decision.cluster, self._lang
         yield from (role.describe(lang) for role in find_impossible_roles(cluster))
         names = find_unsettled_resources(decision)

@@ -54,7 +54,7 @@ from hasim.tools.crm.language.formatter.configuration import format_configuratio
 from hasim.tools.crm.language.schema import CibSchema
 
 MAX_LIVE_SIZE: Final = 2_400
-"""Limit on primitives times nodes; larger clusters are too slow to simulate."""
+"""The maximum number of primitives multiplied by nodes. Larger clusters are too slow to simulate."""
 MAX_PRIMITIVES: Final = 4_000
 
 MAX_QUOTED_LENGTH: Final = 160
@@ -152,7 +152,7 @@ class ImportedConfig:
         return {**header, **self.stack_options, **self.build_gap_metadata(lang)}
 
     def build_gap_metadata(self, lang: str) -> dict[str, Any]:
-        """Return the header entry that holds `list_gaps`, which keeps an incomplete import from passing a check."""
+        """Return the session header entry that stores `list_gaps`, so that an incomplete import cannot pass a check."""
         return {INCOMPLETE_KEY: gaps} if (gaps := self.list_gaps(lang)) else {}
 
     def dump_sanitized(self) -> str | None:
@@ -363,7 +363,7 @@ def _decode_conf(data: str | bytes) -> str:
 
 
 def _read_stored_options(text: str) -> dict[str, Any]:
-    """Return the options that `ImportedConfig.dump_sanitized` has appended to a CIB."""
+    """Return the options that `ImportedConfig.dump_sanitized` appended to a CIB."""
     match = _STACK_COMMENT.search(text)
     try:
         return dict(json.loads(match[1])) if match is not None else {}
@@ -374,7 +374,7 @@ def _read_stored_options(text: str) -> dict[str, Any]:
 def _add_stack_options(
     config: ImportedConfig, settings: StackSettings, conf: str | None, stored: Mapping[str, Any]
 ) -> ImportedConfig:
-    """Add the Corosync and SBD settings, taken from a corosync.conf if there is one, and the notes on them."""
+    """Add the Corosync and SBD settings and their import notes. A corosync.conf takes precedence if given."""
     members = list_members(config.cib) or ()
     settings.apply_tie_breaker(len(members))
     text = conf or settings.format_conf(members) or str(stored.get("corosync_conf", ""))
@@ -397,7 +397,7 @@ def _add_stack_options(
 
 
 def _complete_nodes(cib: Cib, nodes: tuple[str, ...]) -> Cib:
-    """Add the missing nodes to a CIB. Raise ConfigImportError if it defines others."""
+    """Add the missing `nodes` to a CIB. Raise ConfigImportError if the CIB defines a node that is not in `nodes`."""
     defined = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in NON_MEMBER_TYPES]
     if missing := [name for name in defined if name not in nodes]:
         raise ConfigImportError("nodes", names=", ".join(missing))

@@ -48,7 +48,7 @@ def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
         providers = get_close_matches(match[1].lower(), STANDARD_PROVIDERS, 1, MIN_SIMILARITY) if match else []
         if match is None or not providers:
             continue
-        # Of two agents with the same type, prefer that of the given provider.
+        # If two agents have the same type, prefer the agent from the given provider.
         ordered = sorted(standard, key=lambda name: name.split(":")[1] == providers[0])
         by_type = {name.split(":")[2].lower(): name for name in ordered}
         for similar in get_close_matches(match[2].lower(), by_type, 1, MIN_SIMILARITY):
@@ -84,14 +84,17 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
 
 
 def abbreviate_names(names: list[str], lang: str) -> str:
-    """Join the first few distinct names, and count the rest."""
+    """Join the first few distinct names, followed by the number of omitted names."""
     distinct = list(dict.fromkeys(names))
     listed, more = ", ".join(distinct[:MAX_NAMES]), len(distinct) - MAX_NAMES
     return f"{listed} {translate('import.more', lang, count=more)}" if more > 0 else listed
 
 
 def _iter_misspelled_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
-    """Yield (name, suggestion) for each node attribute that rules test, nothing sets, and that resembles a set one."""
+    """Yield (name, suggestion) for each likely misspelled node attribute.
+
+    Such an attribute is tested by a rule and never set, but resembles an attribute that is set.
+    """
     defined = {attribute.name for attribute in iter_published_attributes(cib)}
     defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
     recorded = {pair.get("name") for pair in cib.status.walk() if pair.tag == "nvpair"}
@@ -100,7 +103,7 @@ def _iter_misspelled_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
 
 
 def _is_misspelled(use: SettingUse) -> bool:
-    """Return whether a name is nearly that of a setting, or a value is not one that the setting accepts."""
+    """Return whether a setting has an invalid value, or an unknown name that resembles a known name."""
     if use.find_setting() is None:
         return bool(get_close_matches(use.name, SETTINGS[use.scope], 1, MIN_SIMILARITY + 0.05))
     if use.value.lower() in ("", "#default"):

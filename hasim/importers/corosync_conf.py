@@ -41,9 +41,10 @@ def list_named_nodes(text: str) -> tuple[str, ...]:
 
 
 def import_corosync_conf(text: str, cib: Cib, dialect: Dialect) -> tuple[str, list[ImportNote]]:
-    """Return the file without comments, secrets and unsupported settings, and notes on the settings without effect.
+    """Return a cleaned corosync.conf, and notes on the settings that have no effect.
 
-    Raises ConfigImportError if Corosync would reject the file or if its nodes differ from those of the CIB.
+    Comments, secrets and unsupported settings are removed. Raise ConfigImportError if Corosync would reject the file,
+    or if the file and the CIB list different nodes.
     """
     try:
         tree = parse_sections(text)
@@ -75,7 +76,7 @@ def _is_unsupported(path: str, value: str, dialect: Dialect) -> bool:
 
 
 def _has_no_effect(path: str) -> bool:
-    """Return whether a setting is unknown or not modeled. Those for logging cannot affect the cluster."""
+    """Return whether a setting is unknown or not simulated. Logging settings are exempt because they are harmless."""
     is_modeled = path in KEYS and KEYS[path].part is not KeySupport.HARMLESS and path not in ADDRESSING_KEYS
     return not is_modeled and not path.startswith("logging.")
 
@@ -95,7 +96,7 @@ def _remove_unsupported(section: ConfSection, dialect: Dialect, prefix: str = ""
 def iter_stack_notes(
     cib: Cib, dialect: Dialect, text: str, variables: Mapping[str, str] | None, key: str
 ) -> Iterator[ImportNote]:
-    """Yield notes on the settings in effect with this corosync.conf and these SBD variables; `key` is their source."""
+    """Yield notes on the effective Corosync and SBD settings. `key` identifies where the settings came from."""
     conf = read_imported_conf(text, dialect) if text else None
     sbd = infer_sbd_setup(cib, variables, None if conf is None else conf.device)
     if conf is None:

@@ -19,11 +19,11 @@ from hasim.tools.crm.language.load import load_statements
 from hasim.tools.crm.language.parser.statement import KEYWORDS
 
 BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
-"""The name of a node attribute that Pacemaker evaluates itself."""
+"""Matches the name of a built-in node attribute, which Pacemaker evaluates itself."""
 DEFAULT_NODES: Final = ("node1", "node2")
 MAX_ERRORS: Final = 3
 UNKNOWN_AGENT_MESSAGE: Final = "got no meta-data, does this RA exist?"
-"""crm's error for an agent that is not installed; ignored, because a stub replaces the agent."""
+"""The error that crm prints for an agent that is not installed. It is ignored because a stub replaces the agent."""
 
 
 def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
@@ -44,7 +44,7 @@ def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
 
 
 def expand_topology(cib: Cib, text: str) -> Cib:
-    """Apply a ``fencing_topology`` without targets to the nodes, which were unknown when `text` was parsed."""
+    """Apply a ``fencing_topology`` that has no targets to all nodes, which were unknown when `text` was parsed."""
     topology = cib.configuration.first("fencing-topology")
     if topology is None or topology.children:
         return cib
@@ -107,26 +107,26 @@ PROMPT: Final = re.compile(
     re.VERBOSE,
 )
 SUDO: Final = r"sudo[ \t]+(?:(?:-[A-Za-z]*[CDRTUghprtu]|--(?:user|group|host))[ \t]+[^\s-]\S*[ \t]+|-\S+[ \t]+)*"
-"""``sudo`` and its options, some of which take an argument."""
+"""A pattern for ``sudo`` and its options, some of which take an argument."""
 _CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(configure|cfg|conf)"
 _COMMAND: Final = re.compile(rf"^{_CRM}\s+", re.ASCII)
 _WRAPPER: Final = re.compile(
     rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|({_CRM}\s+)?show|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']?"
 )
-"""Shell or crm syntax that surrounds statements."""
+"""Matches the shell or crm syntax that surrounds statements."""
 _LOG_LINE: Final = re.compile(r"^(INFO|WARNING|ERROR|DEBUG):")
 
 
 @dataclass(frozen=True, slots=True)
 class ExtractedStatements:
-    """The statement lines, and the lines that were dropped."""
+    """The crm statements extracted from a text, and the lines that were dropped."""
 
     lines: tuple[str, ...]
     dropped: tuple[str, ...] = ()
 
 
 def extract_statements(text: str) -> ExtractedStatements:
-    r"""Extract the statements from a text; none if it is not in the crm configure language.
+    r"""Extract the ``crm configure`` statements from a text. The result is empty for any other format.
 
     >>> extract_statements("[root@n1 ~]# crm configure show\nprimitive a Dummy\n[root@n1 ~]# ").lines
     ('primitive a Dummy',)

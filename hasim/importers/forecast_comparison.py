@@ -40,9 +40,9 @@ from hasim.replay.scenarios.recorded_status import (
 )
 
 OBSERVATION_SECONDS: Final = 60
-"""How long the cluster runs before it is left to settle."""
+"""The number of seconds that the cluster runs before the comparison waits for it to settle."""
 MAX_RECORDS: Final = 10_000
-"""The number of event records after which a cluster is taken to be in an endless loop."""
+"""The number of event records after which a cluster is assumed to be in an endless loop."""
 MAX_LISTED: Final = 6
 """The maximum number of differences listed per reason. The rest are only counted."""
 
@@ -158,7 +158,7 @@ def format_differences(differences: Iterable[ForecastDifference], lang: str) -> 
 
 @dataclass(frozen=True)
 class _Snapshot:
-    """A scheduler input at `now` (epoch seconds), which precedes the record at index `position`."""
+    """A scheduler input at time `now` (epoch seconds). `position` is the index of the next event record."""
 
     cib: Cib
     now: int
@@ -174,9 +174,9 @@ class _Snapshot:
 
 
 class ForecastComparison:
-    """A comparison of a settled copy of a newly imported cluster with the forecast for `cib`.
+    """A comparison between the forecast for `cib` and the simulated behavior of the imported cluster.
 
-    `world` is the settled cluster, and `settled` is False if it was still busy at the time limit.
+    `world` is a copy of the cluster after settling. `settled` is False if the cluster was still busy at the time limit.
     """
 
     def __init__(self, cib: Cib, initial: World) -> None:
@@ -239,7 +239,7 @@ class ForecastComparison:
         return tuple(sorted(differences, key=lambda difference: list(DifferenceReason).index(difference.reason)))
 
     def _list_restless(self, forecast: _State, simulated: _State) -> list[ForecastDifference]:
-        """Return the resource with the last operation, which may be in its forecast state only for a moment."""
+        """Report the resource of the last operation as not settled, even if it momentarily matches the forecast."""
         last = [record for record in self._records if isinstance(record, OperationResultRecord)][-1:]
         keys = [("resource", record.resource.partition(":")[0]) for record in last]
         return [
@@ -250,7 +250,7 @@ class ForecastComparison:
         ]
 
     def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
-        """Bisect the scheduler inputs for the event after which the forecast for `key` is the simulated state."""
+        """Bisect the scheduler inputs to find the event that made the forecast for `key` match the simulation."""
         inputs, expected = self._inputs, self._inputs[0].forecast.get(key)
         if inputs[-1].forecast.get(key) != simulated:
             if self._final is None or not self.settled or self._final.forecast.get(key) != simulated:
@@ -314,7 +314,7 @@ class ForecastComparison:
         return (DifferenceReason.NODE_REJOINED, rejoined) if rejoined else (DifferenceReason.NODE_JOINED, nodes)
 
     def _explain_membership(self, before: _Snapshot, after: _Snapshot) -> _Cause | None:
-        """Return the nodes that joined or left against the earlier forecast, if there are any."""
+        """Return a cause if nodes joined or left contrary to the earlier forecast, otherwise None."""
         joined, left = [], []
         for node in after.cluster.nodes:
             key = ("node", node.name)
@@ -333,7 +333,7 @@ class ForecastComparison:
         return None
 
     def _list_failures(self, records: Iterable[EventRecord]) -> list[OperationResultRecord]:
-        """Return the failed operations; a probe that finds a resource active is not one."""
+        """Return the failed operations. A probe that finds a resource active does not count as a failure."""
         failed = (record for record in records if isinstance(record, OperationResultRecord) and record.failed)
         return [
             item for item in failed if item.interval or item.operation != "monitor" or item.rc not in (OK, PROMOTED)

@@ -30,7 +30,7 @@ class ConfigFormat(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DetectedConfig:
-    """A configuration without its surrounding text, and the lines that were `dropped`."""
+    """A configuration extracted from its surrounding text. `dropped` holds the discarded lines."""
 
     format: ConfigFormat
     text: str
@@ -88,7 +88,10 @@ def _decode_bytes(data: bytes) -> str:
 
 
 def detect_format(data: str | bytes) -> DetectedConfig:
-    """Detect the format and extract the configuration. Raise ConfigImportError, naming the format if it is known."""
+    """Detect the format and extract the configuration.
+
+    Raise ConfigImportError if the format is unsupported. The message names the format if it is recognized.
+    """
     text = decode_text(data)
     if text.lstrip().startswith("%PDF"):
         raise ConfigImportError("pdf")

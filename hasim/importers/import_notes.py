@@ -1,4 +1,4 @@
-"""Notes on how the simulated cluster differs from the one that a configuration comes from."""
+"""Notes on how the simulated cluster differs from the original cluster."""
 
 from __future__ import annotations
 
@@ -126,7 +126,7 @@ class ImportNote:
 
 
 def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
-    """Yield a note if a configuration has too many instances, or conflicting ports, to be simulated."""
+    """Yield a note if too many instances or conflicting ports prevent a configuration from being simulated."""
     unsupported = list(find_unsupported_features(cib))
     if unsupported:
         yield ImportNote(
@@ -290,7 +290,7 @@ _WARNING_KEYS: Final = (
 
 
 def format_warnings(notes: Iterable[ImportNote], lang: str, *, runs: bool) -> list[str]:
-    """Format the notes about skipped or guessed parts and, if the cluster `runs`, about stub agents."""
+    """Format the notes about skipped or guessed parts. If `runs` is True, include the notes about stub agents."""
     all_notes = list(notes)
     lines: list[str] = []
     keys = (*_WARNING_KEYS, "attribute.unknown") if runs else _WARNING_KEYS
@@ -322,7 +322,7 @@ def format_gaps(notes: Iterable[ImportNote], lang: str) -> list[str]:
 
 
 def format_assumptions(notes: Iterable[ImportNote], lang: str, *, verbose: bool) -> list[str]:
-    """Describe the notes that are assumptions. Unless `verbose`, omit their consequences and merge the stubs."""
+    """Describe the notes that are assumptions. Unless `verbose` is set, omit consequences and merge the stub notes."""
     selected = sorted(
         (note for note in notes if note.key in ASSUMPTION_KEYS), key=lambda note: ASSUMPTION_KEYS.index(note.key)
     )

@@ -11,9 +11,9 @@ _PAIR: Final = re.compile(r"""(?<!\S)([^\s=()]+)=("(?:\\.|[^"\\])*"(?!\S)|'[^']*
 _ANNOTATION: Final = re.compile(r"\(([\w-]+)(?:[:=]\s*([^()]*))?\)")
 _ID: Final = re.compile(r"(?:^|(?<!\s)\s+)\((?:id:\s*)?([^\s()]+)\)$")
 _SHOWN_ID: Final = re.compile(r"(?<!\s)\s+\(id:\s*[^\s()]+\)$")
-"""The id that ``pcs config --full`` appends to a pair."""
+"""Matches the id that ``pcs config --full`` appends to a name-value pair."""
 _CONTINUATION_INDENT: Final = 4
-"""Extra indentation of a wrapped line; child lines are indented less."""
+"""The extra indentation of a wrapped line. Child lines are indented less."""
 
 
 @dataclass(slots=True)

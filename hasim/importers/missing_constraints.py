@@ -30,7 +30,7 @@ def iter_unconstrained(cluster: WorkingSet, tag: str) -> Iterator[tuple[str, str
 
 
 def _find_components(cluster: WorkingSet, tag: str) -> Mapping[str, set[str]]:
-    """Map each constrained top-level resource to all those that it is connected with, including itself."""
+    """Map each constrained top-level resource to its connected component, which includes the resource itself."""
     components: dict[str, set[str]] = {}
     for constraint in cluster.cib.constraints.all(tag):
         names = filter(None, map(constraint.get, ("first", "then", "rsc", "with-rsc")))

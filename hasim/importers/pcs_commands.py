@@ -27,7 +27,7 @@ _STACK_COMMAND: Final = re.compile(rf"\s*({SUDO})?(/usr/sbin/)?pcs\s+(quorum|clu
 _STACK_FILE_EDIT: Final = re.compile(
     r"(?m)^[^#\n]*(?:>\s*|\b(?:sed\s+-i|tee|vim?|nano)\b.*)\S*(?:corosync\.conf|/(?:sysconfig|default)/sbd)\b.*"
 )
-"""A command that edits the settings of Corosync or SBD directly."""
+"""Matches a command that edits the Corosync or SBD settings directly."""
 _REWRITES: Final = tuple(
     (re.compile(pattern, re.MULTILINE), instead)
     for pattern, instead in (
@@ -53,7 +53,7 @@ _MEMBERS: Final = (
     re.compile(r"\bpcs\s+cluster\s+(?:setup(?!.*\s--name)\s+(?:-\S+\s+)*\S+|setup|node\s+add)\s(.*)"),
     re.compile(r"\bpcs\s+(?:host|cluster)\s+auth\s(.*)"),
 )
-"""Commands that list the cluster members; ``auth`` may also list remote nodes."""
+"""Patterns for commands that list the cluster members. ``auth`` may also list remote nodes."""
 _VALUE_OPTIONS: Final = r"name|join|consensus|token|transport|rrpmode|(?:addr|mcast|mcastport|ttl)[01]|\w+_\w+"
 _OPTION: Final = re.compile(
     rf"""(?<!\S)(?:-[up]\s*|--(?:{_VALUE_OPTIONS})[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)(?:-\S+|\S+=\S*)"""
@@ -69,7 +69,7 @@ _NODE_MENTIONS: Final = (
     re.compile(r"\bpcmk_host_list=[\"']?([^\"'\n]+)"),
     re.compile(r"#uname\s+eq\s+(?:string\s+)?([\w.-]+)"),
 )
-"""Other places where commands name nodes."""
+"""Patterns for the other places where commands name nodes."""
 _START: Final = rf"(?:^|[;&|])\s*(?:(?:do|then|else)\s+)?(?:{SUDO})?"
 _CHANGE: Final = (
     r"(?:-f\s*\S+\s+)?(?:resource|stonith|constraint|property|node|tag|configure)\s+"
@@ -79,18 +79,18 @@ _UNREACHED_CHANGE: Final = re.compile(
     rf"{_START}(?:ssh\s.*\b(?:pcs|crm)|crm|(?!(?:/usr)?/sbin/)\S*/pcs|(?!pcs\s)(?i:[pcs]{{2,4}}|\wpcs|pcs\w|p\ws|pc\w)"
     rf"|\"?\$\{{?(?P<variable>\w+)\}}?\"?)\s+{_CHANGE}"
 )
-"""A change that does not reach the imported CIB: through ssh or crm, or a misspelled or unknown name for pcs."""
+"""Matches a change that the import cannot apply because it uses ssh, crm, or a misspelled or unknown pcs name."""
 _INCLUDE: Final = re.compile(
     rf"{_START}(?:(?:source|\.)\s+(?!/etc/|\S*(?:rc|profile)\b)|(?:bash|sh)\s+(?=\S+\.sh\b)|(?=\./\S+\.sh\b)"
     r"|cibadmin\s.*(?:-x|--xml-file)[\s=]+)(?P<path>[^\s;]+)"
 )
-"""A command that takes further commands or XML from a file."""
+"""Matches a command that reads further commands or XML from a file."""
 _FILE: Final = "/root/own.xml"
 _FAILED: Final = "hasim: failed: "
 _STACK_FILE: Final = "/root/stack-commands"
-"""The tab-separated arguments of each command that configures Corosync or SBD."""
+"""The file that records the tab-separated arguments of each command that configures Corosync or SBD."""
 _SYNTAX_ERROR: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
-"""An error that aborts the shell, caused for example by an apostrophe in prose."""
+"""Matches a shell syntax error, such as one caused by an apostrophe in prose."""
 _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-z])'(?=(?:t|s|d|m|re|ve|ll)(?:[\s.,;:!?)]|$))")
 _PREAMBLE: Final = f"""\
 sudo() {{ "$@"; }}

@@ -17,7 +17,7 @@ from hasim.importers.pcs_constraints import allocate_id, parse_constraints, pars
 from hasim.importers.pcs_corosync import StackSettings
 
 RESOURCE_LINE: Final = re.compile(r"(?m)^[^\S\n]*Resource: \S+ \(.*\bclass=")
-"""A line that identifies this format."""
+"""Matches a line that identifies this format."""
 _SETS: Final = {
     "Attributes": "instance_attributes",
     "Meta Attrs": "meta_attributes",
@@ -33,7 +33,7 @@ _BEGIN: Final = re.compile(
     r"(?m)^( *)(?:Cluster Name:.*|(?:Resource|Group|Clone|Master|Bundle): \S+(?: \(.*)?|Cluster Properties:(?: \S+)?"
     r"|(?:(?:Corosync|Pacemaker) Nodes|Resources|Stonith Devices|Fencing Levels|\w+ (?:Set )?Constraints):) *$"
 )
-"""The first line of the output. Surrounding text, as in a mail, may be indented less."""
+"""Matches the first line of the pcs output. Surrounding text, as in an email, may be indented less."""
 _TARGET: Final = re.compile(r"(?:Target|Node)(?: \((\w+)\))?: (.*)")
 _LEVEL: Final = re.compile(r"Level (\d+) - (.+)")
 
@@ -59,7 +59,7 @@ def parse_pcs_config(text: str, settings: StackSettings | None = None) -> tuple[
 
 
 def _split_preamble(text: str) -> tuple[str, str]:
-    """Split a text into what precedes the pcs output and the dedented remainder."""
+    """Split a text at the start of the pcs output. Return the preamble and the dedented output."""
     begin = _BEGIN.search(text)
     if begin is None:
         return "", text

@@ -28,9 +28,9 @@ _QUALIFIERS: Final = {
     "rsc_order": ("first-action", "then-action"),
     "rsc_ticket": ("rsc-role",),
 }
-"""The attributes for the words that precede each resource, in order."""
+"""The attributes that store the role or action written before each resource, by constraint tag."""
 _DATE: Final = re.compile(r"(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?)(?: (Z|[+-]\d\d:?\d\d))?")
-"""A date with spaces, which the rule parser does not accept."""
+"""Matches a date that contains spaces, which the rule parser does not accept."""
 _SET: Final = re.compile(r"\b(set|setoptions) (.*?)(?= set | setoptions |$)")
 
 

@@ -25,9 +25,9 @@ _READ_ONLY: Final = re.compile(
 
 
 class StackSettings:
-    """The settings outside the CIB, accumulated in the order in which pcs applies them.
+    """The Corosync and SBD settings, accumulated in the order in which pcs applies them.
 
-    `unsupported` has the commands and options that change the real cluster but could not be applied.
+    `unsupported` lists the commands and options that would change the real cluster but could not be applied.
     """
 
     def __init__(self) -> None:
@@ -106,7 +106,7 @@ class StackSettings:
                 self.unsupported.append(" ".join(["pcs", *arguments]))
 
     def apply_tie_breaker(self, node_count: int) -> None:
-        """Enable ``auto_tie_breaker`` where pcs does: for SBD without a disk, an even node count and no qdevice."""
+        """Enable ``auto_tie_breaker`` as pcs does: for diskless SBD with an even node count and no qdevice."""
         is_diskless = self.sbd is not None and "SBD_DEVICE" not in self.sbd
         if is_diskless and node_count % 2 == 0 and not self._sections.get("device"):
             self._update("quorum", {"auto_tie_breaker": "1"})
@@ -158,7 +158,7 @@ def _parse_pairs(words: Iterable[str]) -> dict[str, str]:
 
 
 def _group_options(words: Iterable[str]) -> dict[str, list[str]]:
-    """Split arguments at the keywords; those before the first keyword have the key ""."""
+    """Group arguments by the preceding keyword. Arguments before the first keyword have the key ""."""
     groups: dict[str, list[str]] = {"": []}
     current = groups[""]
     for word in words:

@@ -21,11 +21,11 @@ from hasim.explain.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.scenarios.sbd import infer_sbd_setup
 
 MAX_TRANSITIONS = 8
-"""The maximum number of transitions in which a cluster settles: probes, starts, promotions."""
+"""The maximum number of transitions that a cluster may need to settle, for probes, starts and promotions."""
 ASSUMED_PROMOTION_SCORE = "5"
 
 RolesByResource = Mapping[str, Mapping[str, str]]
-"""For each primitive, its role by node."""
+"""A mapping from each primitive to its role on each node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,10 +145,10 @@ def forecast_transition(cib: Cib, *, dead: tuple[str, ...] = (), down: tuple[str
 
 
 def _iter_remote_failures(cluster: WorkingSet, name: str) -> Iterator[str]:
-    """Yield the operation results with which the cluster notices the loss of a remote or guest node.
+    """Yield the operation results through which the cluster detects the loss of a remote or guest node.
 
-    A guest node fails with its resource. A remote node is fenced after its connection monitor fails or, without
-    fencing, every cluster node fails to reconnect.
+    A guest node fails together with its resource. A remote node is fenced after its connection monitor fails. If
+    fencing is disabled, every cluster node instead fails to reconnect to it.
     """
     node = cluster.node(name)
     connection = node.connection if node is not None else None

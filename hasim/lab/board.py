@@ -33,7 +33,7 @@ class Board:
     session : Session
         The session to show. The Board changes it in place.
     lang : str, optional
-        The language of the user interface, such as "en" or "ja". Defaults to that of the session.
+        The language of the user interface, such as "en" or "ja". Defaults to the session's language.
     autosave : bool or str, optional
         Where the session is saved after each input: True for the folder ``.hasim`` beside the notebook, the path of
         another folder, or False to disable saving. The default comes from ``HASIM_AUTOSAVE``. If that variable is
@@ -133,15 +133,15 @@ class Board:
         self.controller.large = bool(value)
 
     def kill(self, resource: str, node: str | None = None) -> None:
-        """Make a resource fail. The parameters are those of :meth:`hasim.session.Session.kill`."""
+        """Make a resource fail. See :meth:`hasim.session.Session.kill` for the parameters."""
         self.controller.kill(resource, node)
 
     def cleanup(self, resource: str, node: str | None = None) -> None:
-        """Clear the failures of a resource. The parameters are those of :meth:`hasim.session.Session.cleanup`."""
+        """Clear the failures of a resource. See :meth:`hasim.session.Session.cleanup` for the parameters."""
         self.controller.cleanup(resource, node)
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
-        """Move a resource to a node. The parameters are those of :meth:`hasim.session.Session.move`."""
+        """Move a resource to a node. See :meth:`hasim.session.Session.move` for the parameters."""
         self.controller.move(resource, node, force)
 
     def unmove(self, resource: str) -> None:
@@ -161,7 +161,7 @@ class Board:
         self.controller.power(node, on)
 
     def fault(self, kind: str, **where: Any) -> None:
-        """Inject or repair a fault. The parameters are those of :meth:`hasim.session.Session.fault`."""
+        """Inject or repair a fault. See :meth:`hasim.session.Session.fault` for the parameters."""
         self.controller.fault(kind, **where)
 
     def step(self) -> None:
@@ -181,7 +181,7 @@ class Board:
         self.controller.redo()
 
     def why(self, name: str) -> None:
-        """Show in the Explain tab why the resource or node `name` is in its current state, unless `hidden` is set."""
+        """Explain the state of the resource or node `name` in the Explain tab, unless `hidden` is set."""
         self.session.why(name)  # Raises for an unknown name.
         self.controller.explain(name)
 
@@ -194,7 +194,7 @@ class Board:
         Parameters
         ----------
         session : Session
-            The session to show. Its nodes can differ from those of the current session.
+            The session to show. It can have different nodes than the current session.
         note : str, optional
             The text for the status bar.
         """

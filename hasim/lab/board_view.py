@@ -186,7 +186,7 @@ class BoardView:
         if not (self.controller.hidden or self.controller.clock_running):
             try:
                 self.animator.show_first_frame(self.controller.session, self.title)
-            except Exception as error:  # The step must go on; the refresh after it displays the error.
+            except Exception as error:  # Let the step continue. The refresh that follows it displays the error.
                 report_error(error)
 
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:

@@ -23,7 +23,7 @@ PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
 
 
 class BoardDock:
-    """The docked Boards. The one that was used last is in front."""
+    """The collection of docked Boards. The most recently used Board is in front."""
 
     def __init__(self) -> None:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
@@ -33,7 +33,7 @@ class BoardDock:
         """Whether new Boards resume the saved session of their cell."""
 
     def add(self, view: BoardView) -> None:
-        """Add a Board in front, replacing one of the same title from an earlier run of its cell."""
+        """Add a Board in front, replacing any Board with the same title from an earlier run of its cell."""
         for key, other in list(self._views.items()):
             if other is not view and other.title == view.title:
                 del self._views[key]
@@ -41,7 +41,7 @@ class BoardDock:
         self._bring_to_front(view)
 
     def show(self, view: BoardView) -> None:
-        """Bring a Board to the front, unless it was replaced or only follows the session of the front one."""
+        """Bring a Board to the front, unless it was replaced or merely shares the front Board's session."""
         front = self._views.get(self._front)
         follows = (
             front is not None and front.controller.session is view.controller.session and not front.controller.is_stale
@@ -56,7 +56,7 @@ class BoardDock:
             self._bring_to_front(view)
 
     def focus_terminal(self, view: BoardView) -> None:
-        """Ask the page to focus a Board's terminal. It does so only if the learner ran just the Board's cell."""
+        """Ask the page to focus a Board's terminal. The page does so only if the Board's cell was run alone."""
         if self._comm is not None and not self.resuming:
             self._comm.send({**self.get_state(), "focus": view.name})
 

@@ -19,7 +19,7 @@ class NoSessionError(UsageError):
 
 @dataclass(slots=True)
 class KernelState:
-    """The session that the cell magics use, and the view of its Board if it has one."""
+    """The active session of the cell magics, and the view of its Board, if any."""
 
     session: Session | None = None
     view: BoardView | None = None
@@ -53,7 +53,7 @@ def refresh_stale_boards() -> None:
 
 
 def schedule_refresh() -> None:
-    """Refresh stale Boards after the current callback or, without an event loop, leave that to the end of the cell."""
+    """Refresh stale Boards after the current callback. Without an event loop, they refresh when the cell ends."""
     if any(view.controller.is_stale for view in tuple(VIEWS)):
         with suppress(RuntimeError):
             asyncio.get_running_loop().call_soon(refresh_stale_boards)

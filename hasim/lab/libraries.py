@@ -15,7 +15,7 @@ from hasim.i18n import translate
 LIBRARIES: Final = ("matplotlib", "networkx", "pandas")
 FONT_PACKAGE: Final = "matplotlib-fontja"
 DOWNLOAD_DELAY_SECONDS: Final = 2.0
-"""Seconds between the first cell and the download, in which the live view has the network and the CPU to itself."""
+"""The delay in seconds between the first cell and the download, so that the live view can load first."""
 LIBRARY_USE: Final = re.compile(
     r"\b(matplotlib|networkx|pandas|plotting)\b|\.plot\b"
     r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_frame|\w+_graph)\b"
@@ -38,7 +38,7 @@ def get_plot_status(lang: str) -> str:
 
 
 def call_when_loaded(callback: Callable[[], object]) -> None:
-    """Call `callback` once when the download succeeds or fails; do nothing if no download is pending."""
+    """Call `callback` once, after the download succeeds or fails. Do nothing if no download is pending."""
     if _is_loading() and callback not in _callbacks:
         _callbacks.append(callback)
 

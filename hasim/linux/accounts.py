@@ -27,7 +27,7 @@ def with_entry(machine: Machine, path: str, name: str, fields: list[str] | None,
 
 
 def with_password(machine: Machine, user: str, password: str | None, now: float = 0.0) -> Machine:
-    """Return a copy in which a user has a password.
+    """Return a copy with a user's password set.
 
     ``None`` means that no password could be entered, as in a notebook cell. Every password then matches.
     """
@@ -65,7 +65,7 @@ def mask_password(password: str, index: int = 0) -> str:
     """Return the placeholder that a session saves for a password typed at a prompt.
 
     It keeps one byte of the password's hash. That catches almost every typing mistake and cannot identify the
-    password. `index` tells apart the different passwords of one command.
+    password. `index` distinguishes the passwords of one command.
 
     >>> mask_password("secret")
     '********2b'
@@ -79,17 +79,17 @@ def compute_checksum(password: str) -> str:
 
 
 def truncate_hashes(text: str) -> str:
-    """Reduce the password hashes in a text, such as an edited /etc/shadow, to checksums that still match."""
+    """Truncate the password hashes in a text, such as /etc/shadow, to checksums that still match the passwords."""
     return re.sub(r"(\$hasim\$[0-9a-f]{2})[0-9a-f]+", r"\1", text)
 
 
 def find_checksums(text: str) -> list[str]:
-    """Return the checksums in the results of `mask_password` and `truncate_hashes` that a text contains."""
+    """Return the checksums that `mask_password` and `truncate_hashes` have left in a text."""
     return re.findall(r"(?:\*{8}|\$hasim\$)([0-9a-f]{2})\b", text)
 
 
 def _hash_password(password: str) -> str:
-    """Return the hash of a password, or the known prefix of that hash for a placeholder."""
+    """Return the hash of a password. For a masked password, return only the known prefix of the hash."""
     if masked := re.fullmatch(r"\*{8,}([0-9a-f]{2})?", password):
         return "$hasim$" + (masked[1] or "")
     return "$hasim$" + sha256(password.encode(errors="replace")).hexdigest()

@@ -32,7 +32,7 @@ class MachineBooted(NamedTuple):
 
 
 class ShutdownCheckDue(NamedTuple):
-    """A shutdown checks whether all units have stopped; ``again`` means a reboot."""
+    """A shutdown is due to check whether all units have stopped. ``again`` is True for a reboot."""
 
     again: bool
 
@@ -103,23 +103,23 @@ class UnitTimeout(UnitEvent):
 
 
 class UnitRestartDue(UnitEvent):
-    """``RestartSec`` has passed."""
+    """The ``RestartSec`` delay of a unit has elapsed."""
 
 
 class SleepEndDue(ProcessTimer):
-    """A background sleep finishes."""
+    """A background ``sleep`` process is due to exit."""
 
 
 class HttpdStopDue(ProcessTimer):
-    """An httpd process finishes stopping."""
+    """An httpd process is due to finish stopping."""
 
 
 class HttpdRespawnDue(ProcessTimer):
-    """The httpd parent replaces a dead worker."""
+    """The httpd parent process is due to replace a dead worker."""
 
 
 class DomainShutdownDue(NamedTuple):
-    """A libvirt domain finishes shutting down."""
+    """A libvirt domain is due to finish shutting down."""
 
     name: str
 

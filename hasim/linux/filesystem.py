@@ -77,10 +77,10 @@ class FileContent:
 
 @dataclass(frozen=True, slots=True)
 class FileEntry:
-    """One directory entry.
+    """A directory entry.
 
-    ``mode`` holds the permission bits, ``mtime`` is in seconds since the epoch, ``target`` is where a symbolic link
-    points.
+    ``mode`` holds the permission bits, ``mtime`` is in seconds since the epoch, and ``target`` is the target of a
+    symbolic link.
     """
 
     kind: FileType = FileType.FILE
@@ -132,7 +132,8 @@ class FileSystem:
 
         ``follow`` says whether a link in the last component is followed too.
         """
-        entry = self.entries.get(path)  # the keys of `entries` contain no links, so a path found there needs no walk
+        # The keys of `entries` contain no links, so a path found there is already resolved.
+        entry = self.entries.get(path)
         if entry is not None and (entry.kind is not FileType.LINK or not follow):
             return path
         return self._walk(path, follow, _LINK_LIMIT)
@@ -176,7 +177,7 @@ class FileSystem:
             return None
 
     def exists(self, path: str) -> bool:
-        """Return whether the path exists. A dangling symbolic link does not."""
+        """Return whether the path exists. A dangling symbolic link counts as missing."""
         return self.find(path) is not None
 
     def is_dir(self, path: str) -> bool:
@@ -209,12 +210,12 @@ class FileSystem:
                 yield path[len(start) :]
 
     def list_tree(self, path: str) -> list[str]:
-        """Return all paths in the tree at a resolved path, the path itself first, the rest sorted by code point."""
+        """Return a resolved path followed by all paths below it, sorted by code point."""
         start = path.rstrip("/") + "/"
         return [path, *sorted(other for other in self.entries if other.startswith(start) and other != path)]
 
     def has_same_entries(self, other: FileSystem, *but: str) -> bool:
-        """Return whether both file systems have identical entries outside the directories `but`.
+        """Return whether both file systems have identical entries outside the directories listed in `but`.
 
         This is called after every event, so it runs no Python code for unchanged entries.
         """
@@ -288,7 +289,7 @@ class FileSystem:
         return self._without([self.resolve(path, follow=False)])
 
     def remove_tree(self, path: str) -> FileSystem:
-        """Return a copy without a directory and everything below it (or without a file)."""
+        """Return a copy with a file or an entire directory tree removed."""
         self.get_entry(path, follow=False)
         return self._without(self.list_tree(self.resolve(path, follow=False)))
 
@@ -301,9 +302,9 @@ class FileSystem:
         return FileSystem(rest)
 
     def rename(self, old: str, new: str) -> FileSystem:
-        """Return a copy with ``old`` and everything below it renamed to ``new``, not moved into it.
+        """Return a copy with the file or directory tree ``old`` renamed to ``new``.
 
-        A file or empty directory at ``new`` is replaced.
+        A file or empty directory at ``new`` is replaced. Unlike ``mv``, this never moves ``old`` into ``new``.
         """
         self.get_entry(old, follow=False)
         source, goal = self.resolve(old, follow=False), self.resolve(new, follow=False)

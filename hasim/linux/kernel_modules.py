@@ -18,7 +18,7 @@ AT_BOOT: Final = "/etc/modules-load.d"
 
 
 def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) -> Machine:
-    """Return a copy with exactly these modules loaded, and with a watchdog device if one of them drives it."""
+    """Return a copy with exactly these modules loaded, including a watchdog device if any module provides it."""
     files = machine.files
     if modules & WATCHDOGS.keys() and not files.exists(WATCHDOG):
         files = files.put(WATCHDOG, FileEntry(FileType.DEVICE, mode=0o600, mtime=now))
@@ -38,5 +38,5 @@ def list_boot_modules(files: FileSystem) -> frozenset[str]:
 
 
 def has_watchdog(machine: Machine, path: str = WATCHDOG) -> bool:
-    """Return whether there is a watchdog at this path, which may be a link to it."""
+    """Return whether the path is a watchdog device or a link to that device."""
     return bool(machine.modules & WATCHDOGS.keys()) and machine.files.resolve(path) == WATCHDOG

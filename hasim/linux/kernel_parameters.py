@@ -45,7 +45,7 @@ def get_parameter(machine: Machine, name: str) -> str:
 
 
 def with_parameter(machine: Machine, name: str, value: str) -> Machine:
-    """Return a copy with a parameter set. Raises KeyError if no kernel has a parameter with such a name."""
+    """Return a copy with a parameter set. Raise KeyError if the name is not a valid kernel parameter name."""
     if not re.fullmatch(r"(fs|kernel|net|sunrpc|vm)([./][\w-]+)+", name):
         raise KeyError(name)
     try:

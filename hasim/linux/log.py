@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def append_log(sim: MutableWorld, node: str, path: str, line: str) -> None:
-    """Append a line to a log file; nothing happens if its directory is missing."""
+    """Append a line to a log file. Do nothing if the file's directory is missing."""
     if sim.logs:
         sim.machines[node] = sim.machines[node].append_to_file(path, line + "\n", now=sim.now)
 

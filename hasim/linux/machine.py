@@ -20,11 +20,11 @@ COROSYNC_PORT = 5405
 
 
 ZoneSettings = frozenset[tuple[str, str, str]]
-"""Settings of firewalld as zone, kind and value, such as ``("public", "port", "80/tcp")``."""
+"""A set of firewalld settings as (zone, kind, value) tuples, such as ``("public", "port", "80/tcp")``."""
 
 
 class PowerState(StrEnum):
-    """Whether a machine is off, booting (no unit has started and nothing answers yet) or on."""
+    """The power state of a machine. While it is booting, no unit has started and nothing responds."""
 
     OFF = "off"
     BOOTING = "booting"
@@ -54,9 +54,9 @@ class InterfaceAddress:
 class NetworkInterface:
     """A network interface and its addresses, oldest first.
 
-    ``up`` is the administrative state (``ip link set up``), not that of the cable. ``lacking`` are permanent addresses
-    that were removed from it. ``active`` says whether its NetworkManager connection is up, ``activations`` how often
-    that was activated since the boot.
+    ``up`` is the administrative state (``ip link set up``), not the cable state. ``lacking`` holds the permanent
+    addresses that were removed. ``active`` is True if the NetworkManager connection is up, and ``activations`` counts
+    its activations since boot.
     """
 
     name: str
@@ -78,11 +78,11 @@ class NetworkInterface:
         return replace(self, addresses=self.lacking, lacking=(), up=True, active=True, activations=count)
 
     def reset(self) -> NetworkInterface:
-        """Return a copy in the state after a boot: only its permanent addresses, activated once."""
+        """Return a copy in its post-boot state, with only the permanent addresses and an activation count of 1."""
         return replace(self.deactivate().activate(), activations=1)
 
     def without_address(self, address: InterfaceAddress) -> NetworkInterface:
-        """Return a copy without an address. The next activation restores a permanent one."""
+        """Return a copy with an address removed. A permanent address is restored at the next activation."""
         rest = tuple(other for other in self.addresses if other is not address)
         return replace(self, addresses=rest, lacking=(*self.lacking, address) if address.permanent else self.lacking)
 
@@ -106,14 +106,14 @@ class LoginShell:
 
 @dataclass(frozen=True, slots=True)
 class UnitState:
-    """The state of a unit as systemd's manager keeps it.
+    """The runtime state of a systemd unit.
 
-    ``active`` is systemd's ActiveState (active, inactive, failed, activating, deactivating), ``sub`` its SubState,
-    ``since`` the simulated time (ms) of the last change, ``result`` that of the last run (success, exit-code, signal,
-    timeout, start-limit). ``main_pid`` is kept after the process has ended, for the status display; ``status`` and
-    ``signal`` say how it ended. ``outcome`` is the result of the unit's last job (done, failed, dependency, canceled,
-    timeout), ``timer`` the ID of the queued event for the current timeout or restart, ``starts`` the times
-    (ms) of recent starts.
+    ``active`` is systemd's ActiveState (active, inactive, failed, activating or deactivating), and ``sub`` is its
+    SubState. ``since`` is the simulated time (ms) of the last change. ``result`` is the result of the last run
+    (success, exit-code, signal, timeout or start-limit). ``main_pid`` is kept for the status display after the process
+    has ended, and ``status`` and ``signal`` record how it ended. ``outcome`` is the result of the last job (done,
+    failed, dependency, canceled or timeout). ``timer`` is the ID of the queued timeout or restart event. ``starts``
+    holds the times (ms) of recent starts.
     """
 
     active: str = "inactive"
@@ -138,7 +138,7 @@ class SystemdJob:
 
 @dataclass(frozen=True, slots=True)
 class AgentReport:
-    """A resource's status according to its agent script, as a monitor's exit status, with its meta-attributes."""
+    """A status report from an agent script: a monitor exit status and the resource's meta-attributes."""
 
     status: int
     meta: Mapping[str, str]
@@ -146,12 +146,12 @@ class AgentReport:
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """A server. Every change is a new value made with ``dataclasses.replace`` or one of the methods below.
+    """An immutable server. Use ``dataclasses.replace`` or the methods below to derive a changed copy.
 
-    ``loaded`` holds the unit files as systemd last read them, ``jobs`` its job queue, both by unit name.
-    ``packages`` maps the names of installed packages to version-release.
-    ``booted`` is the time of the last boot in ms, ``journal`` systemd's log as journalctl prints it, ``tmpfiles`` the
-    directories below /run that packages need at boot.
+    ``loaded`` holds the unit files as systemd last read them, and ``jobs`` holds its job queue. Both are keyed by unit
+    name. ``packages`` maps installed package names to their version-release. ``booted`` is the time of the last boot in
+    ms. ``journal`` is the systemd log as journalctl prints it. ``tmpfiles`` lists the directories below /run that
+    packages need at boot.
     """
 
     name: str
@@ -165,7 +165,7 @@ class Machine:
     jobs: Mapping[str, SystemdJob] = field(default_factory=dict)
     packages: Mapping[str, str] = field(default_factory=dict)
     skipped_packages: frozenset[str] = frozenset()
-    """The names that an installation skipped because the catalog lacks them."""
+    """The names of packages that were skipped during installation because they are not in the catalog."""
     interfaces: tuple[NetworkInterface, ...] = ()
     gateway: str = ""
     zones: ZoneSettings = frozenset()
@@ -179,7 +179,7 @@ class Machine:
     journal: FileContent = field(default_factory=FileContent)
     tmpfiles: tuple[str, ...] = ()
     agent_reports: Mapping[str, AgentReport] = field(default_factory=dict)
-    """The latest report since the boot for each resource whose agent is a script."""
+    """The latest report since boot from each resource whose agent is a script."""
     broken: bool = False
     """Whether the machine has failed and cannot be powered on until it is repaired."""
     storage_fenced: bool = False
@@ -217,7 +217,7 @@ class Machine:
         return state is not None and state.active == "active"
 
     def with_file(self, path: str, text: str, *, now: float = 0.0, mode: int = 0o644) -> Machine:
-        """Return a copy with a text written to a file, whose directory is created if it is missing."""
+        """Return a copy with text written to a file, creating the directory if it is missing."""
         directory = path.rpartition("/")[0] or "/"
         files = self.files if self.files.is_dir(directory) else self.files.mkdir(directory, now=now, parents=True)
         return replace(self, files=files.write(path, text, now=now, mode=mode))
@@ -245,7 +245,7 @@ class Machine:
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        """The addresses of all interfaces that are up, in order, without the loopback's."""
+        """The addresses of all interfaces that are up, in order, excluding the loopback address."""
         return tuple(
             a.ip
             for interface in self.interfaces

@@ -64,9 +64,9 @@ class OsProfile:
     default_stickiness: int = 0
     """The `resource-stickiness` that this distribution's build of Pacemaker writes into a new CIB, or 0 for none."""
     release: str = ""
-    """The distribution's name and version, as in ``NAME release VERSION (CODENAME)``; empty to follow the dialect."""
+    """The release name, as ``NAME release VERSION (CODENAME)``. If empty, it is derived from the dialect."""
     kernel: str = ""
-    """The kernel release; empty to follow the dialect."""
+    """The kernel release. If empty, it is derived from the dialect."""
     installer: Literal["yum", "dnf", "zypper", "apt"] = "yum"
     syslog: str = "/var/log/messages"
     postgres_version: str = "13"
@@ -79,7 +79,7 @@ class OsProfile:
 
     @property
     def is_stock(self) -> bool:
-        """Whether servers start as a fresh installation with all repositories enabled, unlike those of the lessons."""
+        """Whether servers start as a fresh installation with all repositories enabled. False for lesson servers."""
         return bool(self.name)
 
     def get_daemon_directory(self, dialect: Dialect) -> str:
@@ -88,7 +88,7 @@ class OsProfile:
 
 
 DEFAULT_PROFILE: Final = OsProfile("", "rhel", Dialect.V2_1, interface="ens33")
-"""The servers of the lessons, which are used when no profile is selected."""
+"""The profile of the lesson servers, which is used when no profile is selected."""
 
 PROFILES: Final = {
     profile.name: profile

@@ -40,7 +40,7 @@ def power_off(sim: MutableWorld, node: str) -> None:
 
 
 def without_power(machine: Machine) -> Machine:
-    """Return the machine powered off, keeping only what is on disk."""
+    """Return a powered-off copy of the machine that keeps only its on-disk state."""
     history = machine.shell.history
     return replace(
         machine,
@@ -59,7 +59,7 @@ def without_power(machine: Machine) -> Machine:
 
 
 def _reset_run_directory(files: FileSystem, directories: tuple[str, ...]) -> FileSystem:
-    """Return the files with /run reset to the directories that packages create at boot."""
+    """Return the file system with /run reset to the directories that packages create at boot."""
     if not files.is_dir("/run"):
         return files
     files = files.remove_tree("/run").put("/run", FileEntry(FileType.DIRECTORY, mode=0o755))
@@ -111,7 +111,7 @@ def _configured_selinux(machine: Machine) -> SELinuxMode:
 
 
 def shut_down(sim: MutableWorld, node: str, *, again: bool) -> None:
-    """Shut down as ``poweroff`` or, with ``again``, as ``reboot``: stop all units in order, then cut the power."""
+    """Stop all units in order and cut the power, as ``poweroff`` does. With ``again``, reboot instead."""
     active = [name for name, state in sim.machines[node].units.items() if state.active == "active"]
     systemd.stop_all(sim, node, active)
     sim.schedule(0, ShutdownCheckDue(again), node)

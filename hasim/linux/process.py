@@ -30,13 +30,13 @@ SIGNALS: Mapping[str, int] = MappingProxyType(
 KILL, TERM, HUP, INT, WINCH, STOP, CONT = 9, 15, 1, 2, 28, 19, 18
 _HARMLESS = frozenset({0, SIGNALS["CHLD"], CONT, SIGNALS["URG"], WINCH})
 _TERMINAL_STOPS = frozenset({SIGNALS["TSTP"], SIGNALS["TTIN"], SIGNALS["TTOU"]})
-"""The kernel discards these signals for daemons, because their process groups are orphaned."""
+"""The terminal stop signals, which the kernel discards for daemons because their process groups are orphaned."""
 _NOTHING: Mapping[str, Any] = MappingProxyType({})
 
 
 @dataclass(frozen=True, slots=True)
 class Process:
-    """One process.
+    """An entry in the process table.
 
     ``started`` is in simulated milliseconds; ``unit`` is the service whose control group the process is in. While the
     process is ``stopped`` (since ``stopped_at``), signals other than KILL and CONT wait in ``pending``.
@@ -57,7 +57,7 @@ class Process:
 
 @dataclass(frozen=True, slots=True)
 class ExitStatus:
-    """How a process ended: with exit code ``status``, or killed by ``signal`` (0 for none)."""
+    """The exit status of a process: its exit code ``status``, or the ``signal`` that killed it (0 for none)."""
 
     status: int = 0
     signal: int = 0
@@ -112,7 +112,8 @@ def spawn(
 ) -> int:
     """Start a process, emit `ProcessStarted` and return the PID.
 
-    Without ``unit``, the process inherits its parent's unit. A handler may already have ended it on return.
+    Without ``unit``, the process inherits its parent's unit. An event handler may end the process before this function
+    returns.
     """
     machine = sim.machines[node]
     above = machine.processes.by_pid.get(parent)

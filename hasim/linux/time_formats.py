@@ -34,13 +34,13 @@ def get_timezone(name: str) -> tzinfo:
 
 
 def _parse_posix_zone(text: str) -> tzinfo:
-    """Let zoneinfo parse a POSIX time zone, as the footer of a TZif file without transitions (RFC 8536)."""
+    """Parse a POSIX time zone by passing it to zoneinfo as the footer of an empty TZif file (RFC 8536)."""
     if not text.isprintable():
         raise ValueError(text)
     block = struct.pack(">4sc15x6llBB4s", b"TZif", b"2", 0, 0, 0, 0, 1, 4, 0, 0, 0, b"UTC")
     zone = ZoneInfo.from_file(BytesIO(2 * block + f"\n{text}\n".encode()), key=text)
     for month in (1, 7):
-        datetime(2020, month, 1, tzinfo=zone).utcoffset()  # Raises ValueError for 24 hours or more.
+        datetime(2020, month, 1, tzinfo=zone).utcoffset()  # Raises ValueError for an offset of 24 hours or more.
     return zone
 
 

@@ -21,10 +21,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class World:
-    """Machines, disks, network, and event queue. :class:`hasim.cluster.world.World` adds the cluster software.
+    """A snapshot of the machines, disks, network, and event queue.
 
-    ``start`` is the wall-clock time at simulated time 0 in epoch seconds, ``time`` the simulated time in ms since then.
-    ``records`` are those of the input that led to this world.
+    ``start`` is the wall-clock time at simulated time 0, in epoch seconds. ``time`` is the simulated time in ms.
+    ``records`` holds the event records of the input that produced this world. :class:`hasim.cluster.world.World` adds
+    the cluster software.
     """
 
     start: int

@@ -1,1 +1,1 @@
-"""matplotlib plots of a session, also available as methods of ``session.plot``."""
+"""Plots of a session, drawn with matplotlib and also available as methods of ``session.plot``."""

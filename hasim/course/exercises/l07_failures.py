@@ -23,7 +23,7 @@ from hasim.session import Session
 
 SECONDS_PER_HOUR: Final = 3600
 RECHECK_SECONDS: Final = 16 * 60
-"""Slightly longer than the default cluster-recheck-interval, in seconds."""
+"""A wait that is slightly longer than the default cluster-recheck-interval, in seconds."""
 
 
 def expires_failures(session: Session) -> bool:

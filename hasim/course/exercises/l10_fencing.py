@@ -17,7 +17,7 @@ SWITCH: Final = "192.168.0.250"
 
 
 def simulate_cut(session: Session) -> tuple[Session, bool]:
-    """Return a fork with the nodes partitioned, and whether it settles."""
+    """Partition the nodes in a fork of the session. Return the fork and whether the cluster settled."""
     branch = simulate(session, CUT)
     return branch, branch.history[-1].settled
 

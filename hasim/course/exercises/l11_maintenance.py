@@ -11,7 +11,7 @@ from hasim.i18n import Message
 from hasim.session import Session
 
 MAX_DOWNTIME: Final = 2.5
-"""The allowed downtime in seconds, which is enough for a planned move but not for detecting a failed node."""
+"""The allowed downtime in seconds: enough for a planned move, but not for detecting a failed node."""
 
 
 def had_duplicate_address(session: Session) -> bool:

@@ -29,7 +29,7 @@ order promote-first Mandatory: pgs:promote vip:start
 
 
 def build_setup(configuration: str, *commands: str) -> ExerciseSetup:
-    """Build a two-node setup with data directories, the configuration, and further commands run on node1."""
+    """Build a two-node setup that has data directories, loads `configuration`, and runs `commands` on node1."""
     load: Inputs = (
         *({"at": node, "run": CREATE_DATA_DIRS} for node in ("node1", "node2")),
         {"at": "node1", "write": "/root/pair.crm", "text": configuration},

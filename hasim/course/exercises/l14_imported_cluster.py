@@ -43,7 +43,7 @@ def build_setup(text: str) -> ExerciseSetup:
 
 
 def simulate_power_loss(session: Session, node: str) -> Session:
-    """Return a fork 30 seconds after the node has lost power."""
+    """Return a fork of the session, advanced to 30 seconds after the node loses power."""
     return simulate(session, {"fault": "power-off", "node": node}, {"wait": 30}, settle=False)
 
 

@@ -243,7 +243,7 @@ def get_ping_score(session: Session, node: str) -> int:
 
 
 def follows_connectivity(session: Session) -> bool:
-    """Return whether the site moves when only its node loses the gateway."""
+    """Return whether the site moves when the node that runs it is the only one to lose the gateway."""
     node = predicates.get_site_node(session)
     if not node:
         return False

@@ -20,7 +20,7 @@ WATCHDOG: Final = "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe so
 
 
 def run_on_all(*lines: str) -> Inputs:
-    """Return inputs that run each command on all nodes in turn, then settle."""
+    """Return inputs that run each command on all nodes in turn and then let the cluster settle."""
     return (*({"at": node, "run": line} for line in lines for node in NODES), {"settle": True})
 
 

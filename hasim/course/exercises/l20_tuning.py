@@ -33,7 +33,7 @@ def crash(session: Session) -> Session:
 
 
 def count_crashes_until_failover(session: Session) -> float:
-    """Return how many crashes it takes until another node serves the site, or infinity if it is more than five."""
+    """Count the crashes needed for another node to take over the site. Return infinity if five are not enough."""
     node = get_site_node(session)
     for count in range(1, 6) if node else ():
         session = crash(session)

@@ -21,7 +21,7 @@ MANUAL_TEST: Final = (
     *[("stop", 0, 0)] * 2,
     ("monitor", 7, 0),
 )
-"""Each action, with the expected exit status and number of processes after it."""
+"""The steps of the manual test: an action, its expected exit status, and the expected process count."""
 CHECK_PROCESS: Final = 'kill -0 "$(cat "$pidfile")" 2>/dev/null || exit $OCF_ERR_GENERIC'
 STOP_PROCESS: Final = '[ -f "$pidfile" ] && kill "$(cat "$pidfile")"\n        rm -f "$pidfile"'
 
@@ -68,18 +68,18 @@ def _build_setup(script: str) -> ExerciseSetup:
 
 
 def list_process_nodes(session: Session) -> list[str]:
-    """List the nodes that have the worker's process. The agent's own report cannot be trusted here."""
+    """List the nodes on which the worker process exists, without relying on what the agent reports."""
     probe = session.fork()
     return [node for node in NODES if probe.run(node, "pgrep -x sleep").exit == 0]
 
 
 def move_to(session: Session, node: str) -> Session:
-    """Return a fork in which the other node is in standby."""
+    """Return a fork in which every node except `node` is in standby."""
     return simulate(session, {"at": node, "run": f"crm_standby -N {get_peer(node)} -v on"})
 
 
 def recovers_on(session: Session, node: str) -> bool:
-    """Return whether the process can run on the node alone, and the cluster restarts it after a crash there."""
+    """Return whether the process runs when only `node` is available, and is restarted there after a crash."""
     moved = move_to(session, node)
     crashed = simulate(moved, {"at": node, "run": "pkill -9 -x sleep"}, {"wait": 15})
     is_detected = has_event(crashed, MonitorFailureRecord, since=len(moved.history))
@@ -87,7 +87,7 @@ def recovers_on(session: Session, node: str) -> bool:
 
 
 def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
-    """Run the lesson's sequence of actions outside the cluster. Return whether it passes, and the error output."""
+    """Run the lesson's manual agent test outside the cluster. Return whether it passed, and its error output."""
     probe = simulate(session, {"at": node, "run": "crm_attribute -n maintenance-mode -v true"})
     probe.run(node, f"pkill -9 -x sleep; rm -f {PID_FILE}; export OCF_ROOT=/usr/lib/ocf")
     passed, errors = True, ""

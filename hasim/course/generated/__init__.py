@@ -1,6 +1,6 @@
 """Exercises whose cluster is generated from a number.
 
-A defect is injected into a fault-tolerant base cluster. Its effect is not stored, but found by fault injection.
+A defect is injected into a fault-tolerant base cluster. Its effect is determined by injecting faults.
 """
 
 from collections.abc import Callable, Mapping

@@ -38,7 +38,10 @@ def list_faults(session: Session) -> list[Disturbance]:
 
 
 def has_fatal_fault(session: Session) -> bool:
-    """Return whether any injected fault alone causes a lasting outage or multiple-active in the initial cluster."""
+    """Return whether any one injected fault causes a lasting outage or a multiple-active resource.
+
+    Each fault is tested separately on the initial cluster.
+    """
     initial = session.initial_world
     trials = (inject_disturbance(initial, event, find_services(initial)) for event in list_faults(session))
     return any(trial is not None and trial.outages for trial in trials)

@@ -50,10 +50,10 @@ rsc_defaults resource-stickiness=100 migration-threshold=3
 
 @dataclass(frozen=True, slots=True)
 class BaseCluster:
-    """Two nodes with one fence device each, and a service that starts on `home`.
+    """A two-node cluster with one fence device per node and a service that starts on `home`.
 
-    `fence_target` is the host list of the device meant for `home`, and `monitor` is the program's monitor
-    operation.
+    `fence_target` is the host list of the device that should fence `home`. `monitor` is the monitor operation of the
+    service's program.
     """
 
     home: str
@@ -70,7 +70,7 @@ class BaseCluster:
 
 
 def choose_cluster(number: int) -> BaseCluster:
-    """Choose the node and service names for a number."""
+    """Choose the node and service names for an exercise number."""
     home, peer = choose_variant(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
     service, program = choose_variant(number, "weak spot: service", SERVICES)
     return BaseCluster(home, peer, service, program, fence_target=home)
@@ -159,7 +159,10 @@ DEFECTS: Final[tuple[Callable[[BaseCluster], GeneratedConfig], ...]] = (
 
 
 def choose_defect(number: int) -> Callable[[BaseCluster], GeneratedConfig]:
-    """Choose the defect for a number. Each cycle uses every defect once; cycles after the first are shuffled."""
+    """Choose the defect for an exercise number.
+
+    Consecutive numbers cycle through all defects. The order is shuffled in every cycle after the first.
+    """
     cycle, position = divmod(number - 1, len(DEFECTS))
     order = sorted(
         range(len(DEFECTS)), key=lambda index: cycle and choose_variant(cycle, f"weak spot: {index}", range(10**6))
@@ -172,7 +175,7 @@ WAIT_AND_SETTLE: Final = ({"wait": 60}, {"settle": True})
 
 
 def build_task(number: int) -> TaskExercise:
-    """Build the exercise for a number."""
+    """Build the exercise with the given number."""
     generated = choose_defect(number)(choose_cluster(number))
     imported = parse_config(generated.text)
     inputs: Inputs = (*WAIT_AND_SETTLE, *generated.inputs, *WAIT_AND_SETTLE)

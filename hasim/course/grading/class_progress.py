@@ -45,7 +45,7 @@ class LearnerProgress:
 
 
 def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_text: str) -> LearnerProgress:
-    """Summarize a learner's session files, given the content of the newest. Each exercise counts by its newest file."""
+    """Summarize a learner's progress from the newest session file of each exercise."""
     newest = sorted(files, key=lambda file: file.age)
     if not newest:
         return LearnerProgress(learner)
@@ -85,7 +85,7 @@ def _describe_input(data: Any) -> str:
 
 
 def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
-    """Format the table with learners without sessions first, then by decreasing idle time."""
+    """Format the progress table. Learners without sessions come first, then those idle the longest."""
     ordered = sorted(rows, key=lambda row: (row.idle_minutes is not None, -(row.idle_minutes or 0), row.learner))
     cells = [[translate(f"class.{name}", lang) for name in _COLUMNS], *(_format_row(row, lang) for row in ordered)]
     widths = [max(map(measure_width, column)) for column in zip(*cells, strict=True)]
@@ -96,7 +96,7 @@ def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
 
 
 def _format_problems(row: LearnerProgress, lang: str) -> str:
-    """Format the first problem, and count the others."""
+    """Format the first problem, followed by the number of remaining problems."""
     if not row.problems:
         return ""
     more = f" ({translate('explanation.more', lang, count=len(row.problems) - 1)})" if row.problems[1:] else ""

@@ -38,7 +38,7 @@ CPU_SECONDS = 10
 MEMORY_LIMIT_MB = 384
 """The memory limit per session. A real session takes about 50 MB."""
 TIMEOUT_FACTOR = 20 if resource else 2
-"""The wall-clock timeout as a multiple of the CPU time limit, to allow for a busy machine."""
+"""The wall-clock timeout as a multiple of the CPU time limit, which allows for a busy machine."""
 MAX_WORKERS = 8
 MAX_SESSION_MB = 8
 MAX_TIMEOUTS = 3
@@ -52,7 +52,7 @@ CHILD = (
 
 @dataclass(frozen=True, slots=True)
 class GradingOptions:
-    """The exam number, the language of remarks, the CPU time limit per session, and the instructor's file."""
+    """The grading settings: exam number, remark language, CPU limit per session, and instructor's exercise file."""
 
     exam: int
     lang: str = "en"
@@ -80,7 +80,7 @@ class SessionGrader:
             pool.shutdown(cancel_futures=True)
 
     def _grade_files(self, paths: Sequence[Path], tasks: Collection[str], canceled: Event) -> dict[Path, SessionGrade]:
-        """Grade one learner's files, giving up after `MAX_TIMEOUTS` so that the class does not wait for them."""
+        """Grade one learner's files, skipping the rest after `MAX_TIMEOUTS` timeouts."""
         grades: dict[Path, SessionGrade] = {}
         timed_out = _create_timeout_grade(self._options).remark
         for path in paths:
@@ -130,7 +130,7 @@ def read_session_file(path: Path) -> str:
     if path.stat().st_size > MAX_SESSION_MB * 2**20:
         raise too_large
     text = read_text(str(path), cut=True, regular_only=True)
-    if len(text) > MAX_SESSION_MB * 2**20:  # It was compressed.
+    if len(text) > MAX_SESSION_MB * 2**20:  # The size limit also applies after decompression.
         raise too_large
     return text
 
@@ -144,7 +144,7 @@ def _create_unreadable_grade(error: OSError, lang: str) -> SessionGrade:
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
-    """Return whether a session is of a requested exercise, or is corrupt and needs a remark."""
+    """Return whether a session belongs to a requested exercise, or is corrupt and needs a remark."""
     return exercise is None or (exercise in tasks if tasks else exercise != "")
 
 

@@ -20,7 +20,7 @@ LESSONS_FOLDER = "hasim-lessons"
 MAX_FILES = 500
 """The file limit per learner. The full course produces about 100 files."""
 MAX_FOLDERS, MAX_DEPTH = 20_000, 20
-"""The limits on the folders that are searched per learner."""
+"""The maximum number and depth of the folders that are searched per learner."""
 MAX_HEADER_BYTES = 1_000_000
 """The read limit for a session file's header line."""
 IGNORED = (".ipynb_checkpoints", "lost+found")

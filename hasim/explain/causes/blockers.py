@@ -38,7 +38,7 @@ class BlockerSearch:
         self._visited_pairs: set[tuple[str, str]] = set()
 
     def find_blockers(self, leaf: Primitive, *, promoted: bool = False) -> Iterator[Cause]:
-        """Yield what may keep a primitive from running or being promoted, visiting each resource once."""
+        """Yield the causes that may keep a primitive from running or being promoted, visiting each resource once."""
         if (leaf.id, promoted) in self._visited:
             return
         self._visited.add((leaf.id, promoted))
@@ -96,7 +96,7 @@ class BlockerSearch:
                 yield self._blame_meta_attribute(key, leaf, name, value)
 
     def find_unmanaged_causes(self, leaf: Primitive) -> Iterator[Cause]:
-        """Yield why the cluster does not manage a resource."""
+        """Yield the reasons why the cluster does not manage a resource."""
         options = self.cluster.options
         if options.fencing_enabled and not self.cluster.has_fence_device:
             yield self._blame_missing_device()
@@ -108,7 +108,7 @@ class BlockerSearch:
                 yield from self.find_node_problems(node)
 
     def find_stop_blockers(self, leaf: Primitive) -> Iterator[Cause]:
-        """Yield why a resource cannot stop: a failed stop or an unclean node, without fencing."""
+        """Yield the reasons why a resource cannot stop: a failed stop or an unclean node that is not fenced."""
         for failure in self.cluster.failures:
             if failure.resource is leaf and failure.operation.operation == "stop":
                 yield self.failures.blame_operation(failure, "failed")
@@ -133,7 +133,7 @@ class BlockerSearch:
         return Cause(key, {"resource": fixes[0].fields["resource"]}, edit, remedies=fixes, elements=(name,))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
-        """Return whether a resource's own element sets a meta-attribute to this value."""
+        """Return whether a meta-attribute is set to `value` directly on the resource's element."""
         element = self.cib.by_id(resource.configured_id)
         blocks = element.all("meta_attributes") if element is not None else []
         return any(
@@ -141,7 +141,10 @@ class BlockerSearch:
         )
 
     def _find_block_causes(self, leaf: Primitive, key: str = "blocked") -> Iterator[Cause]:
-        """Yield why a resource is blocked: a failure (with the message `key`), multiple-active or a lost ticket."""
+        """Yield the causes that block a resource: a failure, a multiple-active state or a lost ticket.
+
+        `key` is the message key for a failure.
+        """
         failures = [failure for failure in self.cluster.failures if failure.resource is leaf]
         for failure in failures:
             yield self.failures.blame_operation(failure, key)
@@ -171,7 +174,7 @@ class BlockerSearch:
     # -- causes on one node --
 
     def find_blockers_on_node(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
-        """Yield what keeps a primitive off a node, unless another of its instances is assigned there."""
+        """Yield the causes that keep a primitive off a node, unless another of its instances is assigned there."""
         if leaf.in_clone is not None and any(
             instance.assigned is node and instance.configured_id == leaf.configured_id
             for instance in leaf.in_clone.leaves()
@@ -189,7 +192,7 @@ class BlockerSearch:
             yield from self._trace_negative_scores(entry.causes, leaf, node)
 
     def find_node_problems(self, node: Node) -> Iterator[Cause]:
-        """Yield why a node cannot run any resource."""
+        """Yield the reasons why a node cannot run any resource."""
         start, nodes = changes.start_node(node.name), (node.name,)
         if node.is_remote and not node.available and node.connection is not None:
             if not node.online:
@@ -233,7 +236,7 @@ class BlockerSearch:
             yield Cause("opt-in", {"resource": top}, allow.edit, (node.name,), fixes, elements=("symmetric-cluster",))
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
-        """Follow the -INFINITY terms of a score or, if there are none, all negative terms."""
+        """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""
         negative = [cause for cause in causes if cause.score < 0]
         fatal = [cause for cause in negative if cause.score <= -INFINITY]
         for cause in fatal or negative:
@@ -307,7 +310,7 @@ class BlockerSearch:
         yield Cause(kind, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
 
     def find_constraint(self, id: str) -> Element | None:
-        """Return the constraint that has or contains an id."""
+        """Return the constraint that has the given id or contains an element with that id."""
         for constraint in self.cib.constraints.children:
             if constraint.id == id or any(element.id == id for element in constraint.walk()):
                 return constraint
@@ -389,7 +392,7 @@ class BlockerSearch:
         )
 
     def _trace_absence(self, other: Resource, node: Node, *, promoted: bool) -> Iterator[Cause]:
-        """Yield why a required resource is stopped or cannot run on a node."""
+        """Yield the reasons why a required resource is stopped or cannot run on a node."""
         leaves = list(other.leaves())
         running = [leaf for leaf in leaves if leaf.assigned is not None and leaf.next_role > Role.STOPPED]
         if promoted:
@@ -410,7 +413,7 @@ class BlockerSearch:
         return instance, self._promotions.get(instance.id)
 
     def _find_promotion_blockers(self, leaf: Primitive) -> Iterator[Cause]:
-        """Yield why a running instance is not promoted."""
+        """Yield the reasons why a running instance is not promoted."""
         instance, record = self.get_promotion_score(leaf)
         if leaf.next_role is Role.PROMOTED or record is None or leaf.assigned is None:
             return
@@ -436,7 +439,7 @@ class BlockerSearch:
         return Cause("unprobed", {"resource": leaf.name}, start.edit, (node.name,), (start,))
 
     def _trace_orderings(self, leaf: Primitive, task: str) -> Iterator[Cause]:
-        """Yield what blocks the actions that a start or promotion waits for."""
+        """Yield the causes that block the actions ordered before a start or promotion."""
         actions = [action for action in self.decision.actions if action.resource is leaf and action.task == task]
         for action in _find_root_actions(action for action in actions if action.required and not action.runnable):
             other = action.resource

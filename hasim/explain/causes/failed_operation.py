@@ -22,7 +22,7 @@ from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 
 _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("then", "first")}
-"""The attributes of a constraint that name the resource and the one that it follows."""
+"""The attributes that name the dependent resource and its prerequisite, by constraint tag."""
 
 
 class ConstraintPresence(Enum):
@@ -35,10 +35,10 @@ class ConstraintPresence(Enum):
 
 
 def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> tuple[Resource, tuple[str, ...]] | None:
-    """Return the prerequisite that a failed start lacked and the tags of the missing constraints.
+    """Return the prerequisite resource that a failed start lacked, and the tags of the missing constraints.
 
-    Return None if the failure had another cause, the prerequisite may have been running, or a different
-    constraint relates the two resources.
+    Return None if the failure had another cause, the prerequisite may have been running, or a different constraint
+    relates the two resources.
     """
     leaf, node, operation = failure.resource, failure.node.name, failure.operation
     prerequisites = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
@@ -141,7 +141,7 @@ class FailureCauseBuilder:
         return changes.add_dependency(self.cib, leaf.top.configured_id, other.configured_id, missing, name, cleanups)
 
     def _suggest_repairs(self, failure: FailedOperation, result: str) -> tuple[changes.RemedyChange, ...]:
-        """Return a repair with a cleanup, preceded by a longer timeout if the operation timed out."""
+        """Suggest a manual repair followed by a cleanup. If the operation timed out, suggest a longer timeout first."""
         operation, leaf = failure.operation, failure.resource
         cleanup = self.candidates.suggest_cleanup(leaf, failure.node)
         fixes = [changes.repair(cleanup, result, missing=operation.rc == NOT_INSTALLED)]

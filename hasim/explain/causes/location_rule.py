@@ -23,7 +23,7 @@ from hasim.explain.what_if import CibEdit
 def blame_attribute(
     cluster: WorkingSet, constraint: Element, rule: Element | None, node: Node, facts: RuntimeFacts
 ) -> Cause | None:
-    """Return the node attribute that makes a rule of a constraint match as a cause, if there is one."""
+    """Return a cause that names the node attribute that makes a constraint's rule match, or None."""
     deciding = find_deciding_attribute(cluster, rule, node)
     if deciding is None:
         return None
@@ -76,9 +76,10 @@ def _find_ping_resource(cluster: WorkingSet, name: str, node: Node) -> Primitive
 def find_deciding_attribute(
     cluster: WorkingSet, rule: Element | None, node: Node
 ) -> tuple[str, str | None, str | None] | None:
-    """Return (name, value, a value for which the rule would not match), or None if no attribute decides.
+    """Find the node attribute that determines whether a rule matches.
 
-    A value of None means unset. A rule's ``score-attribute`` always counts as deciding.
+    Return its name, its value, and a value for which the rule would not match, or None if there is no such attribute. A
+    value of None means unset. A rule's ``score-attribute`` always qualifies.
     """
     resolved = cluster.rules.references.resolve(rule) if rule is not None else None
     if resolved is None:

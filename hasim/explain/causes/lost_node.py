@@ -42,7 +42,7 @@ class LostNodeCauseBuilder:
         )
 
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
-        """Return the change that makes a node rejoin, or no change for a network fault, which no command repairs."""
+        """Suggest a change that makes a node rejoin. Suggest nothing for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
         is_member = problem is None and self.facts.votes is not None
         if problem == "network" or is_member:

@@ -28,12 +28,12 @@ TASKS: Final = {
     "demote": "demote",
     "demoted": "demote",
 }
-"""The verb for each task. Groups and clones have one pseudo-action before and one after their members' actions."""
+"""The verb for each task, including the pseudo-actions before and after the members of a group or clone."""
 MAX_TRIALS: Final = 12
 """The maximum number of constraints whose removal is tried."""
 
 CycleStep = tuple[str, str]
-"""A task and its resource."""
+"""A step in a cycle, as a (task, resource) pair."""
 
 
 def find_ordering_cycle(
@@ -72,9 +72,9 @@ def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: Wor
 
 
 def _find_cycle_steps(decision: Decision, leaf: Primitive) -> tuple[CycleStep, ...]:
-    """Return the steps from one of the primitive's actions into a cycle and around it; () without a cycle."""
+    """Return the steps that lead from an action of the primitive into and around a cycle, or () if there is none."""
     graph = decision.graph
-    # Without the inputs that are absent from the transition, only a cycle can keep an action from running.
+    # Drop the inputs that are not part of the transition, so that only a cycle can block an action.
     synapses = tuple(
         replace(synapse, inputs=tuple(i for i in synapse.inputs if i in graph.actions)) for synapse in graph.synapses
     )
@@ -114,7 +114,7 @@ def _to_step(action: GraphAction) -> CycleStep | None:
 
 
 def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...]:
-    """Convert actions to steps, omitting group and clone actions that a member repeats."""
+    """Convert actions to steps, omitting a group or clone action if a member has the same action."""
     pairs = [
         (step, action.primitive) for number in path if (step := _to_step(action := decision.graph.actions[number]))
     ]

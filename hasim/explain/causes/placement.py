@@ -26,7 +26,7 @@ RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
 
 
 def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
-    """Return the root reason for a restart and the chain of resources that propagates it; "" without a restart."""
+    """Describe the root cause of a restart and the resources that propagate it. Return "" if there is no restart."""
     rows = {row.resource: row for row in search.decision.summary.resources}
     row, links = rows.get(leaf.id), list[ResourceDependency]()
     if row is None or row.verb not in RESTART_VERBS:
@@ -49,7 +49,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
 
 
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
-    """Describe what happens to the first resource of a restart chain; "" if it is unknown."""
+    """Describe what happens to the first resource in a restart chain, or return "" if that is unknown."""
     if row.reason:
         return translate("placement_reason.reason", lang, reason=describe_reason(row.reason, lang))
     leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
@@ -72,7 +72,7 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
 
 _FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "missing-constraint", "standby-on-fail")
 MAX_OTHER_NODES = 8
-"""How many other nodes to examine; further nodes rarely add new causes."""
+"""The maximum number of other nodes to examine. Further nodes rarely add new causes."""
 
 
 def explain_placement(
@@ -108,7 +108,7 @@ def explain_placement(
     if chain and chain[-1].kind is CauseKind.PROMOTION and not others:
         chain = ()  # Every node has an instance, whatever its promotion score.
     if facts.is_status_assumed and chain and chain[-1].kind in (CauseKind.STICKINESS, CauseKind.PROMOTION):
-        # These terms come from the assumed status, so only the configured preferences are reasons.
+        # Stickiness and promotion scores come from the assumed status, so report only configured preferences.
         terms = search.scores.get_breakdown(leaf.id, name).causes
         preferences = [term for term in terms if term.kind is CauseKind.LOCATION and term.score > 0]
         chain = tuple(sorted(preferences, key=lambda term: term.score)[-1:])
@@ -154,13 +154,13 @@ _SITUATION_BY_VERB = {
     "Migrate": ("moves.instance", "placement_reason.rebalanced"),
     "Reload": ("reloads", "placement_reason.reloadable"),
 }
-"""The situation for a verb of the transition summary, and the message to use if the scheduler gives no reason."""
+"""Maps a transition summary verb to a situation and the message to use if the scheduler gives no reason."""
 
 
 def _explain_other_change(
     search: BlockerSearch, instances: list[Primitive], failed: list[Cause], lang: str
 ) -> tuple[str, list[str], list[str]] | None:
-    """Return the situation, nodes and reasons for a demotion, a change of one instance or an unhandled failure."""
+    """Explain a demotion, a change to a single instance, or an unhandled failure as (situation, nodes, reasons)."""
     rows = {row.resource: row for row in search.decision.summary.resources}
     for instance in instances:
         row = rows.get(instance.id)
@@ -200,7 +200,7 @@ def _explain_promotion(search: BlockerSearch, leaf: Primitive, lang: str) -> str
 def _explain_multiple_active(
     search: BlockerSearch, leaf: Primitive, lang: str
 ) -> tuple[str, dict[str, str], list[Cause]] | None:
-    """Explain the recovery of a multiple-active resource; None otherwise, including partial migrations."""
+    """Explain the recovery of a multiple-active resource. Return None in other cases, such as a partial migration."""
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
     if leaf.assigned is None or migrating or not is_multiply_active(leaf):
         return None
@@ -220,7 +220,7 @@ def _explain_multiple_active(
 
 
 def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
-    """Return the failures on the resource's current nodes: all that await recovery, and earlier monitor failures."""
+    """Return the failures on the resource's current nodes that await recovery, plus earlier monitor failures."""
     causes = []
     for failure in search.cluster.failures:
         is_local_monitor = failure.node.name in state.current and failure.operation.interval_ms > 0

@@ -16,7 +16,7 @@ from hasim.linux.time_formats import get_timezone
 
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:
-    """Explain the first member of a resource that is dead on a node where the cluster believes it to run."""
+    """Explain the first member of a resource that has died on a node where the cluster still reports it as running."""
     zone, running = get_timezone(world.timezone), find_running(world)
     cluster = unpack_cluster(cib, int(world.now), zone=zone)
     dead = (
@@ -43,7 +43,7 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
 
 
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
-    """Return why the failure has not been detected."""
+    """Return the cause that explains why the failure has not been detected."""
     if not world.machines[node.name].on:
         return Cause("loss-undetected", {}, lambda cib: cib, (node.name,))
     executor = world.stacks[node.name].executor

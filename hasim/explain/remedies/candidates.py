@@ -17,7 +17,7 @@ from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scores import ScoreIndex
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
-"""Operations of a rule's expression that become false when the attribute is set to the expression's value."""
+"""The rule expression operations that become false when the attribute is set to the expression's value."""
 
 
 def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[RemedyChange]:
@@ -38,7 +38,7 @@ def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
 
 
 class CandidateGenerator:
-    """A generator of changes that remove whatever keeps a resource off a node, following colocations."""
+    """A generator of changes that remove the obstacles to placing a resource on a node, following colocations."""
 
     def __init__(self, cluster: WorkingSet) -> None:
         self.cluster = cluster
@@ -110,7 +110,7 @@ class CandidateGenerator:
                 yield self.suggest_cleanup(leaf, node)
 
     def find_meta_holder(self, resource: Resource, name: str) -> str:
-        """Return the id of the innermost resource that sets a meta-attribute, or of the one that should."""
+        """Return the id of the innermost resource that sets a meta-attribute, or else of the resource to set it on."""
         for ancestor in iter_lineage(resource):
             element = self.cib.by_id(ancestor.configured_id)
             if element is not None and any(pair.get("name") == name for pair in _iter_meta_pairs(element)):
@@ -169,7 +169,7 @@ class CandidateGenerator:
                     yield from self._fix_meta_attributes(leaf)
 
     def _remove_constraint(self, id: str) -> Iterator[RemedyChange]:
-        """Yield the removal of the constraint that has or contains an id."""
+        """Yield a change that removes the constraint that has or contains the given id."""
         for constraint in self.cib.constraints.children:
             if constraint.id == id or any(element.id == id for element in constraint.walk()):
                 clear = changes.unmove(constraint, self.cib)
@@ -177,7 +177,7 @@ class CandidateGenerator:
                 return
 
     def _satisfy_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
-        """Yield new values for the permanent attributes that a rule tests."""
+        """Yield changes that set the permanent node attributes that a rule tests."""
         element = self.cib.by_id(rule) if rule else None
         for expression in element.all("expression") if element is not None else ():
             name, operation = expression.get("attribute") or "", expression.get("operation") or ""
@@ -186,7 +186,7 @@ class CandidateGenerator:
                 yield changes.set_node_attribute(node.name, name, expression.get("value") or "1")
 
     def suggest_cleanup(self, resource: Resource, node: Node) -> RemedyChange:
-        """Return the cleanup of a resource, with the rest of its group or clone, on a node."""
+        """Return a change that cleans up a resource and the rest of its group or clone on a node."""
         active: dict[str, bool] = {}
         for leaf in resource.top.leaves():
             for name in {leaf.attribute_name, leaf.configured_id, leaf.id}:
@@ -208,7 +208,7 @@ class CandidateGenerator:
                 )
 
     def _relocate(self, other: Resource, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that bring another resource to the node, or ban it if it is already there."""
+        """Yield changes that move another resource to the node, or ban it from the node if it is already there."""
         leaf = next(other.leaves(), None)
         if leaf is None:
             return
@@ -224,14 +224,14 @@ class CandidateGenerator:
             yield changes.remove_constraint(constraint)
 
     def suggest_health_fixes(self, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that mark a node healthy and, last, one that disables health checks."""
+        """Yield changes that mark a node healthy, followed by a change that disables health checks."""
         for name in node.permanent:
             if name.startswith("#health") and name not in node.transient:
                 yield changes.set_node_attribute(node.name, name, "green", "health")
         yield changes.set_property("node-health-strategy", "none")
 
     def suggest_capacity(self, owner: Resource, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that raise a node's capacity and, last, one that disables capacity checks."""
+        """Yield changes that raise a node's capacity, followed by a change that disables capacity checks."""
         for leaf in owner.leaves():
             for name, amount in leaf.utilization.items():
                 remaining = node.capacity.get(name, 0)
@@ -252,7 +252,7 @@ class CandidateGenerator:
                 yield changes.set_meta_attribute(holder, "clone-node-max", str(clone.clone_node_max + 1))
 
     def suggest_discovery_fixes(self, owner: Resource) -> Iterator[RemedyChange]:
-        """Yield the removal of constraints with ``resource-discovery=exclusive``."""
+        """Yield changes that remove constraints with ``resource-discovery=exclusive``."""
         for ancestor in iter_lineage(owner):
             for location in ancestor.locations:
                 constraint = self.cib.by_id(location.id)
@@ -313,7 +313,7 @@ class CandidateGenerator:
     # -- orderings --
 
     def suggest_for_orderings(self, leaf: Primitive, blocking: Iterable[Resource]) -> Iterator[RemedyChange]:
-        """Yield changes for an assigned resource that waits for others that cannot start."""
+        """Yield changes for an assigned resource that is ordered after resources that cannot start."""
         blockers = list(blocking)
         ids = {ancestor.id for other in blockers for part in other.leaves() for ancestor in iter_lineage(part)}
         own_ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
@@ -337,7 +337,7 @@ def iter_lineage(resource: Resource | None) -> Iterator[Resource]:
 
 
 def list_referenced_ids(constraint: Element) -> set[str | None]:
-    """Return the ids in an ordering or colocation, including its own and those in resource sets."""
+    """Return the id of an ordering or colocation and all ids that it references, including in resource sets."""
     return {element.get(name) for element in constraint.walk() for name in ("first", "then", "rsc", "with-rsc", "id")}
 
 

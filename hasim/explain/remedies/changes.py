@@ -100,7 +100,7 @@ class RemedyChange:
 
     @property
     def rank(self) -> int:
-        """The tie-breaker between otherwise equal changes; lower is less invasive."""
+        """The sort key that breaks ties between changes. A lower rank is less invasive."""
         return RANKS.index(self.key)
 
 
@@ -110,7 +110,7 @@ def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
 
 
 def adapt_changes(changes: Iterable[RemedyChange], cib: Cib) -> tuple[RemedyChange, ...]:
-    """Return the changes with their pcs commands in the syntax of the pcs release that manages this CIB."""
+    """Convert the pcs commands of the changes to the syntax of the pcs release that manages this CIB."""
     dialect = infer_dialect(cib)
     devices = {element.id for element in cib.resources.walk() if element.get("class") == "stonith"}
 
@@ -228,7 +228,7 @@ def start_node(node: str) -> RemedyChange:
 
 
 def power_on(node: str) -> RemedyChange:
-    """Power a node on, for which there is no command."""
+    """Power on a node. This change has no command line."""
     return RemedyChange("power-on", "", "", partial(cib_edits.mark_online, node=node), {"node": node})
 
 
@@ -280,7 +280,10 @@ def confirm_fencing(node: str) -> RemedyChange:
 
 
 def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
-    """Add a node to a device's host list or map; None if it has neither. A map reuses the short name's port."""
+    """Add a node to a fence device's host list or host map, or return None if the device has neither.
+
+    A new map entry reuses the port of the node's short name.
+    """
     element = cib.by_id(device)
     pairs = {pair.get("name"): pair.get("value") or "" for pair in element.walk()} if element is not None else {}
     name = next((option for option in ("pcmk_host_map", "pcmk_host_list") if pairs.get(option)), None)
@@ -302,14 +305,14 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
 
 
 def repair(cleanup: RemedyChange, result: str, *, missing: bool = False) -> RemedyChange:
-    """Turn a cleanup into one that must follow a manual repair or, if `missing`, an installation."""
+    """Return a change that asks for a manual repair (or an installation, if `missing`) before the cleanup."""
     return replace(cleanup, key="install" if missing else "repair", fields={**cleanup.fields, "result": result})
 
 
 def add_dependency(
     cib: Cib, resource: str, other: str, missing: Collection[str], failed: str, cleanup: CibEdit
 ) -> RemedyChange:
-    """Add the `missing` colocation and ordering of a resource with another, then clean up the `failed` one."""
+    """Add the `missing` constraints that make `resource` depend on `other`, then clean up the resource `failed`."""
     constraints = {
         "colocation": (f"{resource}-with-{other}", {"rsc": resource, "with-rsc": other, "score": "INFINITY"}),
         "order": (f"{other}-then-{resource}", {"first": other, "then": resource, "kind": "Mandatory"}),

@@ -33,7 +33,7 @@ def build_location(id: str, resource: str, node: str, score: str) -> Element:
 
 
 def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
-    """Set a value in the holder's attribute sets with this tag, creating the pair or set if necessary."""
+    """Set a name-value pair in the `tag` attribute sets of `holder`, creating the pair or set if necessary."""
     blocks = [block for block in holder.all(tag) if block.first("rule") is None and not block.get("id-ref")]
     for block in blocks:
         for pair in block.all("nvpair"):
@@ -95,7 +95,7 @@ def remove_node_attribute(cib: Cib, node: str, name: str) -> Cib:
 
 
 def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -> Cib:
-    """Replace all values of a node attribute, preferring a transient one. None removes it."""
+    """Replace all values of a node attribute with one value, preferably transient. None removes the attribute."""
     cib = remove_node_attribute(cib, node, name)
     if value is None:
         return cib
@@ -130,8 +130,8 @@ def _map_descendants(element: Element, tag: str, transform: Callable[[Element], 
 def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iterable[Element]) -> Cib:
     """Clear failures on a node. `active` maps resource names in the status to whether they are running.
 
-    A running resource keeps the rest of its history, as a probe would find it running. Other histories are
-    deleted.
+    A running resource keeps the rest of its history, because a probe would find it running. The histories of stopped
+    resources are deleted.
     """
     failed_calls = {(child.get("operation_key"), child.get("call-id")) for child in failed}
     names = "|".join(map(re.escape, active))
@@ -187,7 +187,7 @@ def _build_probe_entry(entry: Element, resource: str) -> Element:
 def add_expected_attributes(cib: Cib, node: str) -> Cib:
     """Add the transient attributes that cloned agents will set once the node can run resources.
 
-    These are the values shared by all other members or, failing that, those that monitoring agents set on a
+    Use the values that all other members share. If there are none, use the values that monitoring agents set on a
     healthy node.
     """
     for state in _select_nodes(cib.status, "node_state", node):
@@ -292,7 +292,7 @@ def grant_ticket(cib: Cib, ticket: str) -> Cib:
 
 
 def remove_idle_histories(cib: Cib) -> Cib:
-    """Remove the histories of uncloned resources that only have a negative probe, which does not affect placement."""
+    """Remove histories that cannot affect placement: an uncloned resource with only a "not running" probe result."""
     cloned = {element.id for top in cib.resources.all("clone", "master", "bundle") for element in top.walk()}
 
     def is_needed(history: Element) -> bool:

@@ -30,11 +30,11 @@ MAX_CHANGES = 3
 """The maximum number of changes in a remedy."""
 MAX_RESULTS = 6
 _WORK_LIMIT = 40_000
-"""The limit for the work of a search: trials times nodes times primitives."""
+"""The work limit of a search, measured as the product of the numbers of trials, nodes and primitives."""
 _MIN_TRIALS, _MAX_TRIALS = 16, 160
 """The minimum and the maximum number of trials."""
 _SCHEDULE_COST, _SCHEDULE_COST_LARGE, _LARGE_SIZE = 4, 8, 2_000
-"""The cost in trials of a full scheduler run in a small and a large cluster, and the size threshold between them."""
+"""The cost of a full scheduler run, in trials, for small and large clusters, and the size that counts as large."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +119,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
 
 @dataclass(slots=True)
 class _TrialState:
-    """A set of changes, the edited CIB without idle histories, and its assignment."""
+    """A search state: the changes applied, the edited CIB without idle histories, and the resulting assignment."""
 
     lean: Cib
     cluster: WorkingSet
@@ -168,7 +168,7 @@ class _RemedySearch:
         )
 
     def _expand(self, frontier: Iterable[_TrialState], seen: set[frozenset[RemedyChange]]) -> list[_TrialState]:
-        """Extend each state by one change; return those that do not suffice, most promising first."""
+        """Extend each state by one change. Return the new states that are not yet solutions, most promising first."""
         successors: list[_TrialState] = []
         for state in frontier:
             for change in sorted(self._iter_candidates(state), key=lambda candidate: candidate.rank):
@@ -226,8 +226,8 @@ class _RemedySearch:
     def _order_changes(self, changes: Iterable[RemedyChange]) -> tuple[RemedyChange, ...]:
         """Order changes so that each can take effect.
 
-        For a running resource, node preferences come last, when the new node is ready. For a stopped resource
-        they come first, so that it does not start elsewhere and stick there.
+        For a running resource, node preferences come last, once the new node is ready. For a stopped resource, they
+        come first, so that the resource does not start on another node and stay there because of stickiness.
         """
         running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
         return tuple(sorted(changes, key=lambda change: running == (change.key in PREFERENCES)))
@@ -259,7 +259,7 @@ class _RemedySearch:
         )
 
     def _rate(self, state: _TrialState) -> tuple[int, int]:
-        """Return a sort key: whether the node is available, then the resource's score there."""
+        """Return a sort key made of the node's availability and the resource's score on that node."""
         node = state.cluster.node(self._node)
         scores = [
             leaf.scores[node].score

@@ -33,7 +33,7 @@ DONE, OPEN, HINT = THEME.ok, THEME.error, THEME.accent
 RESULT_KEY = "verdict"
 """The session header key that stores the last result for display. Grading ignores it."""
 REQUESTED_KEY: Final = "asked"
-"""The session header key that stores the cell's original number once the learner has advanced past it."""
+"""The session header key that stores the number requested by the cell, after the learner has moved on."""
 
 
 class FeedbackLevel(IntEnum):
@@ -96,14 +96,14 @@ def exercise(
 
 
 def create_panel(exercise: Exercise, lang: str, feedback: FeedbackLevel) -> ExercisePanel:
-    """Create the panel class that suits the exercise."""
+    """Create the type of panel that suits the exercise."""
     if exercise.name in TASK_GENERATORS:
         return GeneratedExercisePanel(exercise, lang, feedback=feedback)
     return ExercisePanel(exercise, lang, feedback=feedback)
 
 
 class ExercisePanel:
-    """An exercise's description, answer choices (for a quiz), buttons, result and Board."""
+    """A panel with an exercise's description, answer choices (for a quiz), buttons, result and Board."""
 
     def __init__(self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL) -> None:
         self.exercise, self.lang, self.feedback = exercise, lang, feedback
@@ -248,7 +248,7 @@ class ExercisePanel:
 
 
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:
-    """Convert a result to its session file representation."""
+    """Convert a result to the form that is stored in a session file."""
     return {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
 
 
@@ -265,7 +265,7 @@ class GeneratedExercisePanel(ExercisePanel):
         )
 
     def _observe_session(self) -> None:
-        """Observe the Board's current session, and adopt its number, which may differ after resuming."""
+        """Observe the Board's current session and adopt its exercise number, which may differ after resuming."""
         if self._watched is not None:
             self._watched.remove_listener(self._record_faults)
         self._watched = self.session
@@ -322,7 +322,7 @@ def parse_result(data: Any) -> ExerciseResult | None:
 def render_result(
     result: ExerciseResult, *, is_question: bool, lang: str, feedback: FeedbackLevel = FeedbackLevel.ALL
 ) -> str:
-    """Render a result as HTML, with goals and hint as `feedback` allows."""
+    """Render a result as HTML. `feedback` controls whether the goals and the hint are included."""
     if result.done is None:
         return escape(translate("exercise.choose", lang)) if is_question else ""
     if is_question:

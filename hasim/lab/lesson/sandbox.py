@@ -40,7 +40,7 @@ def format_sandbox_call(environment: Mapping[str, Any]) -> str:
 
 
 class SandboxPanel:
-    """The form that describes the servers. `board` shows them."""
+    """A form for configuring the sandbox servers, which are displayed on `board`."""
 
     def __init__(self, environment: Mapping[str, Any], lang: str) -> None:
         self._lang = lang
@@ -68,7 +68,7 @@ class SandboxPanel:
         self._show_environment()
 
     def create_servers(self) -> None:
-        """Replace the Board's servers with those in the form. Invalid values are reported and change nothing."""
+        """Recreate the Board's servers from the form. Invalid values are reported and change nothing."""
         try:
             session = Session("bare", lang=self._lang, **self._read_fields(), **self._others)
         except ValueError as error:

@@ -24,7 +24,7 @@ from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster_builder import build_cluster_view
 
 PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.completion")
-"""Modules that the first steps need, but not the first view."""
+"""The modules to preload, which the first steps need but the first view does not."""
 PRELOAD_DELAY_SECONDS: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
 _boardless_animators: dict[str, ClusterAnimator] = {}

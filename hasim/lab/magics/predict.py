@@ -133,7 +133,7 @@ def parse_question(line: str, lang: str) -> ClusterQuestion:
 def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
     """Raise UsageError for an unknown node or resource, unless the cell mentions it and so may create it."""
     resource = question.resource
-    # A name that is already in use cannot become the name of something else.
+    # The cell cannot create a node or resource with a name that is already in use.
     words = set(re.findall(r"[\w.-]+", cell)) - {*session.nodes, *session.running()}
     try:
         if question.node and question.node not in words:

@@ -37,7 +37,7 @@ class SavablePredictions(Protocol):
 
 
 _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
-"""The autosave that writes to each file. Rerunning a cell hands the file to its new Board."""
+"""The autosave that writes to each file. Rerunning a cell transfers the file to its new Board."""
 
 
 class Autosave:
@@ -238,7 +238,7 @@ def _has_inputs(saved: autosave_journal.SavedState) -> bool:
 
 
 def is_prefix_of(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
-    """Return whether the file starts with these inputs and has more inputs or metadata, as after Run All."""
+    """Return whether the file extends `saved` with more inputs or metadata, as happens after Run All."""
     done = [session_input.to_json() for session_input in saved.current.done]
     more = len(done) < contents.input_count or any(name not in saved.header for name in contents.learner_metadata)
     later = autosave_journal.has_same_start(saved.header, contents.header) and more
@@ -281,7 +281,7 @@ def restore_branches(
 
 
 def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: tuple[Any, ...]) -> Session:
-    """Restore a branch: fork `first` after the inputs that both share, and replay the others."""
+    """Restore a branch by forking `first` after their common inputs and replaying the rest."""
     shared = 0
     while shared < min(len(inputs), len(known)) and inputs[shared] == known[shared]:
         shared += 1
@@ -293,7 +293,7 @@ def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: t
 
 
 ENV_VARIABLE = "HASIM_AUTOSAVE"
-"""The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
+"""The environment variable that controls autosave: ``off``, ``on``, or a folder for the sessions."""
 OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"", "on", "1", "yes", "true"})
 AUTOSAVE_SUFFIX = ".hasim.jsonl"
 HIDDEN_FOLDER = ".hasim"
@@ -377,7 +377,7 @@ def _sanitize(name: str) -> str:
 
 
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
-    """Return ids of the running cell and of this execution. Without a cell id, the session header is hashed."""
+    """Return the ids of the running cell and its execution. If the cell has no id, hash the session header."""
     if cell := get_cell_id():
         return _hash(cell), str((get_parent_message().get("header") or {}).get("msg_id", ""))
     start = {name: value for name, value in header.items() if name != "lang"}

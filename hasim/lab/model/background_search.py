@@ -27,7 +27,7 @@ MAX_FINDINGS: Final = 6
 
 
 class BackgroundSearch:
-    """An outage search on a fork of a session that calls `changed` after each time slice.
+    """An outage search that runs on a fork of a session and calls `changed` after each time slice.
 
     `error` describes the exception that ended the search, if any.
     """
@@ -74,7 +74,7 @@ class BackgroundSearch:
             next(self._steps)
         except StopIteration:
             self.is_finished = True
-        except Exception as error:  # It is shown in place of the findings.
+        except Exception as error:  # The error is shown in place of the findings.
             self.is_finished, self.error = True, report_error(error)
 
     @property
@@ -101,7 +101,7 @@ class BackgroundSearch:
         yield from self._explain(analysis, True)
 
     def _explain(self, analysis: OutageSearch, thoroughly: bool) -> Iterator[None]:
-        """Find the cause of each finding and, with `thoroughly`, the slower-to-find change that prevents it."""
+        """Find the cause of each finding. With `thoroughly`, also run the slower search for a preventive change."""
         for explained in self.findings:
             trace = explained.finding.trace
             if explained.cause and (trace.events in self._mitigated or not thoroughly):

@@ -7,11 +7,11 @@ from hasim.session import Session
 
 
 class BranchError(ValueError):
-    """A branch cannot be created, renamed or deleted. The message is translated."""
+    """Raised when a branch cannot be created, renamed or deleted. The message is translated."""
 
 
 class BranchSet:
-    """Sessions by branch name. `name` is the current branch."""
+    """A collection of sessions by branch name. `name` is the name of the current branch."""
 
     def __init__(self, session: Session, lang: str) -> None:
         self._lang = lang
@@ -74,7 +74,7 @@ class BranchSet:
         return self.current
 
     def delete(self) -> Session:
-        """Delete the current branch and switch to the oldest remaining one. Raises BranchError if there is none."""
+        """Delete the current branch and switch to the oldest other branch. Raise BranchError if it is the only one."""
         if len(self._sessions) == 1:
             raise BranchError(translate("panel.history.only_branch", self._lang, name=self.name))
         del self._sessions[self.name]

@@ -17,7 +17,7 @@ MAX_TICK_SECONDS: Final = 2.0
 REFRESH_INTERVAL_SECONDS: Final = 10.0
 """Seconds after which all widgets and the autosave file are updated even if nothing has happened."""
 IDLE_MINUTES: Final = 10
-"""The clock pauses after this long without a command, because the page may have been closed."""
+"""The number of minutes without a command after which the clock pauses, in case the page was closed."""
 
 
 class RealTimeClock:
@@ -48,7 +48,7 @@ class RealTimeClock:
             self._used_at = monotonic()
 
     def tick(self) -> bool:
-        """Add the real time since the last tick to the session, and return whether the clock still runs."""
+        """Advance the session by the real time since the last tick, and return whether the clock is still running."""
         state = self._state
         with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
             if CELL.is_running:

@@ -15,7 +15,7 @@ from hasim.views.resource_hierarchy import list_primitives
 
 @dataclass(frozen=True, slots=True)
 class MenuItem:
-    """An entry of a menu. `key` is unique within the menu, and `checked` is None unless the entry is a switch."""
+    """A menu entry. `key` is unique within the menu, and `checked` is None unless the entry is a toggle."""
 
     key: str
     label: str
@@ -25,7 +25,7 @@ class MenuItem:
 
 
 def list_menu_items(controller: BoardController, selection: Selection) -> list[MenuItem]:
-    """Return the items for a selection, or none if it no longer exists."""
+    """Return the menu items for a selection, or an empty list if the selected object no longer exists."""
     generators: dict[str, Callable[..., Iterator[MenuItem]]]
     generators = {
         "node": _iter_node_items,
@@ -155,7 +155,7 @@ def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **
 
 
 def find_top_level_id(cib: Cib, resource: str) -> str:
-    """Return the id of the outermost group or clone that contains a resource, or that of the resource."""
+    """Return the id of the outermost group or clone that contains a resource, or else the resource's id."""
     for primitive in list_primitives(cib):
         if resource in (element.id for element in primitive.lineage):
             return primitive.lineage[-1].id

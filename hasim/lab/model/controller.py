@@ -69,7 +69,7 @@ class BoardController(ObservableBoardState):
             self.explained = name
 
     def dismiss(self) -> None:
-        """Close the dialog or, in large mode, hide the tabs or else leave the mode."""
+        """Close the dialog. In large mode, also hide the tabs or, if they are already hidden, leave large mode."""
         if self.large and not self.expanded:
             self.large = False
         self.dialog, self.expanded = "", False
@@ -118,9 +118,10 @@ class BoardController(ObservableBoardState):
             verb(*arguments)
 
     def _apply(self, verb: Callable[[], object], attempt: str = "") -> None:
-        """Call a session method, log its inputs, show the first frame and settle; a SessionError is logged and raised.
+        """Call a session method, log its inputs, show the first frame, and let the cluster settle.
 
-        With `attempt`, the error is logged as the output of that line, which a hidden Board does not reveal.
+        A SessionError is logged and reraised. If `attempt` is given, the error is logged as the output of that line, so
+        it stays concealed while results are hidden.
         """
         rejection: SessionError | None = None
 
@@ -245,7 +246,7 @@ class BoardController(ObservableBoardState):
         )
 
     def split_last_wait(self) -> None:
-        """Start a branch in which the last input is split into one wait for each event."""
+        """Start a branch in which the last wait is split into one wait per event."""
 
         def action() -> None:
             if not can_split_wait(self.session):
@@ -303,7 +304,7 @@ class BoardController(ObservableBoardState):
             self.autosave.watch_branches()
 
     def run_actions(self, create_action: Callable[[], UserAction | None]) -> None:
-        """Apply the result of `create_action` and its prerequisites as one step, then settle if `should_settle`."""
+        """Apply the action from `create_action` and its prerequisites as one step. Settle if `should_settle` is set."""
 
         def action() -> None:
             last = create_action()
@@ -318,7 +319,7 @@ class BoardController(ObservableBoardState):
         self.run_step("", action, grouped=True)
 
     def run_in_terminal(self, call: Callable[[], None]) -> None:
-        """Call a method of a `Terminal` as one step, and settle if it has applied an input."""
+        """Call a `Terminal` method as one step, and let the cluster settle if the call applied an input."""
 
         def action() -> None:
             world = self.session.world

@@ -30,7 +30,7 @@ NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
     "quorum": (records.QuorumRecord,),
     "data": (SplitBrainRecord, records.DoubleMountRecord),
 }
-"""The record kinds for each kind of notable event. Moves are found by comparing two worlds instead."""
+"""The record types for each kind of notable event. Moves are instead detected by comparing two worlds."""
 
 
 class NotableEventIndex:
@@ -56,7 +56,7 @@ class NotableEventIndex:
         return {kind: texts for kind, texts in events.items() if texts}
 
     def prune(self, steps: Iterable[Step]) -> None:
-        """Drop all other steps from the cache, because each keeps a world in memory."""
+        """Remove all steps except `steps` from the cache, because each cached step keeps a world in memory."""
         wanted = {id(step) for step in steps}
         self._cache = {key: cached for key, cached in self._cache.items() if key in wanted}
 
@@ -74,7 +74,7 @@ class NotableEventIndex:
 
 
 def describe_moves(before: World, after: World, lang: str) -> Iterator[str]:
-    """Yield a description of each resource that runs on other nodes in `after`."""
+    """Yield a description of each resource whose nodes differ between `before` and `after`."""
     previous = find_running(before)
     for resource, nodes in find_running(after).items():
         old = previous.get(resource, [])
@@ -91,7 +91,7 @@ def can_split_wait(session: Session) -> bool:
 
 
 def split_wait(session: Session) -> None:
-    """Replace the last input with one wait per event, and seek to before them. The final state is unchanged."""
+    """Replace the last wait with one wait per event, and rewind to before the first. The final state is unchanged."""
     end, position = session.world.time, len(session.history) - 1
     session.seek(position)
     while session.step((end - session.world.time) / 1000) is not None:
@@ -102,7 +102,7 @@ def split_wait(session: Session) -> None:
 
 
 def describe_input(step: Step, before: World, lang: str) -> str:
-    """Return a command as it was typed, or a description of another input."""
+    """Return a command as it was typed, or a description for any other kind of input."""
     match step.input.action:
         case RunAction(at, line, typed):
             replies = (reply for reply in typed or () if isinstance(reply, str) and reply.isprintable() and reply)

@@ -40,7 +40,7 @@ def choose_resource(session: Session, selected: str) -> str | None:
 
 
 def list_movable(session: Session) -> tuple[str, ...]:
-    """Return the ids of the top-level groups and clones, followed by those of all primitives."""
+    """Return the ids of the top-level groups and clones, followed by the ids of all primitives."""
     cib = session.cib()
     primitives = list_primitives(cib) if cib else []
     outer = [primitive.parents[0].id for primitive in primitives if primitive.parents]

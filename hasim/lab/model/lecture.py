@@ -98,7 +98,7 @@ def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
 
 
 class Lecture:
-    """A script and the position in it."""
+    """A lecture script and the current position in it."""
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
@@ -106,10 +106,10 @@ class Lecture:
         self.bilingual = False
         """Whether notes are shown in all their languages at once."""
         self._checkpoints: list[History] = [()]
-        """The session's history before the first scene, and after each one that was shown."""
+        """The session's history before the first scene and after each scene shown so far."""
 
     def load(self, script: ScriptRows | str | Path) -> None:
-        """Load another script: rows, or the path of a session file. Raises OSError or SessionError."""
+        """Load a script from rows or from the path of a session file. Raises OSError or SessionError."""
         if isinstance(script, str | Path):
             self.loads(read_text(str(script)))
         else:
@@ -117,7 +117,7 @@ class Lecture:
             self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
 
     def loads(self, text: str) -> None:
-        """Load a script from session file text. Raises SessionError if it is invalid or has another initial state."""
+        """Load a script from session file text. Raise SessionError if it is invalid or its initial state differs."""
         header, rows = parse_session_file(text)
         session_header = self._state.session.header
         for key in START_KEYS:
@@ -159,7 +159,7 @@ class Lecture:
         self._state.refresh()
 
     def advance(self) -> None:
-        """Reveal a hidden result, or else return to the script, or else show the next scene."""
+        """Do the first action that applies: reveal a hidden result, return to the script, or show the next scene."""
         if self._state.hidden:
             self._state.hidden = False
         elif self.is_off_script:
@@ -182,7 +182,8 @@ class Lecture:
         for data in scene.inputs:
             before = state.session.world
             step = state.session.apply(data)
-            if not isinstance(step.input.action, SettleAction | FaultAction):  # The animation shows these.
+            # The animation already shows settling and faults.
+            if not isinstance(step.input.action, SettleAction | FaultAction):
                 state.outcome.lines.append(describe_input(step, before, state.lang))
             state.outcome.printed += step.result.stdout + step.result.stderr
         self._checkpoints[position + 1 :] = [state.session.history]
@@ -192,7 +193,7 @@ class Lecture:
         self._rewind(self._checkpoints[self.position])
 
     def previous_scene(self) -> None:
-        """Undo any inputs applied outside the script since the last scene, or else undo that scene."""
+        """Undo the off-script inputs since the last scene or, if there are none, undo that scene."""
         position = self.position
         if position and not self.is_off_script:
             del self._checkpoints[position:]

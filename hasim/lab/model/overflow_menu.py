@@ -11,7 +11,7 @@ from hasim.lab.model.controller import BoardController
 def list_overflow_items(
     controller: BoardController, dialogs: Iterable[str], open_dialog: Callable[[str], None]
 ) -> list[MenuItem]:
-    """Return the commands, the switches, and an item for each dialog."""
+    """Return the items of the overflow menu: commands, toggles, and one item per dialog."""
     session, lang = controller.session, controller.lang
     no_redo = "" if session.can_redo else translate("disabled.redo", lang)
     no_undo = "" if session.can_undo else translate("disabled.undo", lang)

@@ -8,7 +8,7 @@ from hasim.lab.model.state import ObservableBoardState
 
 
 class ScoreSubject:
-    """A tracker for the resource that the user last selected or added a constraint for, initially none."""
+    """A tracker of the resource whose scores are shown: the one most recently selected or constrained, if any."""
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
@@ -18,16 +18,16 @@ class ScoreSubject:
         self._constraints = self._read_constraints()
 
     def choose(self, resource: str) -> None:
-        """Show the scores of a resource, or none for ""."""
+        """Show the scores of a resource, or hide the scores if `resource` is empty."""
         self.resource, self._constraint = resource, ""
 
     def follow_selection(self, change: dict[str, Any]) -> None:
-        """Follow a change of the selected resource, unless it is the default that the toolbar falls back to."""
+        """Track the newly selected resource, unless the toolbar selected it automatically as a fallback."""
         if change["new"] != choose_resource(self._state.session, change["old"]):
             self.choose(change["new"])
 
     def follow_constraints(self) -> None:
-        """Follow the last constraint that was added or changed since the previous call, for as long as it exists."""
+        """Track the resource of the most recently added or changed constraint, while that constraint exists."""
         old, new = self._constraints, self._read_constraints()
         if new is None:
             return

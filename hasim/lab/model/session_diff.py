@@ -16,7 +16,7 @@ from hasim.views.labels import format_fail_count
 
 @dataclass(frozen=True, slots=True)
 class SessionDifference:
-    """A property that differs, its value in each session, and the selections to highlight in plots."""
+    """A difference between two sessions: the property, both values, and the selections to highlight in plots."""
 
     kind: str
     what: str
@@ -98,7 +98,7 @@ def _diff_configuration(here: Session, there: Session) -> Iterator[SessionDiffer
 
 
 def collect_statements(session: Session) -> dict[str, str]:
-    """Return the statements of ``crm configure show`` by id, or none if no node has a CIB."""
+    """Return the statements of ``crm configure show`` by id, or an empty dict if no node has a CIB."""
     cib = session.cib()
     if cib is None:
         return {}
@@ -108,7 +108,7 @@ def collect_statements(session: Session) -> dict[str, str]:
 
 
 def _zip_by_key(here: Mapping[str, Any], there: Mapping[str, Any]) -> Iterator[tuple[str, Any, Any]]:
-    """Yield each key with its value in both mappings, using None for a missing one."""
+    """Yield each key with its value in both mappings, using None for a missing value."""
     for name in dict.fromkeys((*here, *there)):
         yield name, here.get(name), there.get(name)
 

@@ -1,4 +1,4 @@
-"""The observable state of a Board, and the step in which every change to it runs."""
+"""The observable state of a Board, and the execution of the steps that change it."""
 
 import gc
 from collections.abc import Callable
@@ -73,7 +73,7 @@ class ObservableBoardState(HasTraits):
         return self.auto and not self.clock_running
 
     def tick(self, seconds: float, *, refresh: bool = False) -> bool:
-        """Advance time. Refresh all widgets after an event or if `refresh` is set, and return whether they were."""
+        """Advance time. If an event occurred or `refresh` is set, refresh all widgets and return True."""
         refresh, start = refresh or self.is_stale, self.session.world.time
         self.is_ticking = True
         try:
@@ -143,7 +143,7 @@ class ObservableBoardState(HasTraits):
         self.refresh()
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:
-        """Replace all branches with restored ones or those of another session."""
+        """Replace all branches, after restoring a saved session or opening another one."""
 
         def replace() -> None:
             with self.hold_trait_notifications():

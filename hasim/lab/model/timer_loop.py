@@ -6,7 +6,7 @@ from collections.abc import Callable
 from traitlets import HasTraits, Unicode
 
 Tick = Callable[[], bool]
-"""One step of a playback. Returns False after the last one."""
+"""A function that performs one playback step and returns False after the last step."""
 
 
 class TimerLoop(HasTraits):
@@ -48,6 +48,6 @@ class TimerLoop(HasTraits):
         self.playing = ""
 
     def interrupt(self) -> None:
-        """Stop the playback, unless it is the caller."""
+        """Stop the playback, unless this method is called from the playback itself."""
         if self.playing and not self._ticking:
             self.stop()

@@ -1,4 +1,4 @@
-"""The session input behind a click, and the log of a step."""
+"""The session inputs that clicks trigger, and the log of a step."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -13,7 +13,8 @@ from hasim.replay.terminal.shell_input import format_prompt
 class UserAction:
     """A session input, with the text to log if it is not a command.
 
-    `first` holds prerequisites, such as saving a file. If one fails, the rest is skipped unless `always` is set.
+    `first` holds prerequisite actions, such as saving a file. If a prerequisite fails, the remaining actions are
+    skipped unless `always` is set.
     """
 
     data: Mapping[str, Any]
@@ -53,4 +54,4 @@ class StepOutcome:
     printed: str = ""
     error: str = ""
     failed: bool = False
-    """Whether the last command was rejected, so that `printed` says why."""
+    """Whether the last command was rejected, in which case `printed` holds the reason."""

@@ -1,4 +1,4 @@
-"""The panel to edit the cluster configuration. It can be applied only after a preview of its effects."""
+"""The panel for editing the cluster configuration. Changes must be previewed before they can be applied."""
 
 from html import escape
 
@@ -33,7 +33,7 @@ PLAIN_ROLES = ("Started",)
 
 
 def render_dry_run(dry_run: DryRun, lang: str) -> str:
-    """Render the complete report."""
+    """Render the complete report of a dry run."""
     parts = [_render_accepted(dry_run, lang)] if dry_run.accepted else [_render_rejected(dry_run, lang)]
     return f'<div class="hasim-dry-run" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 

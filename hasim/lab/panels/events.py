@@ -25,7 +25,7 @@ LINK = f"border:0;background:none;padding:0;font:inherit;color:{THEME.accent};te
 
 @dataclass(frozen=True, slots=True)
 class EventRow:
-    """An event. `moment` is the position of its input in the history, and `future` is true if that input is undone."""
+    """A row of the event log. `moment` is its input's position in the history; `future` is True if that was undone."""
 
     record: EventRecord
     moment: int
@@ -90,7 +90,7 @@ class EventsPanel:
 
 @dataclass(frozen=True, slots=True)
 class EventFilter:
-    """The values of the filters; "" matches everything. `start` and `end` are seconds, as typed."""
+    """The event filter settings. An empty value matches everything. `start` and `end` are seconds, as entered."""
 
     kind: str
     node: str

@@ -29,7 +29,7 @@ BREAKDOWN_STYLE = (
 LINE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px"
 ORIGIN = f"font-size:12px;color:{THEME.muted};overflow-wrap:anywhere"
 UNCONSIDERED_SORT_KEY = 2 * INFINITY
-"""The sort key for nodes that were not considered, which places them behind every score."""
+"""The sort key for nodes that the scheduler did not consider, which places them after all scored nodes."""
 CHOSEN, OTHER = THEME.ok, THEME.muted
 
 
@@ -69,7 +69,7 @@ def _find_primitive(session: Session, name: str) -> str | None:
 
 
 def render_answer(session: Session, name: str | None, lang: str, tools: str = CRM) -> str:
-    """Render the cause, evidence, remedies and scores of a resource or node, with commands for `tools`."""
+    """Render the cause, evidence, remedies and scores of a resource or node. Commands use the syntax of `tools`."""
     cib = session.cib()
     if cib is None:
         return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
@@ -133,7 +133,7 @@ def rank_breakdowns(scores: ResourceScores) -> list[ScoreBreakdown]:
 
 
 def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
-    """Render the scores of one node, each with the statement that it comes from."""
+    """Render the score terms for one node, each with the statement that produces it."""
     chosen = breakdown.node == scores.node
     head, *rest = breakdown.format_lines(lang)
     mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.selected", lang))}</span>' if chosen else ""
@@ -162,7 +162,7 @@ def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementI
 
 
 def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str = "") -> str:
-    """Render the statement behind a score, which expands to show it highlighted within the configuration."""
+    """Render the statement behind a score. Expanding it shows the statement highlighted in its context."""
     if not statement:
         return ""
     summary = escape(translate("panel.why.from", lang, line=statement))
@@ -177,7 +177,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
 
 
 def _highlight(statement: str, word: str) -> str:
-    """Escape a statement and put an id, or an option with its value, in bold."""
+    """Escape a statement, and render the id or option `word` in bold. An option includes its value."""
     match = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
     if match is None:
         return escape(statement)

@@ -21,7 +21,7 @@ ROW = "padding:1px 6px;border-left:5px solid {edge};color:{ink};{mono}"
 
 
 def render_history(session: Session, lang: str, index: NotableEventIndex) -> str:
-    """Render the inputs around the current one, newest first, because the tab may only have room for a few."""
+    """Render the inputs around the current position, newest first, because the tab may fit only a few."""
     steps = (*session.history, *session.redo_stack)
     now = len(session.history)
     first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + CONTEXT_INPUTS)
@@ -42,7 +42,7 @@ def render_history(session: Session, lang: str, index: NotableEventIndex) -> str
 
 
 def _render_row(position: int, text: str, now: int, lang: str) -> str:
-    """Render one input. The current and the undone ones are also marked in text."""
+    """Render one input. Current and undone inputs are marked with text as well as styling."""
     edge, color, mark = THEME.background, THEME.text, ""
     if position == now:
         edge, mark = THEME.accent, f" ◀ {translate('panel.history.now', lang)}"
@@ -59,7 +59,7 @@ def _describe_with_time(step: Step, before: World, lang: str) -> str:
 
 
 class HistoryPanel:
-    """The controls for moving through the history and for branches, and the inputs around the current one."""
+    """A panel with history and branch controls, and a list of the inputs around the current position."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang

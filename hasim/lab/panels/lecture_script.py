@@ -12,7 +12,7 @@ from hasim.replay.inputs import SessionError
 
 
 class LectureScriptPanel:
-    """The scenes of the script, and an upload for another script."""
+    """A panel that lists the scenes of the script and lets the user upload another script."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang

@@ -85,7 +85,7 @@ def read_log(machine: Machine, path: str) -> str:
 
 
 def _render_log(machine: Machine, before: Machine, path: str, wanted: str, lang: str) -> str:
-    """Render the last lines that contain `wanted`, highlighting those that are not in the log of `before`."""
+    """Render the last log lines that contain `wanted`, highlighting the lines added since the state `before`."""
     text, old = read_log(machine, path), read_log(before, path)
     known = old.count("\n") if text.startswith(old) else text.count("\n")
     lines = [(number >= known, line) for number, line in enumerate(text.splitlines())]

@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from hasim.session import Session
 
 TIMELINES: Final = "timelines"
-"""The default plot, placement above fail counts. Unlike the others, it is drawn to fit the tab."""
+"""The name of the default plot, which shows placement above the fail counts and is sized to fit the tab."""
 FILE_FORMATS: Final = ("png", "svg")
 SAVED_SIZE: Final = (8.0, 4.0)
 """The size of the default plot in a file, in inches."""
 
 
 class PlotWidget(anywidget.AnyWidget):
-    """A widget that requests an image for its size and theme when `revision` changes, unless it is hidden."""
+    """A widget that, while visible, requests an image matching its size and theme whenever `revision` changes."""
 
     _esm = STATIC / "plot_panel.js"
     revision = traitlets.Int().tag(sync=True)
@@ -128,7 +128,7 @@ class PlotsPanel(ObservingView):
 
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
-    """Return the dropdown options for the current transition and the past ones, latest first."""
+    """Return the dropdown options for the current and past transitions, latest first."""
     options: list[tuple[str, int | None]] = [(translate("panel.plots.latest", lang), None)]
     numbers = set()
     for record in reversed(session.records()):

@@ -1,4 +1,4 @@
-"""The panels to save the session as a file, a link or a report, to open another one, and to import a configuration."""
+"""Panels for saving a session as a file, link or report, opening a session, and importing a configuration."""
 
 from html import escape
 from typing import Any

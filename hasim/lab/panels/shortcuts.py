@@ -16,7 +16,7 @@ from hasim.lab.widgets.base import PANEL_STYLE
 
 @dataclass(frozen=True, slots=True)
 class KeyboardShortcut:
-    """Keys with the same effect, the message that describes it, and the function that they call."""
+    """A keyboard shortcut: its key bindings, help message, and callback."""
 
     keys: tuple[str, ...]
     message: str
@@ -34,7 +34,7 @@ PANEL_KEYS: Final[Mapping[str, str]] = {
     "c": "compare",
     "?": "keys",
 }
-"""The key of each panel that has one."""
+"""The shortcut keys that open panels."""
 SEARCH_KEY: Final = "x"
 DIGITS: Final = "123456789"
 """The keys that open the context menus of the nodes. BoardView handles these, `PANEL_KEYS` and `SEARCH_KEY`."""

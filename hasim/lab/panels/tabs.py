@@ -42,7 +42,7 @@ class PanelArea:
     def __init__(
         self, controller: BoardController, shared: Mapping[str, BoardPanel], create: Callable[[str], BoardPanel]
     ) -> None:
-        """Initialize the area with the existing panels in `shared`, and `create` as the factory for the others."""
+        """Initialize the area. `shared` holds the existing panels, and `create` builds the others on demand."""
         self._controller, self._create = controller, create
         self._panels = dict(shared)
         self._permanent = {*shared, *DIALOGS}
@@ -108,7 +108,7 @@ class PanelArea:
             dispose(self._panels.pop(key).widget)
 
     def refresh(self) -> None:
-        """Update the visible panel, or show why that is not possible."""
+        """Update the visible panel, or show the reason why it cannot be updated."""
         controller, key = self._controller, self.current
         update_traits(self._tabs, selected_index=list(TABS).index(controller.tab))
         update_traits(self._tabs.layout, display="none" if controller.dialog else None)

@@ -1,4 +1,4 @@
-"""The Terminal tab: two panes, each logged in to a node of the learner's choice."""
+"""The Terminal tab, which has two panes. Each is logged in to a node that the learner selects."""
 
 from dataclasses import asdict
 from typing import Any
@@ -37,11 +37,11 @@ class TerminalPane(anywidget.AnyWidget):
     labels = traitlets.Dict().tag(sync=True)
     text = traitlets.Unicode().tag(sync=True)
     state = traitlets.Dict().tag(sync=True)
-    """The node, the history, and the name and fields of the mode."""
+    """The state sent to the browser: the node, the command history, and the terminal mode's name and fields."""
     reply = traitlets.Dict().tag(sync=True)
     """The answer to the last request. Unlike a custom message, a trait arrives together with the new screen."""
     wants_focus = traitlets.Bool().tag(sync=True)
-    """Reset by the browser once the pane is visible and has taken the focus."""
+    """Whether the pane requests the focus. The browser resets this once the pane is visible and focused."""
 
     def __init__(self, controller: BoardController, node: str, lang: str) -> None:
         labels = {name: translate(f"panel.terminal.{name}", lang) for name in LABELS}
@@ -49,7 +49,7 @@ class TerminalPane(anywidget.AnyWidget):
         self._controller, self._node, self._lang = controller, node, lang
         self._terminals: dict[str, Terminal] = {}
         self._editor_keys: dict[str, str] = {}
-        """The key of the open editor on each node, whose unsaved text exists only in the browser."""
+        """The key of the open editor on each node. An editor's unsaved text exists only in the browser."""
         self.on_msg(lambda _, content, __: self.handle_request(content))
         self.refresh()
 
@@ -121,14 +121,14 @@ class TerminalPane(anywidget.AnyWidget):
         return {"line": completion.line, "cursor": units}
 
     def _forget_closed_editor(self) -> None:
-        """Give a new key to an editor that the next pasted command has opened."""
+        """Discard the closed editor's key, so that an editor opened by the next pasted command gets a new key."""
         mode = self.terminal.mode
         if not (isinstance(mode, EditorMode) and mode.error) and not self._controller.outcome.error:
             self._editor_keys.pop(self._node, None)
 
 
 class TerminalPanel:
-    """Two panes side by side, which start on the first two nodes."""
+    """A panel with two terminal panes side by side, initially on the first two nodes."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller = controller

@@ -81,7 +81,7 @@ def update_traits(widget: widgets.Widget, **traits: object) -> None:
 
 
 def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
-    """Disable a control and show `reason` as its tooltip or, if `reason` is empty, enable it and show `tip`."""
+    """Disable a control with `reason` as its tooltip. If `reason` is empty, enable it with `tip` as its tooltip."""
     update_traits(widget, disabled=bool(reason), tooltip=reason or tip)
 
 
@@ -101,7 +101,7 @@ def create_label(text: str) -> widgets.HTML:
 
 
 def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
-    """Give a control an accessible label, and widen it accordingly if its width is in em."""
+    """Give a control an accessible label. If its width is specified in em, widen it to fit the label."""
     widget.description = text
     widget.style.description_width = "initial"
     width = widget.layout.width

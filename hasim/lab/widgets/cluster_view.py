@@ -27,9 +27,10 @@ from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get
 class ClusterWidget(anywidget.AnyWidget):
     """A widget that plays animations of the cluster. Its script needs no network access.
 
-    `view_data` holds the serialized `frames`, their `summary` and its `translation` into a second language. `number`
-    stays the same while an `incomplete` animation grows. With `skip_animation`, the last frame is shown at once.
-    `placeholder` replaces the diagram, and `question` the caption. `moved` maps instance keys to their previous node.
+    `view_data` holds the serialized `frames`, their `summary`, and the summary's `translation` into a second language.
+    `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
+    is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
+    keys to their previous node.
     """
 
     _esm = CLUSTER_VIEW_SCRIPT
@@ -37,7 +38,7 @@ class ClusterWidget(anywidget.AnyWidget):
     board = traitlets.Unicode().tag(sync=True)
     view_data = traitlets.Dict().tag(sync=True)
     present = traitlets.Dict().tag(sync=True)
-    """The `frame` that replaces the last one of animation `number` while the clock runs and nothing happens."""
+    """A `frame` that replaces the last frame of animation `number` while the clock runs without events."""
     scores = traitlets.Dict().tag(sync=True)
     """The result of `build_score_overlay`. The page clears it when the user hides the scores."""
 
@@ -47,7 +48,7 @@ class ClusterWidget(anywidget.AnyWidget):
 
 @dataclass(frozen=True, slots=True)
 class ShownAnimation:
-    """An animation, its name in the page, and the state that it started from."""
+    """A displayed animation, with its name in the page and the state that it started from."""
 
     name: str
     before: World
@@ -55,7 +56,7 @@ class ShownAnimation:
 
 
 class ClusterAnimator:
-    """An adapter that sends new steps to a ClusterWidget as an animation, or a still frame after an undo.
+    """An adapter that sends new steps to a ClusterWidget as an animation. After an undo, it sends a still frame.
 
     All steps of one cell form one animation. Without a widget, animations are built but not shown.
     """
@@ -70,13 +71,13 @@ class ClusterAnimator:
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
         self._episode: tuple[int, int] | None = None
-        """While the clock runs, the index of the first captioned step and the event count since then."""
+        """The index of the first captioned step and the number of events since then. Set while the clock runs."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
 
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
-        """Return the steps not shown yet and the state before them. There are none after an undo or a switch."""
+        """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
         shown, history = self._shown_history, session.history
         if self._origin is not session.initial_world or any(a is not b for a, b in zip(shown, history, strict=False)):
             return session.world, ()
@@ -88,7 +89,7 @@ class ClusterAnimator:
         if new and not self._number and self._widget is not None:
             self._number = next(self._numbers)
             self._send(session, name, ClusterAnimation((build_first_frame(before, new, self.lang),)), more=True)
-            sys.stderr.flush()  # Waits for the kernel's I/O thread, which would starve while the step goes on.
+            sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
             wait_for_delivery()
 
     def show_question(self, question: str) -> None:
@@ -117,7 +118,7 @@ class ClusterAnimator:
         self._mark_shown(session, may_continue=bool(new))
 
     def show_present(self, session: Session, name: str) -> None:
-        """Show the current state of a running clock, captioned with the last notable input and its consequences."""
+        """Show the current state while the clock runs, captioned with the last notable input and its effects."""
         history = session.history
         before, new = self._find_new_steps(session)
         if any(not step.input.is_tick for step in new):
@@ -149,7 +150,7 @@ class ClusterAnimator:
         *,
         at_rest: bool,
     ) -> None:
-        """Send the complete animation of the steps `new`."""
+        """Send the complete animation of the `new` steps to the widget."""
         self._number = self._number or next(self._numbers)
         self.animation = animation
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
@@ -229,7 +230,7 @@ def _count_events(steps: tuple[Step, ...]) -> int:
 
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:
-    """Return the previous node of each instance that moved from one single node to another, or took over a role."""
+    """Return the previous node of each instance that moved between two nodes or took over the promoted role."""
     old, new = _group_nodes_by_key(before), _group_nodes_by_key(after)
     moved = {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
     promoted = {item.resource.id: item.node.name for item in before.instances if item.role == "Promoted"}

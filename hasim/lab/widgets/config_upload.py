@@ -135,7 +135,7 @@ class ConfigUpload:
             self._show_error(translate("import.empty", self._lang))
 
     def load(self, data: str | bytes) -> None:
-        """Load a configuration; errors are shown in the box."""
+        """Load a configuration, showing any errors in the form."""
         try:
             config = parse_config(data)
         except ConfigImportError as error:

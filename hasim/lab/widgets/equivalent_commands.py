@@ -26,11 +26,11 @@ SHELL, PYTHON = "shell", "python"
 TOOLS = {CommandLanguage.CRM: CRM, CommandLanguage.PCS: PCS, CommandLanguage.LOW_LEVEL: LOW}
 
 ToolCommands = tuple[tuple[str, str], ...]
-"""Pairs of a command syntax and a command line."""
+"""A tuple of (syntax, command line) pairs."""
 
 
 def find_last_equivalents(session: Session, name: str = "session") -> ToolCommands:
-    """Return the equivalents of the last command, or a fault as a Python call on the variable `name`."""
+    """Return the equivalents of the last command. A fault is returned as a Python call on the variable `name`."""
     worlds = [session.initial_world, *(step.world for step in session.history)]
     for before, step in reversed(list(zip(worlds, session.history, strict=False))):
         match step.input.action:
@@ -45,7 +45,7 @@ def find_last_equivalents(session: Session, name: str = "session") -> ToolComman
 
 
 def find_equivalents(before: World, node: str, line: str, step: Step) -> ToolCommands:
-    """Return the equivalents of a line that led from `before` to `step`, or else the line itself."""
+    """Return the equivalents of the command line that `step` ran, or the line itself if there are none."""
     commands = _flatten(translate_runtime_command(line, before.dialect).items()) or _derive_from_cib_change(
         get_node_cib(before, node), get_node_cib(step.world, node), before.dialect
     )
@@ -63,7 +63,7 @@ def _flatten(by_language: Iterable[tuple[CommandLanguage, list[ShellCommand]]]) 
 
 
 class CommandList(anywidget.AnyWidget):
-    """Equivalent command lines, one or more for each family of tools (``crm``, ``pcs``, ``low``)."""
+    """A widget that lists equivalent command lines for each tool family (``crm``, ``pcs``, ``low``)."""
 
     _esm = STATIC / "command_list.js"
     _css = load_css("command_list")
@@ -76,10 +76,10 @@ class CommandList(anywidget.AnyWidget):
         self._lang = lang
 
     def show(self, lines: Iterable[tuple[str, str]]) -> None:
-        """Show these command lines, each with the family of tools that it belongs to.
+        """Show command lines, each labeled with its tool family.
 
-        A line with a line break or another control character, which a terminal would execute as soon as it is pasted,
-        is replaced by a single printable line that does the same.
+        A terminal would execute a line break or other control character as soon as it is pasted. Lines that contain
+        such characters are therefore replaced by an equivalent printable line.
         """
         plain = [(tool, line if line.isprintable() else quote_command("eval", line)) for tool, line in lines]
         rows = [{"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain]
@@ -87,7 +87,7 @@ class CommandList(anywidget.AnyWidget):
 
 
 class EquivalentCommandsPanel:
-    """The last command in crm, pcs and low-level syntax."""
+    """A panel that shows the last command in crm, pcs and low-level syntax."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang

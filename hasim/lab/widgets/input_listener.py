@@ -11,7 +11,7 @@ from hasim.lab.widgets.base import STATIC, load_css
 
 
 class InputListener(anywidget.AnyWidget):
-    """A listener on the page elements of the Board named `board`. `visible` is whether it is on or near the screen."""
+    """An event listener for the Board named `board`. `visible` is True while the Board is on or near the screen."""
 
     _esm = STATIC / "input_listener.js"
     _css = load_css("board")
@@ -21,7 +21,7 @@ class InputListener(anywidget.AnyWidget):
     visible = traitlets.Bool(True).tag(sync=True)
 
     def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:
-        """Create the listener. `on_input` receives a dict with "selection" and optionally "item", or with "key"."""
+        """Create the listener. `on_input` receives a dict with either "key", or "selection" and an optional "item"."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = self.layout.margin = "0px"
         self.on_msg(lambda _, content, __: self._handle_message(on_input, content))

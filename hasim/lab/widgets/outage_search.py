@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class OutageSearchPanel:
-    """A button that starts the search, and then its results."""
+    """A panel with a button that starts the outage search and an area for its results."""
 
     def __init__(self, controller: BoardController) -> None:
         self._controller = controller

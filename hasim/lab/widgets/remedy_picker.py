@@ -23,7 +23,7 @@ CHOSEN, OTHER = THEME.accent, THEME.muted
 
 
 class RemedyPicker:
-    """A node selector, the remedies for that node, and buttons to apply one here or on a new branch."""
+    """A widget for selecting a node and applying one of its remedies on the current branch or a new branch."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang

@@ -104,7 +104,7 @@ class SearchButtonCallbacks(Protocol):
 
 
 class _FindingRow:
-    """A finding with its replay button."""
+    """A row that shows a finding and its replay button."""
 
     def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
         self._box, self._explained = box, explained
@@ -120,7 +120,7 @@ class _FindingRow:
 
 
 class SearchResultsBox:
-    """The results of a search. During a replay, only the replayed finding and the Back button are shown."""
+    """A box with the search results. During a replay, it shows only the replayed finding and the Back button."""
 
     def __init__(self, controller: BoardController, control: SearchButtonCallbacks, search: BackgroundSearch) -> None:
         self._controller, self.lang = controller, controller.lang
@@ -198,7 +198,7 @@ class SearchResultsBox:
         set_disabled(self._stop, translate("disabled.finished", self.lang) if search.is_finished else "")
 
     def _show_findings(self) -> None:
-        """Update the rows in place, so that the focused button survives."""
+        """Update the rows in place, so that the focused button keeps its focus."""
         findings = {item.finding.trace.events: item for item in self._search.findings}
         for key in set(self._rows) - set(findings):
             dispose(self._rows.pop(key).widget)

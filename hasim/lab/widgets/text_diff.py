@@ -9,7 +9,7 @@ from itertools import groupby
 from hasim.views.palette import THEME
 
 MAX_MARKED_LENGTH = 1000
-"""Changes within longer lines are not marked, because that takes quadratic time."""
+"""The maximum length of a line in which changes are highlighted, because highlighting takes quadratic time."""
 CONTEXT_LINES = 2
 """The number of unchanged lines that are shown before and after a change."""
 MONOSPACE_STYLE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
@@ -23,7 +23,7 @@ COLORS = {
 
 @dataclass(frozen=True, slots=True)
 class DiffLine:
-    """A line: ``+`` added, ``-`` removed, a space for unchanged. `marks` are the (begin, end) ranges that differ."""
+    """A diff line, marked ``+`` (added), ``-`` (removed) or with a space. `marks` holds the changed ranges."""
 
     sign: str
     text: str

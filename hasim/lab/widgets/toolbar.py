@@ -20,7 +20,7 @@ from hasim.views.session_protocol import find_scheduler_input
 
 
 class Toolbar(ObservingView):
-    """Buttons that kill, clean up or move the selected resource, undo, run the clock and open the overflow menu."""
+    """A toolbar for killing, cleaning up or moving the selected resource, with undo, clock and menu buttons."""
 
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
@@ -70,7 +70,7 @@ class Toolbar(ObservingView):
         self._controller.call_from_widget(self._controller.move, resource, node, self._needs_force(resource, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
-        """Return whether stickiness would defeat a plain move, and a forced one (which leaves a ban) would succeed."""
+        """Return whether a move must be forced because of stickiness and would then succeed. Forcing leaves a ban."""
         trial = self._controller.session.fork()
         resource = read_resources(trial.world).get(name)
         if resource is None or sum(leaf.stickiness for leaf in resource.leaves()) < INFINITY:
@@ -130,7 +130,7 @@ NOTE_STYLE = (
 
 
 class AutosaveBar(ObservingView):
-    """The messages and buttons; hidden while there is nothing to report."""
+    """A bar with autosave messages and buttons, which is hidden while there is nothing to report."""
 
     def __init__(self, controller: BoardController, autosave: Autosave) -> None:
         super().__init__(controller)

@@ -23,9 +23,9 @@ if TYPE_CHECKING:
 ZONES = ("block", "dmz", "drop", "external", "home", "internal", "public", "trusted", "work")
 FIREWALLD = "/etc/firewalld"
 OPEN_MARKER = f"{FIREWALLD}/hasim-open"
-"""While this file exists, firewalld filters nothing.
+"""The path of a marker file that disables all firewalld filtering while it exists.
 
-Tutorials either add rules, which needs a running firewalld, or assume an image that has no firewall.
+Some tutorials add rules, which requires a running firewalld. Others assume an image that has no firewall.
 """
 ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
 UFW_CONF, UFW_RULES = "/etc/ufw/ufw.conf", "/etc/ufw/user.rules"
@@ -58,7 +58,7 @@ def read_option(files: FileSystem, path: str, name: str, default: str) -> str:
 
 
 def get_default_zone(files: FileSystem) -> str:
-    """Return the zone of the interfaces that are not assigned to one."""
+    """Return the default zone, which applies to interfaces without an assigned zone."""
     return read_option(files, f"{FIREWALLD}/firewalld.conf", "DefaultZone", "public")
 
 
@@ -179,7 +179,7 @@ def apply_settings(sim: MutableWorld, node: str, settings: ZoneSettings) -> None
 
 
 def with_boot_rules(machine: Machine) -> Machine:
-    """Return a prebuilt machine with the rules that firewalld loads at boot, if it is running."""
+    """Return a copy of a prebuilt machine with firewalld's boot-time rules loaded, if firewalld is running."""
     if not machine.is_active("firewalld.service"):
         return machine
     settings = read_permanent_settings(machine.files)

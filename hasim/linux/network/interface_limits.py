@@ -19,15 +19,15 @@ _SETTINGS = (
 
 
 def format_interface_arguments(machine: Machine, name: str) -> tuple[str, str]:
-    """Return the `Session` arguments that select an interface as the first interface, and as the second."""
+    """Return the `Session` arguments that would make `name` the first and the second interface, respectively."""
     first = next(interface.name for interface in machine.interfaces if interface.name != "lo")
     return f'interface="{name}"', f'links=2, interface=["{first}", "{name}"]'
 
 
 def reject_other_interface(machine: Machine, text: str) -> None:
-    """Raise Unsupported if a text, such as a connection name, has a usual interface name that the machine lacks.
+    """Raise Unsupported if a text, such as a connection name, mentions a typical interface that the machine lacks.
 
-    The servers of the lessons have no OS profile and no such limit: an unknown interface is a mistake there.
+    Lesson servers have no OS profile and are exempt, because an unknown interface is a user error there.
     """
     for name in _DEVICE.findall(text) if machine.os.is_stock else ():
         if machine.find_interface(name) is None:
@@ -39,7 +39,7 @@ def reject_other_interface(machine: Machine, text: str) -> None:
 
 
 def reject_changed_settings(machine: Machine) -> None:
-    """Raise Unsupported if the ifcfg, netplan or ifupdown files configure another interface or address."""
+    """Raise Unsupported if the ifcfg, netplan or ifupdown files configure a different interface or address."""
     own = {address.ip for each in machine.interfaces for address in (*each.addresses, *each.lacking)}
     paths = (path for pattern in _SETTINGS for path in expand_pathnames(machine.files, "/", pattern))
     for path in filter(machine.files.is_file, paths):

@@ -29,7 +29,7 @@ _FIELDS = {
 
 
 class Packet(NamedTuple):
-    """A packet on an interface. A port of 0 is an ephemeral port, and an empty address is an unknown host."""
+    """A packet on an interface. Port 0 denotes an ephemeral port, and an empty address denotes an unknown host."""
 
     protocol: str
     port: int
@@ -46,7 +46,7 @@ class Packet(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FilterRule:
-    """A rule in the terms of iptables. An empty field matches every packet; ports are written as ``80,5404:5406``."""
+    """An iptables-style filter rule. An empty field matches every packet. Ports are written as ``80,5404:5406``."""
 
     target: str = ""
     protocol: str = ""
@@ -86,7 +86,7 @@ class FilterRule:
 
 
 Chains = Mapping[str, tuple[FilterRule, ...]]
-"""Rules by chain: those of iptables, their policies (such as ``INPUT policy``), ``firewalld`` and ``ufw``."""
+"""Rules by chain name: the iptables chains, their policies (such as ``INPUT policy``), ``firewalld`` and ``ufw``."""
 
 
 def _has_port(ports: str, port: int) -> bool:

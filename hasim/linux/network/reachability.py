@@ -82,7 +82,7 @@ def lookup_hosts_file(sim: MutableWorld, node: str, host: str) -> str | None:
 
 
 def find_host_entry(machine: Machine, key: str) -> list[str]:
-    """Return the address and names of the first line of /etc/hosts that has a name or address, or an empty list."""
+    """Return the fields of the first /etc/hosts line that contains the name or address `key`, or an empty list."""
     text = machine.files.read("/etc/hosts") if machine.files.is_file("/etc/hosts") else ""
     entries = (line.partition("#")[0].split() for line in text.splitlines())
     return next((entry for entry in entries if key in entry and is_address(entry[0])), [])
@@ -110,7 +110,7 @@ def _path_open(sim: MutableWorld, node: str, other: str, address: str) -> bool:
 
 
 def passes_firewalls(sim: MutableWorld, node: str, address: str, protocol: str, port: int = 0) -> bool:
-    """Return whether the firewalls at both ends let a packet from ``node`` to an address pass, and its reply."""
+    """Return whether the firewalls at both ends allow a packet from ``node`` to an address, and the reply."""
     sender = sim.machines[node]
     if not any(machine.chains for machine in sim.machines.values()):
         return True
@@ -125,7 +125,7 @@ def passes_firewalls(sim: MutableWorld, node: str, address: str, protocol: str, 
 
 
 def can_reach_peer(sim: MutableWorld, node: str, peer: str, protocol: str = "icmp", port: int = 0) -> bool:
-    """Return whether the network and the firewalls let packets pass to another machine, regardless of its power."""
+    """Return whether the network and firewalls allow packets to another machine, regardless of its power state."""
     return sim.network.is_connected(node, peer) and passes_firewalls(
         sim, node, sim.network.addresses[peer], protocol, port
     )
@@ -177,7 +177,7 @@ def connect_ssh(sim: MutableWorld, node: str, address: str) -> str | ConnectFail
 
 
 class ServerConnection(NamedTuple):
-    """An accepted connection: the server behind any proxies, and its response if it speaks HTTP."""
+    """An accepted connection, with the server behind any proxies and, for HTTP, its response."""
 
     node: str
     process: Process
@@ -266,9 +266,9 @@ def accept_connection(
 def http_get(
     sim: MutableWorld, node: str, address: str, port: int, path: str, host: str = ""
 ) -> HttpResponse | ConnectFailure:
-    """Send an HTTP GET request; return the response, or the reason why the connection failed.
+    """Send an HTTP GET request, and return the response or the reason why the connection failed.
 
-    Only a request with a ``host`` header, as curl sends it, makes a load balancer move on to its next backend.
+    A load balancer advances to its next backend only if the request has a ``host`` header, as curl's requests do.
     """
     connection = connect_server(sim, node, (address, port), HttpRequest(path, host), count=bool(host))
     return connection if isinstance(connection, ConnectFailure) else connection.response or ConnectFailure.RESET

@@ -49,7 +49,7 @@ class Network:
     """The address of each server's baseboard management controller."""
 
     def get_carrier(self, machine: str) -> str:
-        """Return the machine whose cable is used: the host for a virtual machine, otherwise the machine itself."""
+        """Return the machine that provides the network cable: a virtual machine's host, or else the machine itself."""
         return self.carriers.get(machine, machine)
 
     @property
@@ -65,7 +65,7 @@ class Network:
         return self.second if ip_address(address) in ip_network(f"{own}/{self.second.prefix}", strict=False) else self
 
     def find_machine_name(self, address: str) -> str:
-        """Return the machine that has this permanent address, or "" if none has it."""
+        """Return the machine that has this permanent address, or "" if there is none."""
         return next((name for name, own in self.addresses.items() if own == address), "")
 
     def is_connected(self, one: str, other: str) -> bool:

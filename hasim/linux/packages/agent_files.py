@@ -47,7 +47,7 @@ def render_program(path: str) -> str:
 
 
 def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
-    """Return the text of an agent that a user has written or changed, and "" for a missing or packaged one."""
+    """Return the text of an agent that a user has written or changed, or "" if it is missing or unmodified."""
     entry = files.find(f"{AGENT_DIRECTORY}/{provider}/{type_}")
     text = str(entry.content) if entry is not None and entry.kind is FileType.FILE else ""
     return "" if text == render_agent_file(provider, type_) else text

@@ -34,7 +34,7 @@ ErrorLog /var/log/apache2/{error_log}
 
 
 def _list_debian_files(os: OsProfile) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the files and the links, by paths relative to the server root."""
+    """Return Debian's Apache files and symbolic links, keyed by path relative to the server root."""
     includes = "IncludeOptional mods-enabled/*.load\nIncludeOptional mods-enabled/*.conf\nInclude ports.conf\n"
     sites = (
         "<Directory /var/www/>\n    Require all granted\n</Directory>\n\n"
@@ -56,7 +56,7 @@ def _list_debian_files(os: OsProfile) -> tuple[dict[str, str], dict[str, str]]:
 
 
 def _list_suse_files(os: OsProfile) -> dict[str, str]:
-    """Return the files by paths relative to the server root."""
+    """Return SUSE's Apache files, keyed by path relative to the server root."""
     includes = "".join(f"Include {ROOT}/{name}.conf\n" for name in ("loadmodule", "listen", "mod_status"))
     sites = f"Include {ROOT}/default-server.conf\nIncludeOptional {ROOT}/vhosts.d/*.conf\n"
     pages = os.apache.document_root

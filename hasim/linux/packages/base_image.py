@@ -27,7 +27,7 @@ SECOND_INTERFACE = "ens34"
 _BOOT_TIME_MS = -3_600_000
 _LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "usr/lib64", "/var/run": "../run"}
 _STOCK_EQUIVALENTS = {REPOSITORY_PACKAGE: (), "pacemaker-all": ("pacemaker", "crmsh", "cluster-glue")}
-"""The packages that give a server with an OS profile the same software as the default lesson servers."""
+"""The replacements for lesson-only packages on servers that have an OS profile."""
 _DEVICES = ("/dev/null", "/dev/zero", "/dev/tty", "/dev/console", "/dev/urandom", "/dev/random", "/proc/sysrq-trigger")
 
 
@@ -49,11 +49,11 @@ def create_bare_server(
     """Return a booted server without cluster software.
 
     Without an OS profile, Apache is installed, firewalld is stopped, SELinux is disabled, and the RPM file of the
-    cluster's repository is in /root. With one, Apache is not installed, and Enterprise Linux has firewalld running and
-    SELinux enforcing.
+    cluster's repository is in /root. With a profile, Apache is not installed, and Enterprise Linux has firewalld
+    running and SELinux enforcing.
 
-    ``second`` is its address in a second network, if there is one. ``hosts`` maps the names of all machines to
-    their addresses, for /etc/hosts; ``now`` (epoch seconds) is the modification time of the files.
+    ``second`` is the server's address in the optional second network. ``hosts`` maps all machine names to their
+    addresses for /etc/hosts. ``now`` (epoch seconds) is the modification time of the files.
     """
     system = _build_base_system(dialect, os, now)
     known = "127.0.0.1   localhost\n" + "".join(
@@ -161,9 +161,9 @@ def boot_machine(machine: Machine) -> Machine:
 def install(
     machine: Machine, names: Sequence[str] = (REPOSITORY_PACKAGE, *CLUSTER_PACKAGES, PCS, SBD), now: float = 0.0
 ) -> Machine:
-    """Return a copy with packages installed by name: by default the cluster software from the cluster's own repository.
+    """Return a copy with the named packages installed. The default is the software in the cluster's repository.
 
-    pcs and sbd are installed from the distribution, since the cluster's repository does not have them.
+    pcs and sbd are installed from the distribution, because the cluster's repository does not have them.
     """
     everything = get_catalog(machine.dialect, machine.os)
     if machine.os.is_stock:

@@ -45,7 +45,7 @@ CLUSTER_PACKAGES = ("pacemaker-all",)
 
 @cache
 def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Package, ...]:
-    """Return all packages of a dialect and OS profile. Those of the repository "base" are part of the base system."""
+    """Return all packages of a dialect and OS profile. Packages in the "base" repository form the base system."""
     cluster = list(_iter_cluster_packages(dialect, os))
     if os.is_stock:  # Keep only the latest version of each package, which the simulated tools report.
         cluster = list({package.name: replace(package, repository="highavailability") for package in cluster}.values())
@@ -65,7 +65,7 @@ def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Pack
 
 
 def _load_package(section: str, name: str, values: dict[str, str] | None = None, **fields: Any) -> Package:
-    """Return a package of ``packages.toml`` with further `fields`. `values` are substituted in its files."""
+    """Load a package from ``packages.toml``, adding `fields` and substituting `values` into its files."""
     table = load_toml("packages")[section][name]
     fields = {key: tuple(value) if isinstance(value, list) else value for key, value in table.items()} | fields
     files = dict.fromkeys(fields.pop("placeholders", ()), config_files.PLACEHOLDER)
@@ -124,7 +124,7 @@ def _build_httpd(dialect: Dialect, os: OsProfile) -> Package:
 
 
 def _iter_cluster_packages(dialect: Dialect, os: OsProfile) -> Iterator[Package]:
-    """Yield the cluster packages of the distribution, then those of the cluster's repository."""
+    """Yield the distribution's cluster packages, then the packages in the cluster's repository."""
     for repository, versions in load_toml("distributions")["versions"][dialect].items():
         for source, version in versions.items():
             for name in (source, *_SUBPACKAGES.get(source, ())):
@@ -163,7 +163,7 @@ def _list_agent_paths(provider: str) -> list[str]:
 
 
 def _list_repository_packages(dialect: Dialect) -> list[Package]:
-    """Return the package that installs the cluster's repository, and the one that requires all packages in it."""
+    """Return the package that sets up the cluster's repository, and the metapackage for all of its contents."""
     release, _, system = load_toml("distributions")["versions"][dialect]["pacemaker"]["pacemaker"].rpartition(".")
     version = f"{release}.1.{system}"
     return [_load_package("cluster", name, version=version) for name in (REPOSITORY_PACKAGE, *CLUSTER_PACKAGES)]

@@ -1,4 +1,4 @@
-"""Packaged files that are generated. Those with a fixed text are in ``data/rootfs``."""
+"""Generated package files. Files with fixed content are in ``data/rootfs``."""
 
 from __future__ import annotations
 

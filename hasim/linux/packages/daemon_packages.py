@@ -1,4 +1,4 @@
-"""The packages of the fence agents, and of nginx, HAProxy, MariaDB and other servers that run as cluster resources."""
+"""Packages for fence agents and for servers that run as cluster resources, such as nginx, HAProxy and MariaDB."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _VERSIONS = {
     "haproxy": {"el7": "1.5.18", "el10": "3.0.5", "sles15": "2.8.6", "": "2.4.22"},
     "mariadb": {"el7": "5.5.68", "el10": "10.11.11", "sles15": "10.11.9", "ubuntu": "10.6.18", "": "10.5.22"},
 }
-"""Typical versions by profile; "" is the default."""
+"""Typical package versions by OS profile. The key "" holds the defaults."""
 
 _FENCE_AGENTS = """
     apc apc_snmp aws azure_arm bladecenter cisco_ucs drac5 eaton_snmp gce idrac ilo ilo2 ilo3 ilo4 ilo5 imm ipmilan

@@ -30,7 +30,7 @@ GROUPS = {
 
 
 def list_entries(os: OsProfile, key: str) -> list[Any]:
-    """Return a list of ``distributions.toml``: the common entries, then those of the profile's family."""
+    """Return the list `key` from ``distributions.toml``: the common entries, then the family-specific entries."""
     return [entry for table in ("common", os.family) for entry in load_toml("distributions")[table].get(key, ())]
 
 

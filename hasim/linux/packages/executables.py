@@ -12,7 +12,7 @@ POSTGRES_SETUP_PROGRAMS = {
 """The setup script of each major version, such as postgresql96-setup and postgresql-15-setup."""
 
 NO_EFFECT_PROGRAMS: dict[str, list[str]] = load_toml("programs")["no_effect"]
-"""Installed programs that only report that they have no effect, by package."""
+"""The names of installed programs that only print a no-effect notice, by package."""
 
 BASE_PROGRAMS: dict[str, list[str]] = dict(load_toml("programs")["base"])
 BASE_PROGRAMS |= {name: BASE_PROGRAMS.get(name, []) + paths for name, paths in NO_EFFECT_PROGRAMS.items()}

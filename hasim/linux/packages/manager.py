@@ -20,16 +20,17 @@ from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"
-"""The first four bytes of an RPM file. In a simulated one, the package's full name follows as text."""
+"""The magic bytes of an RPM file. In a simulated file, they are followed by the package's full name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Package:
     """A package and everything that its installation adds to a machine.
 
-    ``programs`` are the paths of executable files; ``files`` maps paths to texts, ``links`` paths to targets.
-    ``tmpfiles`` are directories below /run that are needed at each boot, ``enabled`` the units to enable, ``users``
-    lines for /etc/passwd. ``started`` are the units that a package manager enables and starts. ``size`` is in bytes.
+    ``programs`` lists the paths of executables. ``files`` maps paths to contents, and ``links`` maps paths to link
+    targets. ``tmpfiles`` lists the directories below /run that are needed at each boot. ``enabled`` lists the units to
+    enable, and ``started`` lists the units that a package manager both enables and starts. ``users`` holds lines for
+    /etc/passwd. ``size`` is in bytes.
     """
 
     name: str
@@ -50,7 +51,7 @@ class Package:
 
     @property
     def full_name(self) -> str:
-        """The name as in ``name-version-release.arch``."""
+        """The full name, in the form ``name-version-release.arch``."""
         return f"{self.name}-{self.version}.{self.arch}"
 
     @property
@@ -68,7 +69,7 @@ class Package:
 
 
 class PackageNotFoundError(LookupError):
-    """No repository offers a package of that name (``str()`` is the name)."""
+    """Raised when no repository offers a package. The message is the package name."""
 
 
 class MissingDependencyError(LookupError):
@@ -82,7 +83,7 @@ class MissingDependencyError(LookupError):
 
 @dataclass(frozen=True, slots=True)
 class InstallTransaction:
-    """The requested packages of an installation and their dependencies, sorted by name."""
+    """An installation plan: the requested packages and their dependencies, sorted by name."""
 
     wanted: tuple[Package, ...]
     needed: tuple[Package, ...]
@@ -101,7 +102,7 @@ def version_key(version: str) -> tuple[tuple[int, int | str], ...]:
 
 @dataclass(frozen=True, slots=True)
 class YumRepository:
-    """A repository: a section of a file in /etc/yum.repos.d."""
+    """A yum repository, defined by a section of a file in /etc/yum.repos.d."""
 
     name: str
     enabled: bool = True
@@ -145,7 +146,7 @@ def list_offered(
 ) -> list[Package]:
     """Return the packages that the enabled repositories offer, newest first.
 
-    `overrides` are pairs of a glob for repository names and whether to enable them; the last match counts.
+    `overrides` are pairs of a glob for repository names and whether to enable them; the last match wins.
     """
     offered = list(catalog)
     if not machine.os.is_stock:

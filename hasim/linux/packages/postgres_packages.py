@@ -17,7 +17,7 @@ _DEBIAN_DEFAULT = "16"
 
 
 def list_postgres_packages(os: OsProfile) -> list[Package]:
-    """Return the distribution's own server, and the packages of each major version."""
+    """Return the distribution's default server package and the packages of each major version."""
     if os.family == "debian":
         default = Package("postgresql", f"{_DEBIAN_DEFAULT}-1", "extras", summary="PostgreSQL server")
         packages = [package for major in POSTGRES_VERSIONS for package in _list_debian_packages(major)]

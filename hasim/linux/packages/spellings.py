@@ -10,7 +10,7 @@ from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.services.unitfile import VENDOR, read_unit
 
 _VERSIONED_PATHS = ("postgresql",)
-"""Software with the version in its paths and unit names, so that one release cannot stand in for another."""
+"""Software whose paths and unit names include the version, so that its releases are not interchangeable."""
 _MIN_STEM_LENGTH = 3
 
 
@@ -31,7 +31,7 @@ def list_plain_names(name: str) -> list[str]:
 
 
 def find_skipped_package(machine: Machine, name: str) -> str:
-    """Return the package that an installation skipped and that a program or unit is named after, or ""."""
+    """Return the skipped package that a program or unit is named after, or "" if there is none."""
     for package in sorted(machine.skipped_packages):
         shorter, longer = sorted((_get_stem(name), _get_stem(package)), key=len)
         if len(shorter) >= _MIN_STEM_LENGTH and longer.startswith(shorter):

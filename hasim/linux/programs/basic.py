@@ -111,7 +111,7 @@ def printenv(context: MachineContext, arguments: list[str]) -> int:
 
 @command("env")
 def env(context: MachineContext, arguments: list[str]) -> int:
-    """Print the environment or run a command in a modified one (``env [NAME=VALUE...] [COMMAND...]``)."""
+    """Print the environment, or run a command in a modified environment (``env [NAME=VALUE...] [COMMAND...]``)."""
     words = getopt("env", arguments, "", status=125, permute=False).operands
     while words and "=" in words[0]:
         name, _, value = words.pop(0).partition("=")
@@ -148,7 +148,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
     if limit is None:
         raise CommandUsageError(f"timeout: invalid time interval '{parsed.operands[0]}'", 125)
     begin = context.now
-    context.terminal = None  # A live program would never end.
+    context.terminal = None  # With a terminal, a continuously updating program would never exit.
     status = context.execute(parsed.operands[1:], context.stdin)
     if limit and round(context.now - begin, 3) > limit:
         raise Unsupported(f"timeout interrupting a command (it ran for more than {parsed.operands[0]} and completed)")
@@ -180,7 +180,7 @@ def watch(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _split_items(text: str) -> tuple[list[str], str]:
-    """Split text into words, honoring quotes and backslashes. Also returns an error for an unclosed quote, or ""."""
+    """Split text into words, honoring quotes and backslashes. Also return an error for an unclosed quote, or ""."""
     items: list[str] = []
     for match in re.finditer(r"""(?:'[^'\n]*'|"[^"\n]*"|\\.|[^\s'"\\])+|['"]""", text, re.DOTALL):
         if text[match.end() : match.end() + 1] in ("'", '"') or match[0] in ("'", '"'):

@@ -1,4 +1,4 @@
-"""The programs test and [, which evaluate conditions on files, strings, and numbers."""
+"""The ``test`` and ``[`` commands, which evaluate conditions on files, strings, and numbers."""
 
 from __future__ import annotations
 

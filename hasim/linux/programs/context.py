@@ -68,7 +68,7 @@ def _no_pause(seconds: float) -> None:
 
 @dataclass
 class ProgramContext:
-    """The streams, files, cluster, time and environment for one run of a program."""
+    """The execution context of a program: its streams, files, cluster connection, clock and environment."""
 
     out: Callable[[str], None]
     err: Callable[[str], None]
@@ -106,13 +106,13 @@ class ProgramContext:
         return self.stdin + "".join(f"{line}\n" for line in iter(lambda: self.ask(""), None))
 
     def follow(self, render: Callable[[Self], object], *, full_screen: bool = False) -> None:
-        """Keep showing the output of `render` until Ctrl-C; return at once if the output does not reach a terminal."""
+        """Show the output of `render` continuously until Ctrl-C. Return immediately if output is not a terminal."""
         if self.terminal and self.out in self.terminal.outputs[: 1 if full_screen else None]:
             raise TerminalWait(FollowRequest(render, full_screen))
 
     def resolve_path(self, name: str) -> str:
         """Convert a file name to an absolute path."""
-        if not self.cwd.startswith("/"):  # The program runs on a file on a Windows host.
+        if not self.cwd.startswith("/"):  # The program is working on a CIB file on a Windows host.
             return ntpath.normpath(ntpath.join(self.cwd, name))
         return posixpath.normpath(posixpath.join(self.cwd, name))
 

@@ -9,7 +9,7 @@ from hasim.linux.shell.tty import EditRequest, Tty
 
 
 def edit_file(context: ProgramContext, terminal: Tty, path: str) -> None:
-    """Open an editor on a file, which need not exist, until it is saved or closed. An empty path cannot be saved."""
+    """Edit a new or existing file until the editor is saved or closed. Saving fails if the path is empty."""
     text = context.files.read(path) if path and context.files.exists(path) else ""
     request = EditRequest(path or "[No Name]", text, text, path=path)
     while (edit := terminal.edit(request)) is not None:

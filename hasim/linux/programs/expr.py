@@ -1,4 +1,4 @@
-"""The program expr, which evaluates an expression that is given as its arguments."""
+"""The ``expr`` command, which evaluates the expression given in its arguments."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ def format_mode(entry: FileEntry) -> str:
 
 
 def _format_mtime(context: MachineContext, mtime: float) -> str:
-    """Format a modification time as ``ls -l`` does, with the time of day for a recent file and otherwise the year."""
+    """Format a modification time as ``ls -l`` does, showing the time for recent files and the year for older files."""
     moment = to_local_time(mtime, context.sim.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
     recent = context.now - _HALF_YEAR_SECONDS < mtime <= context.now
@@ -255,7 +255,7 @@ def find(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Search:
-    """One run of find. ``branches`` are the alternatives between ``-o``, each a list of tests and actions."""
+    """A single run of ``find``. ``branches`` holds the ``-o`` alternatives, each a list of tests and actions."""
 
     def __init__(self, context: MachineContext, words: list[str]) -> None:
         self.context = context
@@ -300,7 +300,7 @@ class _Search:
         return lambda path, entry: not self.context.execute([part.replace("{}", path) for part in line], "")
 
     def run(self, place: str) -> None:
-        """Traverse a file or directory, in post-order with -delete."""
+        """Traverse a file or directory. With -delete, contents are visited before their directory."""
         tree = self.context.tree
         base = tree.resolve(normalize_path(resolve_operand(self.context, place)), follow=place.endswith("/"))
         paths = tree.list_tree(base)

@@ -288,7 +288,7 @@ def touch(context: MachineContext, arguments: list[str]) -> int:
         entry = context.tree.find(path)
         if entry is None:
             return context.tree if "c" in parsed else context.tree.write(path, "", now=context.now)
-        if "a" in parsed:  # the access time, which is not stored
+        if "a" in parsed:  # The access time is not stored.
             return context.tree
         return context.tree.put(path, replace(entry, mtime=context.now))
 
@@ -394,7 +394,7 @@ def chgrp(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _change_owners(context: MachineContext, program: str, parsed: ParsedOptions, owner: str, group: str) -> int:
-    """Set the owner and the group, unless empty, of the files in all operands but the first."""
+    """Set the owner and group of the files named after the first operand. An empty value is left unchanged."""
 
     def change(path: str) -> FileSystem:
         tree = context.tree

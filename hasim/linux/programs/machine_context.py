@@ -32,9 +32,9 @@ class PowerLostError(Exception):
 
 @dataclass
 class MachineFiles:
-    """A machine's files as :class:`hasim.linux.programs.context.FileAccess`.
+    """A :class:`hasim.linux.programs.context.FileAccess` implementation for a simulated machine.
 
-    ``tree`` offers the other operations of a file system.
+    Use ``tree`` for all other file system operations.
     """
 
     sim: MutableWorld
@@ -76,7 +76,7 @@ class MachineFiles:
         self.change(self.tree.append(path, text, now=self.sim.now))
 
     def _check_sysrq(self, path: str, text: str) -> None:
-        """Act on a write to the SysRq trigger; raise PowerLostError if that stops the machine."""
+        """Handle a write to the SysRq trigger. Raise PowerLostError if it stops the machine."""
         if path == SYSRQ_TRIGGER and text.strip():
             trigger_sysrq(self.sim, self.node, text[0])
             if not self.machine.on:
@@ -118,11 +118,12 @@ RunText = Callable[[str, str, ShellState, CommandStreams], int]
 
 @dataclass(kw_only=True)
 class MachineContext(ProgramContext):
-    """A context on a simulated machine, with access to the simulation.
+    """A program context on a simulated machine, with access to the simulation.
 
-    ``execute`` runs another command (words, standard input) with the same output streams and ``environment``. ``shell``
-    is the state of the shell that started the program. ``fresh_state`` returns the state of a new login shell of root
-    on a machine; ``run_text`` runs a text on a machine in a shell with that state and streams.
+    ``execute`` runs another command, given its words and standard input, with the same output streams and
+    ``environment``. ``shell`` is the state of the shell that started the program. ``fresh_state`` returns the state of
+    a new root login shell on a machine. ``run_text`` runs shell source on a machine with a given shell state and
+    streams.
     """
 
     sim: MutableWorld
@@ -161,7 +162,7 @@ class MachineContext(ProgramContext):
         finish_jobs(self.sim, self.node, units)
 
     def run_once(self, effect: Callable[[], T]) -> T:
-        """Return ``effect()``. A program that is run again after a wait, as in a resource agent, does not repeat it."""
+        """Return ``effect()``. The call is not repeated when a program, such as an agent, reruns after a wait."""
         return effect()
 
     def check_power(self) -> None:

@@ -1,4 +1,4 @@
-"""The module of each program of the base system. Importing this module adds them to the registry."""
+"""An index of the modules that implement the base system's programs. Importing it registers them."""
 
 from __future__ import annotations
 

@@ -26,9 +26,10 @@ class UsageError(Exception):
 
 
 class OptionError(UsageError):
-    """An invalid option. ``str()`` is GLib's message, ``getopt`` that of getopt.
+    """An invalid option. ``str()`` returns GLib's message, and ``getopt`` holds getopt's message.
 
-    ``unknown`` is the option with its dashes if it is not defined, or the whole word if it takes no value.
+    For an undefined option, ``unknown`` is the option with its dashes. For an option that takes no value but was given
+    one, it is the whole word.
     """
 
     def __init__(self, glib: str, getopt: str, unknown: str = "") -> None:

@@ -1,4 +1,4 @@
-"""The program printf, which behaves like the one built into bash."""
+"""The ``printf`` command, which behaves like the bash builtin."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class _Stop(Exception):
 
 
 class _Formatter:
-    """One run of printf: the remaining arguments, and the exit status, which is 1 after an invalid number."""
+    """The state of a printf run: the remaining arguments and the exit status, which is 1 after an invalid number."""
 
     def __init__(self, context: MachineContext, words: list[str]) -> None:
         self.context = context

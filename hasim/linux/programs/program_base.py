@@ -19,7 +19,7 @@ from hasim.util.execution_budget import spend
 
 _LETTERS = re.compile("(.)(:?)")
 _CHARACTERS_PER_STEP = 50
-"""The number of characters of input that count as one step of work, for a program that reads line by line."""
+"""The number of input characters per budget step, for programs that read line by line."""
 
 _UNREADABLE = {
     ("head", False): "cannot open '{0}' for reading: {1}", ("head", True): "error reading '{0}': {1}",
@@ -28,13 +28,13 @@ _UNREADABLE = {
     ("sort", False): "cannot read: {0}: {1}", ("sort", True): "read failed: {0}: {1}",
     ("sed", False): "can't read {0}: {1}", ("sed", True): "couldn't read {0}: {1}",
 }  # fmt: skip
-"""Error messages for a file (False) or a directory (True) that cannot be read, for programs with their own wording."""
+"""Program-specific error messages for an unreadable file (key False) or directory (key True)."""
 
 UnixProgram = Callable[[MachineContext, list[str]], int]
 
 
 class CommandUsageError(Exception):
-    """An invalid command line; ``str()`` is the message that the program prints, ``status`` its exit status."""
+    """An invalid command line. ``str()`` is the message that the program prints, and ``status`` is its exit status."""
 
     def __init__(self, text: str, status: int = 1) -> None:
         super().__init__(text)
@@ -70,7 +70,7 @@ def command(*names: str) -> Callable[[UnixProgram], UnixProgram]:
 
 @dataclass(slots=True)
 class ParsedOptions:
-    """The options on a command line, as pairs of name without dashes and value, and the operands."""
+    """A parsed command line: the options as (name, value) pairs without dashes, and the operands."""
 
     options: list[tuple[str, str]] = field(default_factory=list)
     operands: list[str] = field(default_factory=list)
@@ -104,11 +104,13 @@ def getopt(
 ) -> ParsedOptions:
     """Parse options as GNU getopt does.
 
-    In ``short``, a letter followed by ``:`` takes a value. In ``long``, a name followed by ``=`` takes a value, and one
-    followed by ``?`` may have one. ``ignored`` and ``refused`` are further names of both kinds, separated by spaces and
-    marked by ``=`` and ``?``: options in ``ignored`` have no effect, and those in ``refused`` raise Unsupported.
-    So does any other option, unless ``real_names.toml`` shows that the real program lacks it too.
-    ``status`` is the exit status for a CommandUsageError. Without ``permute`` the options end at the first operand.
+    In ``short``, a letter followed by ``:`` takes a value. In ``long``, a name followed by ``=`` requires a value, and
+    a name followed by ``?`` has an optional value. ``ignored`` and ``refused`` are space-separated lists of short or
+    long options, marked as in ``long``. Options in ``ignored`` have no effect, and options in ``refused`` raise
+    Unsupported. Unknown options also raise Unsupported, unless ``real_names.toml`` shows that the real program lacks
+    them too.
+
+    ``status`` is the exit status for a CommandUsageError. Without ``permute``, options end at the first operand.
     """
     marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
     specs = {
@@ -156,9 +158,9 @@ def parse_integer(name: str, text: str, what: str, status: int = 1) -> int:
 
 
 def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> tuple[list[tuple[str, str]], int]:
-    """Return the names and contents of the operand files, and exit status 1 if any is unreadable.
+    """Return the names and contents of the input files, and an exit status that is 1 if any file is unreadable.
 
-    ``-`` or no operand means standard input.
+    Standard input is read if an operand is ``-`` or there are no operands.
     """
     texts, status = [], 0
     for operand in operands or ["-"]:

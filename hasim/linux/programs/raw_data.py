@@ -95,7 +95,7 @@ def dd(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _copy_data(context: MachineContext, source: str, target: str, limit: int | None) -> int:
-    """Copy at most ``limit`` bytes and return their number. An empty path means standard input or output."""
+    """Copy at most ``limit`` bytes and return the number copied. An empty path means standard input or output."""
     if any(is_block_device(context.machine, resolve_device(context.machine, path)) for path in (source, target)):
         raise Unsupported("dd with the contents of a block device")
     if source in ENDLESS_DEVICES and limit is not None:

@@ -9,7 +9,7 @@ from hasim.linux.shell.conditions import reject_process_path
 
 
 def reject_real_file(tree: FileSystem, path: str) -> None:
-    """Raise Unsupported if a path is missing here although a real server is likely to have it."""
+    """Raise Unsupported if a path is missing from the simulation but likely exists on a real server."""
     reject_process_path(path)
     if path == "/var/log/messages" and not tree.exists(path) and not tree.exists("/usr/sbin/rsyslogd"):
         raise Unsupported(f"the file {path} on this server (use journalctl, which has the same messages)")

@@ -1,4 +1,4 @@
-"""The program tar. A simulated archive is a text file with one JSON array for each member."""
+"""The ``tar`` archiver. A simulated archive is a text file with one JSON array per member."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from hasim.linux.time_formats import to_local_time
 _HEADER = "hasim tar archive\n"
 _FAILED = "tar: Exiting with failure status due to previous errors"
 _MAX_MTIME = 8**12
-"""The limit of the twelve octal digits in a tar header, in seconds."""
+"""The upper bound on a modification time in seconds, because a tar header stores twelve octal digits."""
 _Members = dict[str, FileEntry]
 
 
@@ -69,7 +69,7 @@ def _format_details(context: MachineContext, entry: FileEntry) -> str:
 
 
 def _collect_members(context: MachineContext, base: str, names: list[str]) -> tuple[_Members, int]:
-    """Return the named files, including directory contents, as archive members, and the exit status."""
+    """Return archive members for the named files and directory trees, along with the exit status."""
     if not names:
         raise CommandUsageError("tar: Cowardly refusing to create an empty archive", 2)
     if any(name.startswith("/") for name in names):

@@ -20,7 +20,7 @@ _TRANSPARENT = frozenset({"ifmodule", "ifdefine", "ifversion"})
 
 
 class ApacheConfigError(Exception):
-    """An invalid configuration. The message is Apache's, without the final newline."""
+    """An invalid configuration. The message is Apache's error text without the final newline."""
 
 
 @dataclass(slots=True)
@@ -76,7 +76,7 @@ class _SourcePosition:
 def parse(
     files: FileSystem, path: str, extra: Sequence[str], defines: Sequence[str], defaults: ApacheConfig
 ) -> ApacheConfig:
-    """Parse a configuration with extra directives (``-c``) and defines (``-D``) into `defaults`.
+    """Parse a configuration on top of `defaults`, with extra directives (``-c``) and defines (``-D``).
 
     Raises ApacheConfigError.
     """
@@ -153,7 +153,7 @@ class _ConfigParser:
         return is_true != negated
 
     def directive(self, line: str, position: _SourcePosition, sections: list[ApacheSection]) -> None:
-        """Parse a directive inside `sections`, outermost first."""
+        """Parse a directive. `sections` lists the enclosing sections, outermost first."""
         name, *arguments = _split_words(line)
         key = name.lower()
         self._check(name, key, arguments, position, sections)

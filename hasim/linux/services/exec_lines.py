@@ -21,7 +21,7 @@ EXEC_FAILED = 203
 
 @dataclass(frozen=True, slots=True)
 class LaunchResult:
-    """The main pid (0 if none), readiness and exit status after ExecStart."""
+    """The result of ExecStart: the main PID (0 if none), readiness and exit status."""
 
     pid: int = 0
     ready: bool = True

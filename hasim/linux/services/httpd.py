@@ -33,7 +33,7 @@ _USR1 = SIGNALS["USR1"]
 
 @dataclass(frozen=True, slots=True)
 class HttpdStartResult:
-    """The exit status, standard error and parent pid (0 if none) of a start."""
+    """The result of starting httpd: its exit status, standard error and parent PID (0 if none)."""
 
     status: int
     stderr: str = ""
@@ -51,7 +51,7 @@ class HttpdOptions:
 
 
 def read_options(arguments: Sequence[str]) -> HttpdOptions:
-    """Parse the options ``-f FILE``, ``-c DIRECTIVE`` and ``-D NAME``, also without the space; others are ignored."""
+    """Parse ``-f FILE``, ``-c DIRECTIVE`` and ``-D NAME``, with or without the space. Ignore other options."""
     values: dict[str, list[str]] = {"-f": [], "-c": [], "-D": []}
     words = iter(arguments)
     for word in words:
@@ -138,7 +138,7 @@ def _find_bind_error(machine: Machine, configuration: ApacheConfig) -> str:
 
 
 def find_listeners(machine: Machine, address: str, port: int, *, strict: bool = True) -> list[Process]:
-    """Return the processes listening on an address and port. Unless `strict`, an empty address matches all."""
+    """Return the processes listening on an address and port. If `strict` is False, "" matches any address."""
     listeners = []
     for process in machine.processes.by_pid.values():
         for bound_address, bound_port in process.data["server"].listen if "server" in process.data else ():

@@ -30,7 +30,7 @@ SHUTDOWN_MS = 4000
 
 
 class DomainError(Exception):
-    """A libvirt error. ``str()`` is virsh's message without ``error: ``."""
+    """A libvirt error. The message is virsh's error text without the ``error: `` prefix."""
 
 
 def parse_name(xml: str) -> str:

@@ -1,8 +1,8 @@
 """PostgreSQL servers with streaming replication.
 
 A data directory stores the state that ``pg_controldata`` reports and a list of timeline numbers. Promotion and
-crash recovery of a primary each start a new timeline. A standby can follow a primary whose history extends its
-own; otherwise it must be rebuilt. Replication lag is not simulated.
+crash recovery of a primary each start a new timeline. A standby can follow a primary only if its history is a
+prefix of the primary's history. Otherwise it must be rebuilt. Replication lag is not simulated.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def find_server(machine: Machine, data: str) -> Process | None:
 
 
 def read_control(machine: Machine, data: str) -> tuple[str, tuple[int, ...]]:
-    """Return the state of a data directory and the history of its data; ("", ()) if there is no database."""
+    """Return the state and timeline history of a data directory, or ``("", ())`` if it has no database."""
     path = f"{data}/{CONTROL}"
     if not machine.files.is_file(path):
         return "", ()
@@ -98,7 +98,7 @@ def read_settings(machine: Machine, data: str) -> str:
 
 
 def get_primary_conninfo(machine: Machine, data: str, recovery_file: str = "") -> str:
-    """Return the last primary_conninfo, unquoted. Before version 12, `recovery_file` replaces recovery.conf."""
+    """Return the last primary_conninfo, unquoted. Before version 12, `recovery_file` overrides recovery.conf."""
     if uses_recovery_conf(machine, data):
         settings = read_data_file(machine, recovery_file or f"{data}/{RECOVERY_CONF}")
     else:

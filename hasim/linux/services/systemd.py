@@ -40,11 +40,11 @@ def before_start(unit: str) -> Callable[[Check], Check]:
 
 
 class UnknownUnitError(LookupError):
-    """The unit has no file. The message is the full unit name."""
+    """Raised for a unit that has no file. The message is the full unit name."""
 
 
 class MaskedUnitError(Exception):
-    """The unit is masked. The message is the full unit name."""
+    """Raised for a masked unit. The message is the full unit name."""
 
 
 # -- unit state --
@@ -56,7 +56,7 @@ def get_state(machine: Machine, unit: str) -> UnitState:
 
 
 def get_unit_file(machine: Machine, unit: str) -> UnitFile | None:
-    """Return the loaded unit file, or else the one on disk."""
+    """Return the loaded unit file, falling back to the file on disk."""
     return machine.loaded.get(unit) or read_unit(machine.files, unit)
 
 
@@ -76,7 +76,7 @@ def reload(sim: MutableWorld, node: str) -> None:
 
 
 def reload_unit_files(machine: Machine) -> Machine:
-    """Return the machine with the files of enabled and active units and their dependencies reloaded."""
+    """Return a copy with the unit files reloaded for all enabled or active units and their dependencies."""
     in_use = [name for name, state in machine.units.items() if state.active != "inactive"]
     queue = [*list_boot_units(machine.files), *in_use, *machine.jobs]
     loaded: dict[str, UnitFile] = {}
@@ -137,7 +137,7 @@ def _run_start_checks(sim: MutableWorld, node: str, name: str) -> None:
 
 
 def stop(sim: MutableWorld, node: str, name: str) -> None:
-    """Queue stop jobs for a unit and all that require it; raises UnknownUnitError."""
+    """Queue stop jobs for a unit and all units that require it. Raises UnknownUnitError."""
     with suppress(MaskedUnitError):  # Masking only prevents starts.
         _load(sim, node, name)
     _queue_stop(sim, node, name, set())
@@ -161,7 +161,7 @@ def restart(sim: MutableWorld, node: str, name: str) -> None:
 
 
 def start_all(sim: MutableWorld, node: str, names: Iterable[str]) -> None:
-    """Queue start jobs for several units at once, as at boot; unknown ones are skipped."""
+    """Queue start jobs for several units at once, as at boot. Unknown units are skipped."""
     for name in names:
         if get_unit_file(sim.machines[node], name) is not None:
             _queue_start(sim, node, name, set())
@@ -176,7 +176,7 @@ def stop_all(sim: MutableWorld, node: str, names: Iterable[str]) -> None:
 
 
 def reset_failed(sim: MutableWorld, node: str, names: Iterable[str] = ()) -> None:
-    """Reset the state and start count of the named failed units, or of all."""
+    """Reset the state and start count of the named failed units, or of all failed units if `names` is empty."""
     selected = frozenset(names)
     machine = sim.machines[node]
     failed = {
@@ -258,7 +258,8 @@ def _can_run(sim: MutableWorld, node: str, name: str, job: SystemdJob) -> bool:
 def _must_precede(machine: Machine, other: str, other_job: SystemdJob, name: str, job: SystemdJob) -> bool:
     """Return whether another job must finish first.
 
-    Between ordered units, a stop precedes a start. Two starts follow After, and two stops reverse it.
+    For units with an ordering, a stop job precedes a start job. Two start jobs run in ``After`` order, and two stop
+    jobs run in the reverse order.
     """
     is_after, is_before = _is_after(machine, name, other), _is_after(machine, other, name)
     if not is_after and not is_before:
@@ -294,7 +295,7 @@ def _run(sim: MutableWorld, node: str, name: str, job: SystemdJob) -> None:
 
 
 def _lacks_requirement(machine: Machine, name: str) -> bool:
-    """Return whether a required unit is missing, or is ordered first and inactive."""
+    """Return whether a required unit is missing, or is ordered before this unit and is not active."""
     unit = machine.loaded[name]
     for needed in (*unit.get_unit_names("Requires"), *unit.get_unit_names("BindsTo")):
         if get_unit_file(machine, needed) is None:
@@ -367,7 +368,7 @@ def _on_process_exit(sim: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> 
 
 
 def _stop_bound(sim: MutableWorld, node: str, name: str) -> None:
-    """Queue stop jobs for the units bound to one that has exited."""
+    """Queue stop jobs for the units that are bound to an exited unit."""
     machine = sim.machines[node]
     if get_state(machine, name).active in ("inactive", "failed"):
         for unit in list(machine.loaded.values()):

@@ -130,7 +130,7 @@ def _run_oneshot(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapp
 
 
 def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
-    """Run the commands of one Exec setting until one fails; return its exit status, or 0."""
+    """Run the commands of an Exec setting until a command fails. Return its exit status, or 0 if none fails."""
     for command in unit.get_commands(key):
         words = _expand_words(command.words, environment, _get_state(sim, node, unit.name).main_pid)
         status = run_command(sim, node, words, environment)
@@ -151,7 +151,7 @@ def _read_environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
 
 
 def _expand_words(words: tuple[str, ...], environment: Mapping[str, str], main_pid: int) -> tuple[str, ...]:
-    """Expand variables: ``$NAME`` is split into words, ``${NAME}`` is not."""
+    """Expand variables. ``$NAME`` is split into words, whereas ``${NAME}`` remains a single word."""
     variables = {**environment, "MAINPID": str(main_pid)}
     result: list[str] = []
     for word in words:
@@ -292,7 +292,10 @@ def cancel_restart(sim: MutableWorld, node: str, name: str) -> None:
 
 
 def handle_timeout(sim: MutableWorld, node: str, unit: UnitFile) -> None:
-    """Fail a unit whose start or stop timed out, and kill its main process if allowed. A stop is never restarted."""
+    """Fail a unit whose start or stop timed out, and kill its main process if allowed.
+
+    The unit is never restarted after a stop timeout.
+    """
     state = _get_state(sim, node, unit.name)
     killing = unit.get_boolean("SendSIGKILL", True) and _get_kill_mode(unit) != "none"
     if state.active == "deactivating":

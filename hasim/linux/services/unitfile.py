@@ -36,7 +36,7 @@ def normalize_unit_name(unit: str) -> str:
 
 
 def parse_time_span(text: str) -> int | None:
-    """Parse a systemd.time(7) span into milliseconds; None for ``infinity``. The default unit is seconds."""
+    """Parse a systemd.time(7) span into milliseconds, or return None for ``infinity``. The default unit is seconds."""
     if text.strip() == "infinity":
         return None
     parts = re.findall(r"(\d+(?:\.\d+)?)\s*([a-z]*)", text)
@@ -80,7 +80,7 @@ class UnitFile:
 
     @property
     def description(self) -> str:
-        """The Description of the unit, or its name without one."""
+        """The unit's Description setting, or its name if that is not set."""
         return self.get("Unit", "Description", self.name)
 
     @property
@@ -93,12 +93,12 @@ class UnitFile:
         return tuple(_parse_command(value) for value in self.get_all("Service", key))
 
     def get_time_span(self, key: str, default: int | None) -> int | None:
-        """Return a service time setting in milliseconds; None for ``infinity``."""
+        """Return a service time setting in milliseconds, or None for ``infinity``."""
         value = self.get("Service", key)
         return parse_time_span(value) if value else default
 
     def get_timeout(self, key: str, default: int) -> int | None:
-        """Return a timeout in milliseconds, falling back to TimeoutSec; None if it is disabled."""
+        """Return a timeout in milliseconds, falling back to TimeoutSec. Return None if the timeout is disabled."""
         return self.get_time_span(key, self.get_time_span("TimeoutSec", default)) or None
 
     def get_boolean(self, key: str, default: bool = False) -> bool:
@@ -164,7 +164,7 @@ def _iter_logical_lines(text: str) -> Iterator[str]:
 
 
 def read_unit(files: FileSystem, name: str) -> UnitFile | None:
-    """Read a unit and its drop-ins; None if it has no file.
+    """Read a unit and its drop-ins, or return None if it has no file.
 
     /etc/systemd/system overrides /usr/lib/systemd/system. A masked unit has the path /dev/null and no text.
     """
@@ -227,6 +227,6 @@ def get_enablement(files: FileSystem, unit: UnitFile) -> str:
 
 
 def list_boot_units(files: FileSystem) -> list[str]:
-    """Return the units that multi-user.target requires, then those that it wants."""
+    """Return the units that multi-user.target requires, followed by the units that it wants."""
     folders = [f"{LOCAL}/multi-user.target.{kind}" for kind in ("requires", "wants")]
     return [name for folder in folders if files.is_dir(folder) for name in files.listdir(folder)]

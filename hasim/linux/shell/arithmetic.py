@@ -22,7 +22,7 @@ _MAX_DEPTH = 500
 
 
 class ShellArithmeticError(ValueError):
-    """An expression that cannot be evaluated; ``str()`` is bash's message without the program's name."""
+    """An invalid arithmetic expression. The message is bash's error text without the program name."""
 
 
 def _no_assignment(name: str, value: str) -> None:
@@ -71,7 +71,7 @@ class _Evaluator:
             self.starts.append(self.text.index(rest, place))
 
     def _build_error(self, reason: str, back: int = 0, *, ended: bool = False) -> ShellArithmeticError:
-        """Build the error for the token `back` tokens ago. With `ended`, quote the text only up to there."""
+        """Build an error for the token `back` positions earlier. With `ended`, cut the quoted text after that token."""
         number = min(max(self.place - back, 0), len(self.starts) - 1)
         start = self.starts[number]
         text = self.text[: start + len(self.tokens[number])] if ended else self.text
@@ -151,7 +151,7 @@ class _Evaluator:
         return yes if condition else no
 
     def _parse_operand(self, counts: bool, read: Callable[[], int]) -> int:
-        """Read an operand; if `counts` is false, it is parsed without being evaluated."""
+        """Read an operand. If `counts` is False, parse it without evaluating it."""
         self.skip_depth += not counts
         value = read()
         self.skip_depth -= not counts

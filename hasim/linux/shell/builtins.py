@@ -146,7 +146,7 @@ def _exit(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams
 
 
 def _count(arguments: list[str], default: int) -> int:
-    """Return the number given as the first argument of a builtin, or the default without one."""
+    """Return a builtin's first argument as a number, or `default` if there are no arguments."""
     if len(arguments) < 2:
         return default
     if not re.fullmatch(r"-?\d+", arguments[1]):

@@ -13,7 +13,7 @@ BINARY = NUMERIC | {"=", "==", "!=", "<", ">", "-nt", "-ot"}
 
 
 class NotAnIntegerError(ValueError):
-    """An operand is not an integer; ``str()`` is the operand."""
+    """Raised for an operand that is not an integer. The message is the operand."""
 
 
 def reject_process_path(path: str) -> None:

@@ -31,7 +31,7 @@ _DYNAMIC_VARIABLES = frozenset({
     "RANDOM", "SRANDOM", "EPOCHSECONDS", "EPOCHREALTIME", "LINENO", "FUNCNAME", "BASH_SOURCE",
     "BASH_REMATCH", "BASHPID", "PIPESTATUS", "PPID", "-",
 })  # fmt: skip
-"""Variables that bash computes and hasim does not."""
+"""Special variables that bash computes dynamically and hasim does not simulate."""
 
 
 class WordExpander:
@@ -110,7 +110,7 @@ class WordExpander:
         return done if current is None else [*done, current]
 
     def _flatten(self, word: Word, is_nested: bool = False) -> Iterator[tuple[Part, bool]]:
-        """Yield a word's parts, with an unquoted ``${name:-word}`` or ``${name:+word}`` replaced by those of `word`."""
+        """Yield a word's parts, inlining the operand of an unquoted ``${name:-word}`` or ``${name:+word}``."""
         for part in self._with_home(word):
             if (
                 isinstance(part, ParameterExpansion)
@@ -189,7 +189,7 @@ class WordExpander:
             if (assigned := state.variables.get(name)) is not None:
                 raise UnsupportedSyntaxError(f"the assignment SECONDS={assigned} in this form")
             return str(int(round(self.host.now - state.started, 3)))
-        if name in _DYNAMIC_VARIABLES:  # Bash keeps computing them after an assignment.
+        if name in _DYNAMIC_VARIABLES:  # Bash keeps computing these variables even after an assignment.
             raise UnsupportedSyntaxError(f"the shell variable ${name}")
         return state.variables.get(name)
 
@@ -293,7 +293,7 @@ def _is_absent(part: ParameterExpansion, value: str | None) -> bool:
 
 
 def compile_separators(marks: str) -> str:
-    """Compile the field separator pattern for IFS: whitespace, or one other character."""
+    """Build the field separator pattern for IFS, which matches whitespace or a single other IFS character."""
     blanks = "".join(mark for mark in marks if mark in " \t\n")
     others = "".join(mark for mark in marks if mark not in " \t\n")
     blank = f"[{re.escape(blanks)}]" if blanks else "(?!)"

@@ -10,7 +10,7 @@ from hasim.util.execution_budget import get_cached, spend
 from hasim.util.posix_regex import PatternError, PosixRegex, compile_pattern
 
 _STEPS_PER_BRACE_WORD = 20
-"""The budget cost in steps of each word produced by brace expansion."""
+"""The number of budget steps charged per word that brace expansion produces."""
 
 
 def escape(text: str) -> str:

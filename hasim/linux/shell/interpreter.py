@@ -33,7 +33,7 @@ from hasim.util.execution_budget import enter_nested, get_cached, spend
 from hasim.util.posix_regex import PatternError, compile_pattern
 
 _STEPS_PER_COMMAND = 40
-"""The budget cost in steps of each command."""
+"""The number of budget steps charged per command."""
 NOT_FOUND, NOT_EXECUTABLE = 127, 126
 _DECLARATIONS = frozenset({"local", "export", "declare", "typeset", "readonly"})
 
@@ -116,7 +116,7 @@ class ShellInterpreter:
     # -- lists -------------------------------------------------------------------------------------------------
 
     def run_sequence(self, tree: syntax_tree.CommandList, streams: CommandStreams) -> int:
-        """Run the lists of a sequence in order and return the status of the last."""
+        """Run a command list in order and return the last exit status."""
         if tree.background and not self.state.is_script:
             raise UnsupportedSyntaxError("commands in the background (&)")
         for index, item in enumerate(tree.items):
@@ -175,7 +175,7 @@ class ShellInterpreter:
             streams.err(_format_times(self.host.now - begun, tree.timed == "-p"))
 
     def _run_piped(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> int:
-        """Run the commands of a pipeline sequentially in subshells, passing each one's output to the next."""
+        """Run the commands of a pipeline sequentially in subshells, passing each command's output to the next."""
         status, stdin = 0, streams.stdin
         failed = 0
         for index, command in enumerate(tree.commands):
@@ -466,7 +466,7 @@ class ShellInterpreter:
         return self.host.execute(path, words, streams, environment, self.state)
 
     def find_program(self, name: str, *, executable: bool = True) -> str:
-        """Return the path of a program (or, for ``source``, any file), searching PATH if needed, or ""."""
+        """Return the path of a program, searching PATH if needed, or "". If not `executable`, any file matches."""
         if not name:
             return ""
         folders = self.state.variables.get("PATH", "").split(":")

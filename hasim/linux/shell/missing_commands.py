@@ -57,5 +57,5 @@ def explain_missing_command(machine: Machine, command: str) -> str:
 
 
 def _is_mistyped(name: str, known: Iterable[str]) -> bool:
-    """Return whether a name differs from a known one by case, or by one added, missing, wrong or swapped character."""
+    """Return whether a name differs from a known name only in case or by a single-character edit or swap."""
     return any(is_within_one_edit(name.lower(), other) for other in known)

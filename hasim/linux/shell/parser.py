@@ -82,7 +82,7 @@ class ConditionParser(ShellTokenReader):
 
 
 def _get_literal_text(word: syntax_tree.Word) -> str:
-    """Return a word's text if it is one unquoted literal, else ""."""
+    """Return a word's text if it is a single unquoted literal, otherwise ""."""
     part = word[0] if len(word) == 1 else None
     return part.text if isinstance(part, syntax_tree.LiteralText) and not part.quoted else ""
 
@@ -128,7 +128,7 @@ def _iter_lines(text: str) -> Iterator[syntax_tree.CommandList]:
 
 
 def _parse(text: str, place: int, inside: bool) -> tuple[syntax_tree.CommandList, int]:
-    """See :data:`hasim.linux.shell.word_parser.Parse`."""
+    """Parse commands from position `place`; see :data:`hasim.linux.shell.word_parser.Parse`."""
     parser = _Parser(text, _parse, place)
     with enter_nested():
         tree = parser.parse_sequence(frozenset({")"} if inside else ()))
@@ -282,7 +282,7 @@ class _Parser(ConditionParser):
     def _refuse_parenthesis(
         self, words: list[syntax_tree.Word], assignments: list[syntax_tree.VariableAssignment]
     ) -> None:
-        """Refuse ``name=(...)`` as the argument of a command such as ``local``, and patterns such as ``!(a)``."""
+        """Reject ``name=(...)`` as the argument of a command such as ``local``, and patterns such as ``!(a)``."""
         if (assignments or words) and self.text[self.token.start - 1] == "=":
             raise word_parser.UnsupportedSyntaxError("declarations of arrays")
         if len(words) > 1 and self.text[self.token.start - 1] in "!@*+?":

@@ -16,7 +16,7 @@ _OUTPUT_DEVICES = {"/dev/stdout": "1", "/dev/stderr": "2"}
 
 
 class RedirectionError(Exception):
-    """A redirection failed, as when a file cannot be opened; ``str()`` is bash's message without the program's name."""
+    """Raised when a redirection fails. The message is bash's error text without the program name."""
 
 
 @dataclass

@@ -17,7 +17,7 @@ _SCRIPT_PID = "4194303"
 
 
 class BadInterpreterError(Exception):
-    """The interpreter in a ``#!`` line does not exist; ``str()`` is its path."""
+    """Raised when the interpreter in a ``#!`` line does not exist. The message is its path."""
 
 
 class Shebang(NamedTuple):
@@ -28,7 +28,10 @@ class Shebang(NamedTuple):
 
 
 def parse_shebang(text: str, files: FileSystem) -> Shebang:
-    """Read a script's ``#!`` line; raise BadInterpreterError, or UnsupportedSyntaxError for another language."""
+    """Parse a script's ``#!`` line.
+
+    Raise BadInterpreterError if the interpreter is missing, or UnsupportedSyntaxError if it is not sh or bash.
+    """
     match = _SHEBANG.match(text)
     if match is None:
         return Shebang()
@@ -46,7 +49,7 @@ def parse_shebang(text: str, files: FileSystem) -> Shebang:
 
 
 def prepare_script(state: ShellState, environment: Mapping[str, str], cwd: str, *, is_posix: bool) -> None:
-    """Turn the state of a new login shell into that of a script."""
+    """Convert the state of a new login shell into the initial state of a script."""
     state.variables.update(environment)
     state.variables.update({"$": _SCRIPT_PID, "OPTIND": "1"})
     state.exported |= set(environment)

@@ -13,7 +13,7 @@ from hasim.linux.shell.tty import Tty
 from hasim.util.execution_budget import spend
 
 NAME = "-bash"
-"""The name of a login shell in its messages."""
+"""The name that a login shell uses in its error messages."""
 
 
 @dataclass
@@ -59,7 +59,7 @@ def collect(pieces: list[str], weight: int = 1) -> Sink:
 
 @dataclass
 class CommandStreams:
-    """The ``stdin`` of a command, and a write function for each output file descriptor."""
+    """The streams of a command: ``stdin``, and a write function for each output file descriptor."""
 
     stdin: InputStream
     sinks: dict[int, Sink]
@@ -108,7 +108,7 @@ class ShellState:
     started: float = 0.0
     """The simulated time at which ``$SECONDS`` was 0."""
     outer_logins: tuple[tuple[str, str], ...] = ()
-    """The working directory and ``$HOME`` to restore on ``exit``, for each open ``su`` to another user."""
+    """The working directory and ``$HOME`` to restore on ``exit``, with one entry per nested ``su`` login."""
 
     def assign(self, name: str, value: str) -> None:
         """Set a variable; raise ExpansionError if it is read-only."""
@@ -119,7 +119,7 @@ class ShellState:
             self.exported.add(name)
 
     def get_elements(self, name: str) -> list[str]:
-        """Return the elements of an array. The first is stored as the variable ``name``, the others as ``name[N]``."""
+        """Return the elements of an array. Element 0 is stored as ``name``, and the rest as ``name[N]``."""
         elements: list[str] = []
         while (value := self.variables.get(f"{name}[{len(elements)}]" if elements else name)) is not None:
             elements.append(value)
@@ -184,11 +184,11 @@ class ShellHost(Protocol):
 
 
 class ExpansionError(Exception):
-    """An expansion or assignment failed; ``str()`` is bash's message without the program's name."""
+    """Raised when an expansion or assignment fails. The message is bash's error text without the program name."""
 
 
 class UnsetParameterError(ExpansionError):
-    """A required parameter is not set, which ends a script."""
+    """Raised when a required parameter is unset. It terminates a script."""
 
 
 class ShellExit(Exception):
@@ -204,7 +204,7 @@ class LineAborted(ShellExit):
 
 
 class LoopJump(Exception):
-    """Raised by ``break`` or, with ``again``, ``continue`` to leave a number of loops."""
+    """Raised by ``break``, or by ``continue`` if ``again`` is True, to leave one or more loops."""
 
     def __init__(self, levels: int, *, again: bool) -> None:
         super().__init__(levels)

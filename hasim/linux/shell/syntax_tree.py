@@ -99,7 +99,7 @@ class AndOrList:
 
 @dataclass(frozen=True, slots=True)
 class CommandList:
-    """Lists that are run one after the other. ``background`` holds the indexes of those that end in ``&``."""
+    """A sequence of and-or lists. ``background`` holds the indexes of the lists that end in ``&``."""
 
     items: tuple[AndOrList, ...] = ()
     background: frozenset[int] = frozenset()
@@ -107,7 +107,7 @@ class CommandList:
 
 @dataclass(frozen=True, slots=True)
 class CommandGroup:
-    """``{ list; }`` or, with ``subshell``, ``( list )``."""
+    """A command group ``{ list; }``, or ``( list )`` if ``subshell`` is True."""
 
     body: CommandList
     subshell: bool = False
@@ -116,7 +116,7 @@ class CommandGroup:
 
 @dataclass(frozen=True, slots=True)
 class IfCommand:
-    """An ``if`` command: ``clauses`` are pairs of condition and body, ``otherwise`` is the body of ``else``."""
+    """An ``if`` command. ``clauses`` holds (condition, body) pairs, and ``otherwise`` is the ``else`` body."""
 
     clauses: tuple[tuple[CommandList, CommandList], ...]
     otherwise: CommandList
@@ -135,7 +135,7 @@ class ForLoop:
 
 @dataclass(frozen=True, slots=True)
 class WhileLoop:
-    """A ``while`` loop or, with ``until``, an ``until`` loop."""
+    """A ``while`` loop, or an ``until`` loop if ``until`` is True."""
 
     condition: CommandList
     body: CommandList
@@ -170,7 +170,7 @@ class SimpleCondition:
 
 @dataclass(frozen=True, slots=True)
 class CompoundCondition:
-    """Conditions joined by ``&&`` or ``||``, or one negated by ``!``."""
+    """A compound condition: conditions joined by ``&&`` or ``||``, or a condition negated by ``!``."""
 
     operator: str
     parts: tuple[Condition, ...]
@@ -189,7 +189,7 @@ class ConditionalCommand:
 
 @dataclass(frozen=True, slots=True)
 class ArithmeticCommand:
-    """``(( expression ))``, which succeeds if the value is not 0."""
+    """An ``(( expression ))`` command, which succeeds if the value is not 0."""
 
     expression: Word
     redirects: tuple[Redirect, ...] = ()

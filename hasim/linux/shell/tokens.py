@@ -32,7 +32,7 @@ RESERVED = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class ShellToken:
-    """An operator, a word, or the end of the text (an operator without text).
+    """A shell token: an operator or a word. An empty operator marks the end of the text.
 
     ``start`` is its position in the text; ``fd`` is the number written before a redirection.
     """

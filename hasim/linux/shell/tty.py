@@ -20,18 +20,19 @@ if TYPE_CHECKING:
 
 CTRL_C = "\x03"
 CTRL_D = "\x04"
-"""End of input at a prompt; in an editor, quit without saving."""
+"""The key that ends input at a prompt, or quits an editor without saving."""
 TERMINAL_HINT = "Use the Terminal tab for an interactive session."
 
 Reply = str | Mapping[str, str]
-"""A typed line, a control key, or a saved edit with the keys ``original`` and ``text``."""
+"""A user's reply: a typed line, a control key, or a saved edit with the keys ``original`` and ``text``."""
 
 
 @dataclass(frozen=True, slots=True)
 class ReplCheckpoint:
-    """The command line and replies that return a program to its current prompt without repeating side effects.
+    """A resume point for an interactive program.
 
-    `prefix` turns a line at that prompt into a shell command for completion, and `cib` has the uncommitted objects.
+    Running `line` with `replies` returns the program to its current prompt without repeating side effects. `prefix`
+    turns a line at that prompt into a shell command for completion. `cib` holds the uncommitted objects.
     """
 
     line: str
@@ -63,7 +64,7 @@ class EditRequest:
 
 @dataclass(frozen=True, slots=True)
 class FollowRequest:
-    """A request to run until interrupted. `render` prints the complete output, given a context in a later world."""
+    """A request to run until interrupted. `render` prints the complete output for a context at a later time."""
 
     render: Callable[[Any], object]
     full_screen: bool
@@ -71,7 +72,7 @@ class FollowRequest:
 
 @dataclass(frozen=True, slots=True)
 class LoginRequest:
-    """A login to `node`, which ssh resolved from `host` to `address`. For su, `host` and `address` are empty."""
+    """A request to log in to `node`. For ssh, `host` resolved to `address`. For su, both are empty."""
 
     node: str
     host: str
@@ -83,7 +84,7 @@ TerminalRequest = LineRequest | EditRequest | FollowRequest | LoginRequest
 
 @dataclass(frozen=True, slots=True)
 class WaitingProcess:
-    """The node, environment and parent shell of the program that made a request."""
+    """A program that is waiting for the terminal, with its node, environment and parent shell."""
 
     node: str
     environment: Mapping[str, str]
@@ -104,7 +105,7 @@ class TerminalWait(BaseException):
 
 
 class TerminalInterrupt(Exception):
-    """Ctrl-C was pressed at a prompt."""
+    """Raised when Ctrl-C is pressed at a prompt."""
 
 
 @dataclass
@@ -113,9 +114,9 @@ class Tty:
 
     replies: Sequence[Reply] = ()
     typeahead: deque[str] = field(default_factory=deque)
-    """Pasted lines that a program may read at its main prompt, which saves a run for each of them."""
+    """Pasted lines that a program may read at its main prompt, which avoids a separate run for each line."""
     checkpoint: ReplCheckpoint | None = None
-    """The prompt at which the last line of `typeahead` was read. `replies` then start from there."""
+    """The checkpoint at which the last `typeahead` line was read. If set, `replies` is relative to it."""
     position: int = 0
     """The number of replies that have been read."""
     outputs: list[Sink] = field(default_factory=list)
@@ -138,7 +139,7 @@ class Tty:
 
     @property
     def is_replaying(self) -> bool:
-        """Whether more replies follow, so that the current output has been shown before."""
+        """Whether recorded replies remain, which means that the current output has already been shown."""
         return self.position < len(self.replies)
 
     def read_line(self, prompt: str, *, echo: bool = True, checkpoint: ReplCheckpoint | None = None) -> str | None:
@@ -151,7 +152,8 @@ class Tty:
             self.replies = (*checkpoint.replies, self.typeahead.popleft())
             self.notices += [*self.screen, format_echo(prompt, str(self.replies[-1]))]
         reply = self.replies[self.position]
-        line = reply if isinstance(reply, str) else ""  # A replayed command can fail before it opens its editor.
+        # The reply may be an edit if a replayed command failed before opening its editor.
+        line = reply if isinstance(reply, str) else ""
         self.outputs[0](format_echo(prompt, line, echo=echo))
         self._advance()
         if line == CTRL_C:
@@ -159,7 +161,7 @@ class Tty:
         return None if line == CTRL_D else line
 
     def edit(self, request: EditRequest) -> tuple[str, str] | None:
-        """Return the text that the editor was opened on and the saved text, or None if nothing was saved."""
+        """Return the editor's original and saved text, or None if nothing was saved."""
         if not self.is_replaying:
             raise TerminalWait(request)
         reply = self.replies[self.position]

@@ -20,7 +20,7 @@ _LOOKALIKES = {
     "\u2018": "'", "\u2019": "'", "\u201c": '"', "\u201d": '"', "\u2033": '"', "\u2013": "- or --", "\u2014": "--",
     "\u2010": "-", "\u2011": "-", "\u2212": "-", "\uff0d": "-", "\u00a0": "a space", "\u3000": "a space",
 }  # fmt: skip
-"""Characters that web pages and input methods substitute for those of the shell."""
+"""Typographic characters that web pages and input methods substitute for shell characters."""
 
 
 def expand_history(text: str, history: Sequence[str]) -> str:
@@ -37,7 +37,7 @@ def expand_history(text: str, history: Sequence[str]) -> str:
 
 
 def is_commented_command(line: str) -> bool:
-    """Return whether a comment looks like an administration command that was pasted with root's prompt."""
+    """Return whether a comment looks like an administration command that was pasted with root's ``#`` prompt."""
     return _COMMENTED_COMMAND.fullmatch(line) is not None
 
 

@@ -44,11 +44,11 @@ Parsing ends at the end of the text or, if the third argument is true, at the cl
 
 
 class ShellSyntaxError(Exception):
-    """A line that bash would reject; ``str()`` is bash's message without the program's name."""
+    """A line that bash would reject. The message is bash's error text without the program name."""
 
 
 class UnsupportedSyntaxError(Exception):
-    """A feature of the shell that is not simulated; ``str()`` names it."""
+    """Raised for a shell feature that is not simulated. The message names the feature."""
 
 
 def make_unmatched_error(quote: str) -> ShellSyntaxError:
@@ -103,7 +103,7 @@ class WordReader:
         return [] if following == "\n" else [syntax_tree.LiteralText(following or "\\", True)]
 
     def _read_quoted_parts(self, quote: str | None) -> list[syntax_tree.Part]:
-        """Read the text up to the closing double quote or, with ``quote`` None, all text as in a here-document."""
+        """Read up to the closing double quote. If ``quote`` is None, read all remaining text as in a here-document."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text):
             char = self.text[self.place]

@@ -54,9 +54,9 @@ def resolve_device(machine: Machine, path: str) -> str:
 
 
 def explain_missing_disk(machine: Machine, device: str) -> str:
-    """Return a line to append to the error about a missing device if it names hardware that hasim lacks, or "".
+    """Return a notice to append to a missing-device error if hasim does not simulate that hardware, otherwise "".
 
-    A missing partition of an existing disk, logical volume or DRBD device is a mistake on a real machine too.
+    A missing partition of an existing disk, logical volume or DRBD device would be an error on a real machine too.
     """
     match = _HARDWARE.fullmatch(device)
     if not machine.os.name or not match or machine.files.exists(disk := match["disk"]):
@@ -109,7 +109,7 @@ def get_volume_key(sim: MutableWorld, node: str, device: str) -> str:
 
 
 def _list_generation_keys(machine: Machine, path: str) -> list[str]:
-    """Return the keys of a DRBD device's data generations, newest first; there are none for other devices."""
+    """Return the keys of a DRBD device's data generations, newest first, or an empty list for other devices."""
     found = drbd.find_volume(machine, path)
     if found is None:
         return []
@@ -119,7 +119,7 @@ def _list_generation_keys(machine: Machine, path: str) -> list[str]:
 
 
 def read_volume(sim: MutableWorld, node: str, device: str) -> Volume:
-    """Return the contents of a device; for DRBD, the newest generation that has data."""
+    """Return the contents of a device. For DRBD, use the newest generation that has data."""
     machine = sim.machines[node]
     keys = get_volume_key(sim, node, device), *_list_generation_keys(machine, resolve_device(machine, device))
     return next((sim.storage.volumes[key] for key in keys if key in sim.storage.volumes), Volume())

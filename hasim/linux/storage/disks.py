@@ -1,8 +1,8 @@
 """The immutable state of all disks, volume groups and mounts.
 
-Each machine has a system disk and an empty local disk, and shares two more disks with all others until they are
-made local (see :mod:`hasim.linux.storage.layout`). Volumes are
-identified by the keys that :mod:`hasim.linux.storage.device_paths` defines.
+Each machine has a system disk and an empty local disk. Two more disks are shared by all machines until they are made
+local (see :mod:`hasim.linux.storage.layout`). Volumes are identified by the keys that
+:mod:`hasim.linux.storage.device_paths` defines.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ DEFAULT_SIZE_MIB = 10240
 SYSTEM_PARTITION = "/dev/sda2"
 """The partition with the root file system or the system volume group."""
 DRBD_MEMBER = "drbd-pv"
-"""The prefix of the key of a physical volume on a DRBD device."""
+"""The key prefix for physical volumes on DRBD devices."""
 LVM_MEMBER = "LVM2_member"
 EMPTY_FILE_SYSTEM: Mapping[str, FileEntry] = MappingProxyType({"": FileEntry(FileType.DIRECTORY, mode=0o755)})
 """The contents of a new file system."""
@@ -50,7 +50,7 @@ class Partition:
 
 @dataclass(frozen=True, slots=True)
 class PartitionTable:
-    """The label type ("msdos", "gpt" or "" for none) and the partitions of a disk."""
+    """A partition table: the label type ("msdos", "gpt" or "" for none) and the partitions."""
 
     label: str = ""
     partitions: tuple[Partition, ...] = ()
@@ -70,9 +70,8 @@ PARTITIONS = tuple(f"{disk}{part.number}" for disk, table in INITIAL_TABLES.item
 class Volume:
     """The contents of a block device.
 
-    `fstype` is a file system type, ``LVM2_member``, or empty. `files` is keyed by the path below the root, which
-    is "".
-    `options` has the mkfs options that affect mounting, such as the number of GFS2 journals.
+    `fstype` is a file system type, ``LVM2_member``, or empty. `files` is keyed by relative path, with "" for the root.
+    `options` holds the mkfs options that affect mounting, such as the number of GFS2 journals.
     """
 
     fstype: str = ""
@@ -84,10 +83,10 @@ class Volume:
 
 @dataclass(frozen=True, slots=True)
 class VolumeGroup:
-    """An LVM volume group: the sizes in extents of its physical volumes (by key) and logical volumes (by name).
+    """An LVM volume group.
 
-    `host` is empty for a group on shared disks. `lock_type` is "dlm" for a group that lvmlockd manages, and
-    `clustered` is set for one that clvmd manages.
+    Physical volumes are stored by key and logical volumes by name, each with its size in extents. `host` is empty for a
+    group on shared disks. `lock_type` is "dlm" if lvmlockd manages the group, and `clustered` is True if clvmd does.
     """
 
     name: str
@@ -134,11 +133,11 @@ class MountedVolume:
 
 @dataclass(frozen=True, slots=True)
 class DiskStorage:
-    """All volumes, volume groups and mounts.
+    """The state of all volumes, volume groups and mounts.
 
-    `lost` has the (machine, shared disk) pairs without a path. `attached` is keyed by (machine, directory).
-    `tables` has the partition tables that were written, by disk key. `authors` maps a shared disk to the first
-    machine that initialized it, and `local` has the disks that are no longer shared.
+    `lost` holds the (machine, shared disk) pairs that have lost their path. `attached` holds the mounts by (machine,
+    directory). `tables` holds the written partition tables by disk key. `authors` maps a shared disk to the first
+    machine that initialized it. `local` holds the disks that are no longer shared.
     """
 
     volumes: Mapping[str, Volume] = field(default_factory=dict)

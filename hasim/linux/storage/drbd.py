@@ -36,10 +36,10 @@ class SplitBrainRecord(EventRecord):
 class DrbdReplica:
     """One machine's replica of a DRBD resource.
 
-    ``generations`` is the data history, newest last. ``up_to_date`` means that its disk state is UpToDate,
-    ``alone`` that it is StandAlone after a split brain, and ``shared`` that a peer also has the newest generation.
-    ``boot`` is the boot time (ms) for which the role is valid. ``dual`` means that ``allow-two-primaries`` is in
-    effect, and ``automatic`` that the replica was promoted by a mount.
+    ``generations`` is the data history, newest last. ``up_to_date`` is True if the disk state is UpToDate. ``alone`` is
+    True if the replica is StandAlone after a split brain. ``shared`` is True if a peer also has the newest generation.
+    ``boot`` is the boot time (ms) for which the role is valid. ``dual`` is True if ``allow-two-primaries`` is in
+    effect. ``automatic`` is True if a mount promoted the replica.
     """
 
     role: str = DOWN
@@ -88,7 +88,7 @@ def create(machine: Machine, resource: str, now: float) -> Machine:
 
 
 def list_resources(machine: Machine) -> dict[str, DrbdResource]:
-    """Return the configured resources by name. An invalid configuration has none."""
+    """Return the configured resources by name, or an empty dict if the configuration is invalid."""
     try:
         return read_resources(machine)
     except DrbdConfigError:
@@ -171,7 +171,7 @@ def bring_up(sim: MutableWorld, node: str, resource: str) -> None:
 
 
 def has_conflicting_primary(sim: MutableWorld, node: str, resource: str) -> bool:
-    """Return whether a Primary peer prevents promotion. A second Primary needs ``allow-two-primaries`` on both."""
+    """Return whether a Primary peer prevents promotion. Two Primaries need ``allow-two-primaries`` on both nodes."""
     peers = (load(sim.machines[name], resource) for name in list_connected_peers(sim, node, resource))
     primaries = [peer for peer in peers if peer.role == PRIMARY]
     if len(primaries) == 1:
@@ -267,7 +267,7 @@ def set_role(sim: MutableWorld, node: str, resource: str, role: str, *, automati
 
 
 def diverge(sim: MutableWorld, node: str, resource: str) -> None:
-    """Start a new generation on a disconnected Primary, unless its newest one is already unshared."""
+    """Start a new generation on a disconnected Primary, unless its newest generation is already unshared."""
     copy = load(sim.machines[node], resource)
     if not copy.shared and len(copy.generations) > 1:
         return

@@ -24,7 +24,7 @@ class DrbdConfigError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """A setting, or a section if `body` is not None."""
+    """A configuration statement: a setting, or a section if `body` is not None."""
 
     words: tuple[str, ...]
     body: tuple[Statement, ...] | None = None
@@ -62,7 +62,7 @@ class DrbdResource:
     section: Statement
 
     def get_link(self, volume: DrbdVolume) -> str:
-        """Return the link that udev creates for a volume. An implicit volume may have no number in it."""
+        """Return the link that udev creates for a volume. The link of an implicit volume may omit the volume number."""
         body = self.section.body or ()
         is_numbered = "udev-always-use-vnr" in self.options or _select([*body, *_merge_bodies(body)], "volume")
         return f"/dev/drbd/by-res/{self.name}" + (f"/{volume.number}" if is_numbered else "")
@@ -113,7 +113,7 @@ def parse_config(text: str, path: str) -> tuple[Statement, ...]:
 
 
 def _expand_includes(files: FileSystem, path: str, text: str, seen: set[str]) -> Iterator[Statement]:
-    """Yield the statements of a file and of those that it includes. Each file is read once."""
+    """Yield the statements of a file and of its included files. Each file is read once."""
     seen.add(path)
     for statement in parse_config(text, path):
         if statement.words[0] != "include":

@@ -43,7 +43,7 @@ def _list_aliases(path: str) -> list[str]:
     disk = get_parent_disk(path)
     letter, number, index = disk[-1], path.removeprefix(disk), list(DISKS).index(disk)
     serial = f"6001405{letter:0>25}"
-    # Each name comes with the separator before a partition number.
+    # Each name is paired with the separator that precedes a partition number.
     names = [(f"/dev/vd{letter}", ""), (f"/dev/xvd{letter}", "")]
     names += [(f"/dev/nvme{index}n1", "p"), (f"/dev/nvme0n{index + 1}", "p")]
     names += [(f"{BY_ID}/scsi-3{serial}", "-part"), (f"{BY_ID}/wwn-0x{serial}", "-part")]
@@ -68,7 +68,7 @@ def _get_group_name(machine: Machine, system_vg: str) -> str:
 
 
 def prepare_disks(machine: Machine, system_vg: str, now: float) -> Machine:
-    """Return a new machine with the alternative names of its disks and the devices of its system volume group."""
+    """Return a copy of a new machine with its disk aliases and system volume group devices added."""
     if group := _get_group_name(machine, system_vg):
         for volume in _SYSTEM_EXTENTS:
             machine = with_volume_device(machine, group, volume, now)

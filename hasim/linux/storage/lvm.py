@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 CONFIGURATION = "/etc/lvm/lvm.conf"
 LOCKS = "/run/lvm/locks"
-"""The state of lvmlockd: started lockspaces (``vg``) and volume locks (``vg/lv=ex``)."""
+"""The file in which lvmlockd stores started lockspaces (``vg``) and volume locks (``vg/lv=ex``)."""
 
 
 class LvmError(Exception):
@@ -118,7 +118,7 @@ def is_open(sim: MutableWorld, node: str, group: VolumeGroup, volume: str) -> bo
 
 
 def is_listed(machine: Machine, setting: str, group: VolumeGroup, volume: str) -> bool:
-    """Return whether a volume passes an activation filter of lvm.conf, such as ``volume_list``, if that is set."""
+    """Return whether a volume passes an lvm.conf filter such as ``volume_list``. An unset filter allows all volumes."""
     listed = read_setting(machine, setting)
     names = group.name, f"{group.name}/{volume}", *(f"@{tag}" for tag in group.tags)
     return not listed or any(f'"{name}"' in listed for name in names)
@@ -166,7 +166,7 @@ def with_volume_device(machine: Machine, group: str, volume: str, now: float) ->
 
 
 def _lock(sim: MutableWorld, node: str, group: VolumeGroup, volume: str, shared: bool) -> None:
-    """Acquire a volume lock. Raises LvmError if another machine holds a conflicting one."""
+    """Acquire a volume lock. Raise LvmError if another machine holds a conflicting lock."""
     if not is_lock_started(sim, node, group):
         raise LvmError(f"Cannot access VG {group.name} due to failed lock.")
     lock = f"{group.name}/{volume}"
@@ -214,7 +214,7 @@ def _on_power_off(sim: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
 
 @on(MachineBooted)
 def _on_boot(sim: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
-    """Activate the groups that qualify for autoactivation, then mount the file systems that may be on them."""
+    """Activate the groups that qualify for autoactivation, then mount the file systems in /etc/fstab."""
     machine = sim.machines[event.node]
     filters = "volume_list", "auto_activation_volume_list"
     for group in list_reachable_groups(sim, event.node):

@@ -100,7 +100,7 @@ def find_tagged_device(sim: MutableWorld, node: str, source: str) -> str:
 
 
 def read_fstab(machine: Machine, *, automatic: bool) -> list[mount_table.MountEntry]:
-    """Read the file systems in /etc/fstab; with `automatic`, only those without the option ``noauto``."""
+    """Read the entries of /etc/fstab. With `automatic`, skip entries that have the ``noauto`` option."""
     text = machine.files.read("/etc/fstab") if machine.files.is_file("/etc/fstab") else ""
     rows = (line.partition("#")[0].split()[:4] for line in text.splitlines())
     entries = [mount_table.MountEntry(*row) for row in rows if len(row) > 2 and row[1].startswith("/")]
@@ -139,7 +139,7 @@ def _check_locking(sim: MutableWorld, node: str, volume: Volume, key: str) -> No
 
 
 def find_holders(machine: Machine, directory: str) -> list[int]:
-    """Return the IDs of the processes that keep a mount busy, with 0 for an NFS export or bind mount."""
+    """Return the PIDs of the processes that keep a mount busy. An NFS export or bind mount is listed as PID 0."""
     start = directory.rstrip("/") + "/"
 
     def is_inside(path: str) -> bool:
@@ -285,7 +285,7 @@ def _propagate_nfs(sim: MutableWorld, node: str, before: FileSystem) -> None:
 
 
 def mount_fstab(sim: MutableWorld, node: str) -> None:
-    """Mount the automatic entries of /etc/fstab at boot, and log those that fail."""
+    """Mount the automatic entries of /etc/fstab at boot, and log any failures."""
     for entry in read_fstab(sim.machines[node], automatic=True):
         try:
             (mount_nfs if entry.fstype in NFS_TYPES else mount)(sim, node, entry)

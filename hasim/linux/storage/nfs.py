@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 TABLE = "/var/lib/nfs/etab"
 SERVER = "nfs-server.service"
 SERVER_ALIASES = ("nfs.service", "nfs-kernel-server.service", "nfsserver.service")
-"""The names of the unit on EL 7, Debian and SUSE."""
+"""The names of the NFS server unit on EL 7, Debian and SUSE."""
 PORT = 2049
 
 
@@ -87,7 +87,7 @@ def _admits(sim: MutableWorld, server: str, pattern: str, address: str) -> bool:
 def find_export(sim: MutableWorld, node: str, source: str) -> tuple[str, str, NfsExport] | None:
     """Return the server, directory and export behind ``HOST:PATH``, or None if the client has no access to it.
 
-    The path is absolute, or as in NFSv4 relative to the export with ``fsid=0``.
+    The path is either absolute or, as in NFSv4, relative to the export with ``fsid=0``.
     """
     host, _, path = source.partition(":")
     server = find_server(sim, node, host)

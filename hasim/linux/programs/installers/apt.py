@@ -1,4 +1,4 @@
-"""The programs apt, apt-get, apt-cache and dpkg."""
+"""The ``apt``, ``apt-get``, ``apt-cache`` and ``dpkg`` commands."""
 
 from __future__ import annotations
 

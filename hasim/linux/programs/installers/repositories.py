@@ -26,7 +26,7 @@ for _name in _PROGRAMS.split():
 
 
 def render_download(url: str) -> str | None:
-    """Return a stand-in for a package, repository definition or signing key on the internet; None for other URLs."""
+    """Return placeholder content for the URL of a package, repository file or signing key, or None for other URLs."""
     name = url.rpartition("/")[2]
     match = _REPOSITORY_FILE.fullmatch(name)
     if match is None:

@@ -1,4 +1,4 @@
-"""The program rpm, which queries, installs and removes packages."""
+"""The ``rpm`` command, which queries, installs and removes packages."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def rpm(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _evaluate(context: MachineContext, macro: str) -> int:
-    """Print the major release of Enterprise Linux, which tutorials put into URLs."""
+    """Print the value of the ``%rhel`` or ``%centos`` macro, which tutorials use in URLs."""
     if macro.strip("%{}?") not in ("rhel", "centos") or context.machine.os.family != "rhel":
         raise Unsupported(f"the RPM macro {macro}")
     release = context.machine.os.release or RELEASES[context.dialect]

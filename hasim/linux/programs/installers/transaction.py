@@ -31,10 +31,10 @@ NO_MATCHES = "No matches found in this simulation's package catalog."
 
 @dataclass(slots=True)
 class PackageSelection:
-    """The operands of an installation, classified.
+    """The operands of an install command, grouped by category.
 
-    `missing` are the names that the real package manager would not find either. Names that only hasim's catalog lacks
-    are in none of the lists.
+    `missing` lists the names that the real package manager would not find either. Names that are missing only from
+    hasim's catalog do not appear in any list.
     """
 
     wanted: list[Package] = field(default_factory=list)
@@ -63,7 +63,7 @@ def list_installed(context: MachineContext, patterns: Sequence[str] = ()) -> lis
 
 
 def filter_packages(packages: Sequence[Package], patterns: Sequence[str]) -> list[Package]:
-    """Return the first package of each name that matches a pattern (or any, if there are none), sorted by name."""
+    """Return the first matching package of each name, sorted by name. Without patterns, every package matches."""
     return [p for p in manager.find_newest(packages, "*") if not patterns or any(map(p.matches, patterns))]
 
 
@@ -77,13 +77,13 @@ def search_packages(packages: Sequence[Package], terms: Sequence[str]) -> list[P
 
 
 def find_providers(packages: Sequence[Package], pattern: str) -> list[Package]:
-    """Return the packages that have a file, given by its path, its base name or a glob."""
+    """Return the packages that provide a file, which is specified by path, base name or glob."""
     glob = re.sub(r"^/(s?bin|lib)/", r"/usr/\1/", pattern) if "/" in pattern else f"*bin/{pattern}"
     return [p for p in filter_packages(packages, ()) if any(fnmatchcase(path, glob) for path in p.paths)]
 
 
 def select_packages(context: MachineContext, offered: Sequence[Package], operands: Sequence[str]) -> PackageSelection:
-    """Classify names, globs, package files and URLs, with a notice for those that hasim does not simulate."""
+    """Classify package names, globs, files and URLs, printing a notice for any that hasim does not simulate."""
     selection, skipped = PackageSelection(), []
     catalog = list_catalog(context)
     for operand in operands:
@@ -117,7 +117,7 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
 
 
 def _find_stand_in(context: MachineContext, offered: Sequence[Package], name: str) -> list[Package]:
-    """Return the package for a versioned or vendor-specific name, with a notice; an empty list if there is none."""
+    """Return the substitute for a versioned or vendor-specific name and print a notice, or return an empty list."""
     for plain in list_plain_names(name):
         if found := manager.find_newest(offered, plain) or list_installed(context, [plain]):
             context.report_notice(f"using {' '.join(package.name for package in found)} in place of {name}")
@@ -136,7 +136,10 @@ def _read_package_name(context: MachineContext, operand: str) -> str:
 
 
 def _is_mistake(context: MachineContext, name: str) -> bool:
-    """Return whether a name is excluded or in a disabled repository, belongs to another family, or is a typo."""
+    """Return whether a missing package is a user error rather than a gap in the catalog.
+
+    This is the case if it is excluded, in a disabled repository, from another OS family, or misspelled.
+    """
     catalog = list_catalog(context)
     if name in list_entries(context.machine.os, "foreign_names") or any(package.matches(name) for package in catalog):
         return True
@@ -144,12 +147,12 @@ def _is_mistake(context: MachineContext, name: str) -> bool:
 
 
 def _is_typo(typed: str, name: str) -> bool:
-    """Return whether a package name is mistyped. Other digits denote another version, not a mistake."""
+    """Return whether `typed` is a misspelling of `name`. Different digits indicate another version, not a typo."""
     return re.sub(r"\D", "", typed) == re.sub(r"\D", "", name) and is_within_one_edit(typed, name)
 
 
 def select_removal(context: MachineContext, patterns: Sequence[str]) -> list[Package]:
-    """Return the installed packages that match a pattern, followed by those that depend on them."""
+    """Return the installed packages that match a pattern, followed by the packages that depend on them."""
     installed = list_installed(context)
     chosen = filter_packages(installed, patterns) if patterns else []
     for removed in chosen:  # The list grows while it is traversed.
@@ -168,7 +171,7 @@ def select_upgrades(context: MachineContext, offered: Sequence[Package], pattern
 
 
 def confirm(context: MachineContext, prompt: str, *, default: bool) -> bool:
-    """Ask whether to continue. Without a terminal, the answer is standard input, or yes if that is empty."""
+    """Ask whether to continue. Without a terminal, read the answer from standard input, defaulting to yes."""
     if context.terminal:
         answer = "?"
         while answer not in ("", "y", "yes", "n", "no"):
@@ -183,7 +186,7 @@ def confirm(context: MachineContext, prompt: str, *, default: bool) -> bool:
 
 
 def install_packages(context: MachineContext, packages: Sequence[Package]) -> None:
-    """Install packages, and enable and start the services that their scripts would."""
+    """Install packages, then enable and start their services as the real install scripts would."""
     for package in packages:
         context.wait(_SECONDS_PER_PACKAGE)
         context.sim.machines[context.node] = manager.add_package(context.machine, package, context.now)

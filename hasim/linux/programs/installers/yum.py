@@ -1,4 +1,4 @@
-"""The programs yum and dnf. Both print yum's messages, except under a profile that has dnf as its installer."""
+"""The ``yum`` and ``dnf`` commands. Both print yum's messages unless the OS profile's installer is dnf."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _GROUP_NAMES = {"high-availability": "ha", "highavailability": "ha"}
 
 @dataclass(frozen=True, slots=True)
 class _YumCall:
-    """A command line of yum, with the operands that follow the verb."""
+    """A parsed yum command line, including the operands that follow the verb."""
 
     context: MachineContext
     options: ParsedOptions

@@ -1,4 +1,4 @@
-"""The program zypper."""
+"""The ``zypper`` package manager."""
 
 from __future__ import annotations
 

@@ -47,7 +47,7 @@ def _list_children(context: MachineContext, path: str) -> list[tuple[str, str]]:
 def _walk(
     context: MachineContext, path: str, kind: str = "disk", mark: str = "", indent: str = ""
 ) -> Iterator[tuple[str, str, str]]:
-    """Yield the tree drawing, path and type of a device and of everything on it."""
+    """Yield the tree prefix, path and type of a device and of each device stacked on it."""
     yield mark, path, kind
     children = _list_children(context, path) if len(indent) < _MAX_INDENT else []
     for child in children:
@@ -136,7 +136,7 @@ def blkid(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _list_all_mounts(context: MachineContext) -> list[MountEntry]:
-    """Return the mounts of the operating system and those made since the boot, with resolved device paths."""
+    """Return the operating system's mounts and the mounts added since boot, with resolved device paths."""
     system = get_system_mounts(context.sim, context.node)
     mounts = [MountEntry(device, use, "xfs") for device, use in system.items() if use.startswith("/")]
     for entry in list_mounts(context.machine):

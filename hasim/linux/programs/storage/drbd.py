@@ -1,6 +1,6 @@
-"""The program drbdadm, which starts and stops replicated devices, changes their roles, and resolves a split brain.
+"""The ``drbdadm`` command, which starts and stops replicated devices, changes roles, and resolves split brain.
 
-Resynchronization is instantaneous. The messages are those of drbd-utils 9.
+Resynchronization is instantaneous. The messages follow drbd-utils 9.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from hasim.linux.storage.mount_table import is_block_device, list_mounts
 from hasim.util.fast_replace import replace
 
 _FAILED = 17
-"""The exit status for a change that the device refuses."""
+"""The exit status for a state change that the device rejects."""
 _IGNORED_OPTIONS = "verbose v max-peers= all-volumes resync-rate= c-plan-ahead= c-max-rate= c-min-rate="
 _REFUSED = """
     apply-al attach check-resize detach dump-md dump-xml forget-peer get-gi hidden-commands outdate

@@ -61,7 +61,7 @@ def mount(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _mount_from_fstab(context: MachineContext, operands: list[str]) -> int:
-    """Mount the entry for a device or directory, or without an operand all automatic entries."""
+    """Mount the fstab entry for a device or directory. Without an operand, mount all automatic entries."""
     entries = read_fstab(context.machine, automatic=not operands)
     if operands:
         entries = [entry for entry in entries if context.resolve_path(operands[0]) in (entry.device, entry.directory)]

@@ -1,6 +1,6 @@
 """LVM commands that modify state: pvcreate, vgcreate, vgchange, lvcreate and related commands.
 
-The messages are those of LVM 2.03.16.
+The messages follow LVM 2.03.16.
 """
 
 from __future__ import annotations
@@ -232,7 +232,7 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
 
 
 def _prepare_member(context: MachineContext, device: str) -> tuple[str, int]:
-    """Return the volume key and extent count of a group's new device, making it a physical volume if needed."""
+    """Prepare a device for a volume group, initializing it if needed. Return its volume key and extent count."""
     volume_key = _get_device_key(context, device)
     owner = _find_owning_group(context, volume_key)
     if owner is not None:
@@ -318,7 +318,7 @@ def _apply_group_options(context: MachineContext, parsed: ParsedOptions, group: 
 
 
 def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> None:
-    """Activate (``y``, ``ey``, ``sy``, ``ay``) or deactivate (``n``) all volumes of a group, and count them."""
+    """Activate (``y``, ``ey``, ``sy``, ``ay``) or deactivate (``n``) a group's volumes, and report the count."""
     busy = 0
     for volume in group.volumes:
         try:

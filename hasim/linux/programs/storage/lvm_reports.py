@@ -33,7 +33,7 @@ class ReportRow:
 
 @dataclass(frozen=True, slots=True)
 class ReportColumn:
-    """A column's heading, minimum width, value function and alignment."""
+    """A report column: its heading, minimum width, value function and alignment."""
 
     heading: str
     value: Callable[[ReportRow], str]
@@ -80,7 +80,7 @@ def _pv_size(row: ReportRow) -> int:
 
 
 def _pv_free(row: ReportRow) -> int:
-    """Return the free space on a physical volume. A group's volumes are filled in order."""
+    """Return the free space on a physical volume, assuming that a group fills its physical volumes in order."""
     if row.group is None:
         return _pv_size(row)
     used = sum(row.group.volumes.values())

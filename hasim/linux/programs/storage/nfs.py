@@ -1,4 +1,4 @@
-"""The programs exportfs and showmount, which manage and list NFS exports."""
+"""The ``exportfs`` and ``showmount`` commands, which manage and list NFS exports."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ Ask = Callable[[str], str | None]
 
 
 def read_answers(context: MachineContext) -> Ask:
-    """Return a function that reads the answer to a prompt from standard input or the terminal, or None at the end."""
+    """Return a function that reads an answer from standard input or the terminal, or gives None at end of input."""
     lines = iter(context.stdin.splitlines())
     return (lambda prompt: next(lines, None)) if context.stdin else context.ask
 
@@ -43,7 +43,7 @@ def claim_device(context: MachineContext, device: str) -> None:
 
 
 class TableEditor:
-    """The partition table of a disk, with changes that have not been written yet."""
+    """An editor that holds the unwritten changes to a disk's partition table."""
 
     def __init__(self, context: MachineContext, program: str, device: str) -> None:
         self.context, self.program = context, program
@@ -76,7 +76,7 @@ class TableEditor:
         return max((part.start + part.size for part in self.table.partitions), default=1)
 
     def add_sectors(self, number: int, first: str, last: str) -> None:
-        """Add a partition between two of fdisk's positions, such as ``2048`` and ``+1G``; "" is the default."""
+        """Add a partition between two fdisk positions, such as ``2048`` and ``+1G``. Use "" for the default."""
 
         def convert(text: str) -> int:
             return _parse_position(re.sub("(?i)([kmg])b?$", r"\1ib", text.lstrip("+")), self.size, "s")

@@ -1,4 +1,4 @@
-"""The programs httpd and apachectl, which control the web server, and Debian's a2enmod and related programs."""
+"""The Apache control commands: ``httpd``, ``apachectl``, and Debian's ``a2enmod`` family."""
 
 from __future__ import annotations
 

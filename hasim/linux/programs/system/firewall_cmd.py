@@ -1,4 +1,4 @@
-"""The program firewall-cmd."""
+"""The ``firewall-cmd`` client for firewalld."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NOT_RUNNING = 252
 
 
 def _parse_options(arguments: list[str]) -> list[tuple[str, str]]:
-    """Return each option without its dashes, with its value: the text after ``=``, or the words that follow."""
+    """Return (option, value) pairs without dashes. A value is the text after ``=`` or the following words."""
     options: list[tuple[str, str]] = []
     for word in arguments:
         is_in_rule = bool(options) and options[-1][0] in ("add-rule", "remove-rule", "query-rule")

@@ -1,4 +1,4 @@
-"""The programs curl and wget."""
+"""The ``curl`` and ``wget`` HTTP clients."""
 
 from __future__ import annotations
 

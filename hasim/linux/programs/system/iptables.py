@@ -1,4 +1,4 @@
-"""The programs iptables, iptables-save, iptables-restore, netfilter-persistent, nft and ufw."""
+"""Firewall commands: iptables, iptables-save, iptables-restore, netfilter-persistent, nft and ufw."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ def iptables_save(context: MachineContext, arguments: list[str]) -> int:
 
 @command("iptables-restore")
 def iptables_restore(context: MachineContext, arguments: list[str]) -> int:
-    """Replace all rules, or none if one is invalid (``iptables-restore [FILE]``)."""
+    """Replace all rules (``iptables-restore [FILE]``). Nothing changes if any rule is invalid."""
     if arguments[:1] and arguments[0].startswith("-"):
         raise Unsupported(f"iptables-restore {arguments[0]}")
     text = read(context, arguments[0]) if arguments else context.read_stdin()

@@ -1,4 +1,4 @@
-"""The program journalctl, which prints the journal of a machine or the part that concerns some units."""
+"""The ``journalctl`` command, which prints a machine's journal, optionally filtered by unit."""
 
 from __future__ import annotations
 

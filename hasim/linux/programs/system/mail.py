@@ -1,4 +1,4 @@
-"""The program mail. Messages are delivered to a local spool file."""
+"""The ``mail`` command, which delivers messages to a local spool file."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The programs for kernel modules: modprobe, lsmod, rmmod and wdctl."""
+"""Kernel module commands: modprobe, lsmod, rmmod and wdctl."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The programs of MariaDB and MySQL. They connect like the real ones, but there are no tables and no accounts."""
+"""MariaDB and MySQL commands. Connections are simulated, but tables and accounts are not."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ def _prompt_statements(context: MachineContext) -> Iterator[str]:
 
 
 def _execute(context: MachineContext, connection: ServerConnection, statement: str, parsed: ParsedOptions) -> None:
-    """Run one statement. Raises CommandUsageError for an SQL error and Unsupported for any other statement."""
+    """Run one statement. Raise CommandUsageError for an SQL error, or Unsupported if it is not simulated."""
     node, config = connection.node, connection.process.data["server"]
     databases = mysql.list_databases(context.sim.machines[node].files, config.directory)
     variables = {
@@ -155,7 +155,7 @@ def _change_database(
 
 
 def _print_table(context: MachineContext, parsed: ParsedOptions, rows: list[list[str]]) -> None:
-    """Print a header and rows: with borders, or separated by tabs in batch mode."""
+    """Print a header and rows as a bordered table, or as tab-separated values in batch mode."""
     has_header = not parsed.has("N", "skip-column-names")
     shown = rows if has_header else rows[1:]
     if not parsed.has("t", "table") and (parsed.has("B", "batch", "s", "silent") or context.stdin or not has_header):

@@ -1,4 +1,4 @@
-"""The programs ip, ifconfig, netplan and ping: addresses, interfaces, routes, neighbors and reachability."""
+"""The ``ip``, ``ifconfig``, ``netplan`` and ``ping`` network commands."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def ip(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _pop_option(words: list[str], name: str) -> str:
-    """Remove the option ``name`` and its value from the words and return the value; "" if the option was not given."""
+    """Remove the option ``name`` and its value from ``words``. Return the value, or "" if the option is absent."""
     if name not in words:
         return ""
     position = words.index(name)
@@ -137,7 +137,7 @@ def _broadcast(address: str, prefix: int) -> str:
 
 
 def set_interface(context: MachineContext, interface: NetworkInterface) -> None:
-    """Replace an interface of the machine and announce the change."""
+    """Replace an interface of the machine and emit a network change event."""
     context.sim.machines[context.node] = context.machine.with_interface(interface)
     context.sim.emit(NetworkChanged(), context.node)
 
@@ -273,7 +273,7 @@ def ifconfig(context: MachineContext, arguments: list[str]) -> int:
 
 @command("netplan")
 def run_netplan(context: MachineContext, arguments: list[str]) -> int:
-    """Accept settings that keep the interfaces and addresses (``netplan apply|generate|try``)."""
+    """Accept settings that leave interfaces and addresses unchanged (``netplan apply|generate|try``)."""
     if not {"apply", "generate", "try"}.intersection(arguments):
         raise Unsupported(" ".join(["netplan", *arguments]))
     reject_changed_settings(context.machine)
@@ -281,7 +281,7 @@ def run_netplan(context: MachineContext, arguments: list[str]) -> int:
 
 
 _STEPS_PER_PACKET = 50
-"""The budget cost in steps of each packet."""
+"""The number of budget steps charged per packet."""
 _HEADER_BYTES = 28
 """The size of a packet's headers in bytes."""
 _DEFAULT_PING_COUNT = 4

@@ -1,4 +1,4 @@
-"""The programs nmcli, ifup and ifdown, for NetworkManager's connections, each of which is named after its interface.
+"""The ``nmcli``, ``ifup`` and ``ifdown`` commands. Each NetworkManager connection is named after its interface.
 
 Deactivating a connection removes all addresses from its interface, including those that the cluster has added.
 Activating it restores only the interface's permanent addresses.
@@ -73,7 +73,7 @@ def _show_details(context: MachineContext, names: list[str]) -> int:
 
 
 def _modify(context: MachineContext, name: str, settings: dict[str, str]) -> int:
-    """Accept settings that keep the node's address. Raises Unsupported for another address."""
+    """Accept settings that leave the node's address unchanged. Raise Unsupported for a different address."""
     interface = _find(context, name)
     if interface is None:
         raise CommandUsageError(f"Error: unknown connection '{name}'.", NOT_FOUND)

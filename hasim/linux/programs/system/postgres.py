@@ -16,7 +16,7 @@ from hasim.linux.services import postgres
 
 
 def _find_data_directory(context: MachineContext, parsed: str) -> str:
-    """Return the data directory from the option or $PGDATA, or else the first one found in the home directory."""
+    """Return the data directory from the option or $PGDATA, falling back to a search of the home directory."""
     if parsed or context.environment.get("PGDATA"):
         return normalize_path(parsed or context.environment["PGDATA"], context.cwd)
     is_debian = context.machine.os.family == "debian"
@@ -26,7 +26,7 @@ def _find_data_directory(context: MachineContext, parsed: str) -> str:
 
 
 def _find_version(context: MachineContext, data: str) -> str:
-    """Return the installed major version, preferring one that is named in the path of the data directory."""
+    """Return the installed major version, preferring a version that appears in the data directory's path."""
     programs = ("/usr/pgsql-{}/bin/initdb", "/usr/lib/postgresql/{}/bin/initdb")
     installed = [
         major for major in POSTGRES_VERSIONS if any(context.tree.exists(path.format(major)) for path in programs)
@@ -168,7 +168,7 @@ _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
 
 @command("psql")
 def psql(context: MachineContext, arguments: list[str]) -> int:
-    """Answer pg_is_in_recovery() and list the standbys (``psql -c QUERY``). CREATE and the like have no effect."""
+    """Run a query (``psql -c QUERY``). Only recovery and standby status are simulated; CREATE has no effect."""
     parsed = getopt("psql", arguments, "c:At", ("command=",), ignored="U= d= h= p= X q w")
     text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
     handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)

@@ -1,4 +1,4 @@
-"""The programs for processes: ps, pidof, pgrep, pkill, kill and killall."""
+"""Process commands: ps, pidof, pgrep, pkill, kill and killall."""
 
 from __future__ import annotations
 
@@ -301,14 +301,14 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _check_freeze(context: MachineContext, targets: Iterable[Process], signal: int) -> None:
-    """Raise Unsupported if the signal would freeze a process for which that is not simulated."""
+    """Raise Unsupported if the signal would freeze a process whose frozen state is not simulated."""
     if signal == STOP:
         names = tuple(dict.fromkeys(process.name for process in targets if process.pid != 1))
         context.sim.emit(FreezeRequested(names), context.node)
 
 
 def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
-    """Send a signal to a process, except to process 1, which ignores it; returns False if there is no such process."""
+    """Send a signal to a process, and return whether the process exists. Process 1 ignores the signal."""
     process = context.machine.find_process(pid)
     if process is None:
         return False

@@ -1,4 +1,4 @@
-"""The programs nginx and haproxy, which check a configuration and start or signal their server."""
+"""The ``nginx`` and ``haproxy`` commands, which check a configuration and start or signal their server."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The programs for SELinux's mode: getenforce, setenforce and sestatus."""
+"""SELinux mode commands: getenforce, setenforce and sestatus."""
 
 from __future__ import annotations
 

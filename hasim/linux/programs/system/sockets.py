@@ -1,4 +1,4 @@
-"""The programs that list listening sockets: ss, netstat and lsof; and nc -z. Connections are not simulated."""
+"""Socket commands: ss, netstat, lsof and ``nc -z``. Only listening sockets are simulated."""
 
 from __future__ import annotations
 

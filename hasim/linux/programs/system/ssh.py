@@ -1,4 +1,4 @@
-"""The programs ssh, scp and rsync. No passwords are needed, as if root's keys were on every machine."""
+"""The ``ssh``, ``scp`` and ``rsync`` commands. No passwords are needed, as if root's keys were on every machine."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _NO_ROUTE_SECONDS = 3.0
 
 
 class FenceDeviceLoginError(Unsupported):
-    """A login to a fence device, which is reachable but has no shell or files in the simulation."""
+    """Raised for a login to a fence device, which is reachable but has no simulated shell or files."""
 
 
 def connect_to_host(context: MachineContext, host: str) -> LoginRequest:

@@ -1,4 +1,4 @@
-"""The programs ssh-keygen, ssh-copy-id and sshpass. Logins need no credentials, so the key files are placeholders."""
+"""SSH key commands: ssh-keygen, ssh-copy-id and sshpass. Logins need no credentials, so keys are placeholders."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The program sysctl."""
+"""The ``sysctl`` command, which reads and sets kernel parameters."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Programs that print system information and the time, such as date, hostname, uname, and uptime, plus logger."""
+"""System information commands such as date, hostname, uname and uptime, and the ``logger`` command."""
 
 from __future__ import annotations
 
@@ -158,7 +158,7 @@ def uptime(context: MachineContext, arguments: list[str]) -> int:
 
 
 _MEMORY = {"Mem:": (1014756, 178216, 617900, 6832, 218640, 686108), "Swap:": (2097148, 0, 2097148)}
-"""Total, used, free, shared, buffers and cache, and available memory in KiB. The simulation does not change them."""
+"""The fixed memory figures that ``free`` reports, in KiB: total, used, free, shared, buff/cache and available."""
 _UNITS = {"b": 1, "k": 2**10, "m": 2**20, "g": 2**30}
 
 

@@ -1,4 +1,4 @@
-"""The program systemctl, which controls systemd's units, and its shortcuts reboot, poweroff, halt and shutdown."""
+"""The ``systemctl`` command and its shortcuts ``reboot``, ``poweroff``, ``halt`` and ``shutdown``."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _AUXILIARY_UNITS = {
     "pacemaker": "crm_mon",
     "pcsd": "pcsd-ruby",
 }
-"""Additional units in a service's real package, which are treated as unrelated once the service is installed."""
+"""Additional units in a service's real package. Once it is installed, commands on them succeed without effect."""
 _NETWORK_UNITS = {"network.service", "networking.service", "systemd-networkd.service"}
 _STARTING_VERBS = ("start", "restart", "reload", "reload-or-restart")
 _NO_EFFECT_VERBS = ("set-default", "daemon-reexec")
@@ -341,7 +341,7 @@ def _mask(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
 
 
 def _edit(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
-    """Open the editor on each unit's override.conf, or with ``--full`` on a local copy of its file."""
+    """Edit each unit's override.conf or, with ``--full``, a local copy of its unit file."""
     for name in names:
         unit = unitfile.read_unit(context.tree, name)
         if unit is None:

@@ -62,7 +62,7 @@ def _parse_timestamp(text: str, base: datetime) -> float | None:
 def parse_log_time(line: str, now: float, timezone: str) -> float:
     """Parse the timestamp of a journal line such as ``May 03 09:46:48`` into epoch seconds.
 
-    The year is the latest that does not put the time in the future.
+    Use the most recent year that does not put the time in the future.
     """
     local_now = to_local_time(now, timezone)
     hour, minute, second = (int(part) for part in line[7:15].split(":"))

@@ -17,7 +17,7 @@ from hasim.linux.time_formats import format_systemd_time
 def print_status(context: MachineContext, name: str, journal_lines: int = 10) -> int:
     """Print the status of a unit and the last lines of its journal.
 
-    Returns the exit status: 0 for an active unit, 3 for any other, 4 for one that does not exist.
+    Returns the exit status: 0 if the unit is active, 3 if it is not, and 4 if it does not exist.
     """
     unit = systemd.get_unit_file(context.machine, name)
     if unit is None:

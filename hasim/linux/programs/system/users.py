@@ -1,4 +1,4 @@
-"""The programs for accounts: passwd, useradd, id, getent, sudo, su and related programs.
+"""Account commands, such as passwd, useradd, id, getent, sudo and su.
 
 File permissions are not enforced, so a command that is run as another user only sees a different name and home.
 """
@@ -140,7 +140,7 @@ def usermod(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _update_user(context: MachineContext, program: str, parsed: ParsedOptions, row: list[str]) -> None:
-    """Store a user with the options of useradd or usermod applied."""
+    """Apply the options of useradd or usermod to a user, and save the account."""
     groups = _read_groups(context)
     gids = {key: group[2] for group in groups.values() for key in (group[0], group[2])}
     wanted = [name for name in parsed.get("G").split(",") if name]
@@ -213,7 +213,7 @@ def getent(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _run_as(context: MachineContext, row: list[str], words: list[str], *, is_login: bool) -> int:
-    """Run a command as a user. Without one, run standard input or open a nested shell in the terminal."""
+    """Run a command as a user. Without a command, run standard input or open a nested shell in the terminal."""
     context.environment.update(USER=row[0], LOGNAME=row[0], HOME=row[5])
     if words not in ([], ["bash"], ["/bin/bash"], ["sh"]) or context.stdin:
         return context.execute(["env", *words] if words and "=" in words[0] else words or ["bash"], context.stdin)

@@ -1,4 +1,4 @@
-"""The program virsh, which manages the virtual machines of a host."""
+"""The ``virsh`` command, which manages the virtual machines of a host."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The program awk, which runs the rules of an awk program on each input record."""
+"""The ``awk`` command, which applies a program's rules to each input record."""
 
 from __future__ import annotations
 

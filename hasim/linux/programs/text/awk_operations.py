@@ -18,7 +18,7 @@ from hasim.linux.programs.text.awk_values import (
 from hasim.util.execution_budget import spend
 
 _STEPS_PER_STATEMENT = 2
-"""The budget cost in steps of each statement."""
+"""The number of budget steps charged per statement."""
 
 Expression = Callable[[AwkRuntime], Value]
 Statement = Callable[[AwkRuntime], None]

@@ -20,7 +20,7 @@ Value = str | float
 
 
 class AwkError(Exception):
-    """An awk program that is invalid or, with ``status`` 3, uses something that is not simulated."""
+    """An error in an awk program. ``status`` is 3 if the program uses a feature that is not simulated."""
 
     def __init__(self, text: str, status: int = 2) -> None:
         super().__init__(text)
@@ -36,7 +36,7 @@ def to_number(value: Value) -> float:
 
 
 def to_string(value: Value) -> str:
-    """Convert a value to a string, with no decimal point for integers and six digits otherwise (CONVFMT)."""
+    """Convert a value to a string. Integers have no decimal point, and other numbers use six digits (CONVFMT)."""
     if isinstance(value, str):
         return value
     if not math.isfinite(value):

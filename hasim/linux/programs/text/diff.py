@@ -1,4 +1,4 @@
-"""The programs diff and cmp."""
+"""The ``diff`` and ``cmp`` commands, which compare files."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def _normalize_line(parsed: ParsedOptions, line: str) -> str:
 
 
 _Change = tuple[int, int, int, int]
-"""Lines [first, last) of the old text that are replaced by lines [first, last) of the new one."""
+"""A change, as the half-open line range in the old text followed by the range that replaces it in the new text."""
 
 
 def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:

@@ -175,7 +175,7 @@ def _count_text(text: str) -> tuple[int, int, int, int]:
 
 
 _STEPS_PER_COMPARISON = 2
-"""The budget cost in steps of comparing two lines."""
+"""The number of budget steps charged per line comparison."""
 _BLANKS = r"[ \t\n]*[^ \t\n]+"
 
 
@@ -225,7 +225,7 @@ class _Order:
     separator: str
 
     def compare(self, one: str, other: str) -> int:
-        """Compare two lines by the keys and, if these are equal and neither -s nor -u is given, by the whole lines."""
+        """Compare two lines by their keys. Unless -s or -u is given, break ties by comparing the whole lines."""
         result = self.by_keys(one, other)
         if result or self.flags & {"s", "u"}:
             return result

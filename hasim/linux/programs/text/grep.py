@@ -1,4 +1,4 @@
-"""The program grep, with egrep and fgrep."""
+"""The ``grep``, ``egrep`` and ``fgrep`` commands."""
 
 from __future__ import annotations
 

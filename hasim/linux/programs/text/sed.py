@@ -1,4 +1,4 @@
-"""The program sed, the stream editor."""
+"""The ``sed`` stream editor."""
 
 from __future__ import annotations
 
@@ -162,11 +162,11 @@ class _Jump(Exception):
 _ESCAPES = {ord(char): f"\\{name}" for char, name in zip("\a\b\f\n\r\t\v\\", "abfnrtv\\", strict=True)}
 _LINE_WIDTH = 70
 _STEPS_PER_COMMAND = 2
-"""The budget cost in steps of each command."""
+"""The number of budget steps charged per command."""
 
 
 class _Editor:
-    """One run of a script over a text, which writes the edited text to ``output``."""
+    """An interpreter that runs a sed script over one text and writes the result to ``output``."""
 
     def __init__(self, commands: list[SedCommand], quiet: bool, files: _Files, output: _Output) -> None:
         self.commands = commands

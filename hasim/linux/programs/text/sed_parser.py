@@ -13,12 +13,12 @@ _EXTENDED = RegexSyntax(controls=True, lone=False)
 
 
 class SedError(Exception):
-    """An invalid script; ``str()`` is sed's message without the program's name."""
+    """An invalid sed script. The message is sed's error text without the program name."""
 
 
 @dataclass(frozen=True, slots=True)
 class SedAddress:
-    """A line number, the last line, or a pattern (None for the most recently used pattern).
+    """A sed address: a line number, the last line, or a pattern. A pattern of None reuses the last pattern.
 
     With ``step``, the address matches every step-th line starting at ``line``.
     """
@@ -31,11 +31,11 @@ class SedAddress:
 
 @dataclass(slots=True)
 class SedCommand:
-    """A command with its addresses and arguments, and the state of its range while the script runs.
+    """A sed command with its addresses, arguments, and runtime range state.
 
-    ``first`` and ``until`` are the addresses, ``count`` the number in ``,+N`` or the exit status of q. ``text`` is the
-    text of a, i and c, a label, or the file of r, w and the flag w of s. ``active``, ``begun`` and ``end_line`` say
-    whether the current line is in the range.
+    ``first`` and ``until`` are the addresses. ``count`` is the number in ``,+N`` or the exit status of ``q``. ``text``
+    is a label, the text for ``a``, ``i`` or ``c``, or the file name for ``r``, ``w`` or ``s///w``. ``active``,
+    ``begun`` and ``end_line`` track whether the current line is in the range.
     """
 
     name: str

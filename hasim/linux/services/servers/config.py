@@ -22,7 +22,7 @@ MAX_CONFIG_FILES = 256
 
 
 class ServerError(Exception):
-    """A server cannot start; ``str()`` is the message that it prints."""
+    """Raised when a server cannot start. The message is the error that the server prints."""
 
 
 class HttpRequest(NamedTuple):
@@ -34,10 +34,10 @@ class HttpRequest(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Forward:
-    """A proxy's decision to pass a connection to the first backend that accepts it.
+    """A proxy's decision to forward a connection to the first backend that accepts it.
 
-    With `rotate`, each connection starts at the next backend. The `backups` are tried last. `failure` is the response
-    if none accepts; None closes the connection. `path` replaces the requested path.
+    With `rotate`, each connection starts at the next backend. The `backups` are tried last. If no backend accepts,
+    `failure` is the response, or None to close the connection. `path` replaces the requested path.
     """
 
     backends: tuple[Endpoint, ...]
@@ -49,7 +49,7 @@ class Forward:
 
 @dataclass(frozen=True)
 class ServerConfig:
-    """The listening sockets and the pid file of a server. `directory` is kept in use while it runs."""
+    """A server's configuration: its listening sockets, its PID file, and the `directory` that it keeps busy."""
 
     listen: tuple[Endpoint, ...] = ()
     pid_file: str = ""
@@ -61,7 +61,7 @@ class ServerConfig:
         return ""
 
     def route(self, machine: Machine, socket: Endpoint, request: HttpRequest | None) -> HttpResponse | Forward | None:
-        """Handle a connection, which is not HTTP if `request` is None. Return None for another protocol."""
+        """Handle a connection. `request` is None for a non-HTTP connection. Return None for a non-HTTP reply."""
         return None
 
 

@@ -38,7 +38,7 @@ _UNAVAILABLE = HttpResponse(
 
 @dataclass(frozen=True, slots=True)
 class HaproxySection:
-    """A section with its tokenized lines, preceded by the lines of the previous ``defaults`` section."""
+    """A configuration section. Its tokenized lines start with the lines of the preceding ``defaults`` section."""
 
     kind: str
     name: str

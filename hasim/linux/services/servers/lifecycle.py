@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class ServerProgram:
-    """A server's configuration reader and its error message for a socket that cannot be bound."""
+    """A server program, with its configuration reader and its error message for a failed bind."""
 
     read_config: Callable[[Machine, list[str]], ServerConfig]
     user: str = "root"
@@ -64,7 +64,7 @@ SERVER_PROGRAMS: Mapping[str, ServerProgram] = {
     "/usr/sbin/vsftpd": _listen_on(21),
     "/usr/sbin/zabbix_server": _listen_on(10051, "zabbix"),
 }
-"""The servers by the path of their program. Those with a fixed port do not read their configuration files."""
+"""The servers by program path. Servers with a fixed port do not read their configuration files."""
 _NONLOCAL_BIND = "/proc/sys/net/ipv4/ip_nonlocal_bind"
 _STOP_SIGNALS = (TERM, INT, SIGNALS["QUIT"])
 _RELOAD_SIGNALS = (HUP, SIGNALS["USR2"])

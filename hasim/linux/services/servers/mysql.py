@@ -111,7 +111,7 @@ def render_data_files(datadir: str, databases: Collection[str] = SYSTEM_DATABASE
 
 
 def create_databases(sim: MutableWorld, node: str, datadir: str, names: Collection[str] = SYSTEM_DATABASES) -> None:
-    """Create empty databases, by default those of a new data directory. Raises OSError."""
+    """Create empty databases, by default the system databases of a new data directory. Raises OSError."""
     machine = sim.machines[node]
     for path, text in render_data_files(datadir, names).items():
         machine = machine.with_file(path, text, now=sim.now)
@@ -119,7 +119,7 @@ def create_databases(sim: MutableWorld, node: str, datadir: str, names: Collecti
 
 
 def update_data(sim: MutableWorld, node: str, files: FileSystem) -> None:
-    """Replace a machine's files, also on the other machines that mount the same cluster file system."""
+    """Replace a machine's files, and propagate the change to machines that mount the same cluster file system."""
     before = sim.machines[node].files
     sim.machines[node] = replace(sim.machines[node], files=files)
     propagate_changes(sim, node, before)

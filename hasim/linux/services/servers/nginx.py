@@ -118,7 +118,7 @@ def _inherit(scopes: list[NginxDirective], name: str) -> tuple[str, ...]:
 
 
 def _find_location(server: NginxDirective, path: str) -> NginxDirective:
-    """Return the exact match or else the longest prefix match; an empty location if there is none."""
+    """Return the exact matching location, or else the longest prefix match. Fall back to an empty location."""
     matches = [
         location
         for location in server.find_all("location")
