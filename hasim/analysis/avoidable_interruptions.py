@@ -35,7 +35,7 @@ SLOW_MONITOR_MS: Final = 300_000
 
 @dataclass(frozen=True, slots=True)
 class AvoidableInterruption:
-    """An avoidable interruption: `trace` reproduces it, and `command` prevents it."""
+    """A service interruption that a setting would prevent. `trace` reproduces it, and `command` applies the setting."""
 
     kind: str
     service: str
@@ -65,7 +65,10 @@ class AvoidableInterruption:
 
 
 def find_advisories(state_space: StateSpace, node: str) -> list[AvoidableInterruption]:
-    """Check failback to `node` or, if it is "", monitors, clones and addresses. A task for `InjectionRunner.map`."""
+    """Find failbacks to `node`. If `node` is "", check monitors, clones and addresses instead.
+
+    This function runs as a task of `InjectionRunner.map`.
+    """
     if node:
         return list(_find_failbacks(state_space.start, node, state_space.services))
     return [
@@ -78,7 +81,7 @@ def find_advisories(state_space: StateSpace, node: str) -> list[AvoidableInterru
 def cycle_standby(
     start: World, node: str, services: Sequence[Service]
 ) -> tuple[InjectionResult, InjectionResult] | None:
-    """Put a node in standby and back online, and return both results; None if that is not possible.
+    """Put a node in standby, bring it back online, and return both results, or None if either step fails.
 
     Standby is used because a node that is powered off may be fenced, which restarts it at once.
     """
@@ -165,7 +168,7 @@ def _is_interleaved(clone: Element) -> bool:
 def _find_interrupted_nodes(
     start: World, events: Sequence[Disturbance], services: Sequence[Service], name: str
 ) -> tuple[tuple[str, ...], FaultTrace | None]:
-    """Return the uninvolved nodes on which a clone stopped during the events, and the trace."""
+    """Return the nodes that the events did not involve but on which a clone stopped, along with the trace."""
     inputs: list[tuple[SessionInput, ...]] = []
     lost: set[str] = set()
     index = [service.name for service in services].index(name)
@@ -190,7 +193,7 @@ def _find_interrupted_nodes(
 
 
 def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
-    """Find addresses that end up away from the promoted instance because their colocation has no role."""
+    """Find addresses that become separated from the promoted instance because their colocation has no role."""
     cib = get_current_cib(start)
     promotable = {service.name for service in services if service.promoted}
     for colocation, address, clone in _iter_roleless_colocations(cib, promotable) if cib is not None else ():
@@ -216,7 +219,10 @@ def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iter
 
 
 def _iter_roleless_colocations(cib: Cib, promotable: Collection[str]) -> Iterator[tuple[Element, str, str]]:
-    """Yield (constraint, address, clone), unless another address already follows the clone's promoted instance."""
+    """Yield (constraint, address, clone) for each colocation of an address with a promotable clone that lacks a role.
+
+    A clone is skipped if another address is already colocated with its promoted instance.
+    """
     top_level = {inner.id: top.id for top in cib.resources.children for inner in top.walk()}
     with_address = {top_level[element.id] for element in cib.resources.walk() if element.get("type") in ADDRESS_AGENTS}
     colocations = [
@@ -242,7 +248,7 @@ def _iter_roleless_colocations(cib: Cib, promotable: Collection[str]) -> Iterato
 def _trace_separation(
     start: World, event: Disturbance | None, services: Sequence[Service], address: str, clone: str
 ) -> FaultTrace | None:
-    """Return a trace if the event leaves the address away from the promoted instance."""
+    """Return a trace if the address and the promoted instance are on different nodes after the event."""
     result = inject_disturbance(start, event, services) if event is not None else None
     if result is None and event is not None:
         return None

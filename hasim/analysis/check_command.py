@@ -39,7 +39,7 @@ class CheckOptions:
 
 @dataclass(frozen=True, slots=True)
 class CheckOutput:
-    """The text to print, the files to save by path, and the verdict."""
+    """The output of a check: the text to print, the files to save (keyed by path), and the verdict."""
 
     text: str
     files: Mapping[str, str]
@@ -56,8 +56,9 @@ def run_check(
 ) -> CheckOutput:
     """Check a configuration and format the report.
 
-    KeyboardInterrupt ends the search, and a second one the diagnoses. `limit` converts seconds to a predicate that is
-    true until they have elapsed, `status` receives progress text, and `baseline` holds the accepted keys.
+    The first KeyboardInterrupt stops the search; a second stops the diagnosis. `limit` takes a number of seconds and
+    returns a predicate that is true until that time has elapsed. `status` receives progress messages, and `baseline`
+    holds the keys of accepted findings.
     """
     report = (
         _search_outages(config, options, baseline, limit, status, executor)

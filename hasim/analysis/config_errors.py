@@ -27,12 +27,12 @@ from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.i18n import translate
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
-"""The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""
+"""The file system types that the Filesystem agent of resource-agents 4.12 allows in a clone."""
 UNFENCED_MESSAGE: Final = "check.error.unfenced"
 ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
 BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
 DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
-"""The parameters that together select one management board; the first two are its host."""
+"""The parameters that together identify a management board. The first two specify its host."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,7 @@ class ConfigError:
     key : str
         The identifier in a baseline.
     subject : str
-        The constraint, resource or node that is wrong.
+        The misconfigured constraint, resource or node.
     related : frozenset of str
         Ids of the affected top-level resources.
     message : str
@@ -93,7 +93,7 @@ def build_unfenced_error(node: str) -> ConfigError:
 
 
 def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:
-    """Return an error if ``stonith-watchdog-timeout`` is shorter than the SBD timeout, or unset with SBD alone."""
+    """Return an error if ``stonith-watchdog-timeout`` is below the SBD timeout, or unset when only SBD can fence."""
     name, value = "stonith-watchdog-timeout", read_configured_timeout(cib).strip()
     if value in ("", "0", "0s") and len(world.nodes) > 1 and all(world.stacks[node].sbd for node in world.nodes):
         has_device = any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
@@ -122,7 +122,7 @@ def _check_duplicate_addresses(leaves: Iterable[Primitive]) -> Iterator[ConfigEr
 
 
 def _check_drbd_colocation(cluster: WorkingSet) -> Iterator[ConfigError]:
-    """Yield an error for each mount of a DRBD device if no colocation names any DRBD resource."""
+    """Yield an error for each mount of a DRBD device if the DRBD resources appear in no colocation constraint."""
     leaves = [leaf for leaf in cluster.leaves() if not leaf.removed and leaf.target_role is not Role.STOPPED]
     replicas = {leaf.top.id for leaf in leaves if leaf.type == "drbd" and leaf.top.promotable}
     elements = (item for constraint in cluster.cib.constraints.all("rsc_colocation") for item in constraint.walk())
@@ -155,7 +155,7 @@ def _check_fence_targets(devices: Iterable[FenceDevice], nodes: Set[str]) -> Ite
 
 
 def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[ConfigError]:
-    """Yield errors for parameters that the real agent rejects, but its stub accepts."""
+    """Yield errors for parameters that the stub accepts but the real agent would reject."""
     name, related = leaf.configured_id, frozenset({leaf.top.id})
     if leaf.type in ADDRESS_TYPES and values.get("ip"):
         address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
@@ -169,7 +169,10 @@ def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Co
 
 
 def _is_exclusive_mount(values: Mapping[str, str]) -> bool:
-    """Return whether the Filesystem agent refuses to run as a clone. A read-only mount can still replay a journal."""
+    """Return whether the Filesystem agent refuses to run this mount as a clone.
+
+    Read-only mounts are not exempt, because they can still replay a journal.
+    """
     fstype = values.get("fstype", "")
     if fstype in SINGLE_NODE_TYPES:
         return not is_true(values.get("force_clones"))

@@ -1,4 +1,4 @@
-"""Explain why a trace ends in an outage, and find a prevention that is verified by simulation."""
+"""Explain why a trace ends in an outage, and find a preventive change that is verified by simulation."""
 
 from __future__ import annotations
 
@@ -55,7 +55,10 @@ quorum {{
 
 
 def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
-    """Run (node, command) pairs, settling after each; "" stands for any member. Return None if one fails."""
+    """Run (node, command) pairs, settling the cluster after each. Return None if a command fails.
+
+    An empty node name selects any member.
+    """
     sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
     for node, line in lines:
         if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
@@ -89,7 +92,10 @@ def add_ping_constraints(world: World, services: Sequence[str]) -> World | None:
 
 
 def add_quorum_device(world: World) -> World | None:
-    """Add a quorum device, and slow down diskless SBD for it. Return None unless the cluster runs on all nodes."""
+    """Add a quorum device and raise the watchdog timeout of diskless SBD to match.
+
+    Return None unless the cluster is running on all nodes.
+    """
     if len(read_statuses(world)) < len(world.nodes):
         return None
     files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
@@ -114,7 +120,7 @@ def _has_fast_watchdog(world: World) -> bool:
 
 
 def force_command(line: str) -> str:
-    """Add ``--force`` to a crm command, which otherwise rejects stub agents and a cluster that has other errors."""
+    """Add ``--force`` to a crm command, so that crm accepts stub agents and existing configuration errors."""
     return line.replace("crm ", "crm --force ", 1)
 
 
@@ -148,7 +154,10 @@ NO_MONITOR: Final = "no-monitor"
 
 @dataclass(frozen=True, slots=True)
 class Diagnosis:
-    """The cause of an outage and a way to prevent it; "" where unknown. Shared `facts` indicate a shared cause."""
+    """The cause of an outage and a way to prevent it, each "" if unknown.
+
+    Diagnoses with the same `facts` have the same cause.
+    """
 
     cause: str = ""
     prevention: str = ""
@@ -184,17 +193,18 @@ def diagnose_inactive(world: World, names: Sequence[str], lang: str) -> Diagnosi
 
 
 def _iter_remedies(explanation: Explanation, lang: str) -> Iterator[tuple[str, list[tuple[str, str]]]]:
-    """Yield the best remedies as (description, [(node, command)])."""
+    """Yield the best remedies, each as a description and a list of (node, command) pairs."""
     for remedy in explanation.remedies[:MAX_REMEDIES]:
         if any(change.key in ("capacity", "confirm-off") or not change.crm for change in remedy.changes):
-            continue  # Raising a capacity adds no real resources, and the others need manual steps.
+            # Raising a capacity adds no real resources, and the other remedies skipped here need manual steps.
+            continue
         what, commands = remedy.describe(lang), "; ".join(remedy.commands)
         description = translate("check.prevent.remedy", lang, what=what, commands=commands)
         yield description, [(change.node, change.crm) for change in remedy.changes]
 
 
 class TraceDiagnoser:
-    """A diagnoser for one trace, given the world before each of its events and the final world."""
+    """A diagnoser for one trace, based on the world before each event and the final world."""
 
     def __init__(self, trace: FaultTrace, worlds: WorldSequence, services: Sequence[Service], lang: str) -> None:
         self._trace, self._worlds, self._services, self._lang = trace, worlds, services, lang
@@ -225,7 +235,10 @@ class TraceDiagnoser:
 
     @property
     def facts(self) -> tuple[str, ...]:
-        """Keys of the root causes: those other than the last event itself, or else the kinds of all causes."""
+        """The root causes, used to group findings.
+
+        Causes confined to the nodes of the last event are omitted. If none remain, the kinds of all causes are used.
+        """
         outcome, last = self._trace.outcomes[0], self._trace.events[-1]
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             return ("multiple-active",) if has_fencing(self._worlds[-2]) else (NO_FENCING,)
@@ -242,7 +255,7 @@ class TraceDiagnoser:
 
     @cached_property
     def _explanation(self) -> Explanation | None:
-        """The explanation of the lost service, or of its first member with a problem; None if no node can give one."""
+        """The explanation for the lost service or its first failing member, or None if no node can provide one."""
         world, outcome = self._worlds[-1], self._trace.outcomes[0]
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             return None
@@ -285,7 +298,7 @@ class TraceDiagnoser:
         return next(filter(None, self.try_mitigations()), "")
 
     def try_mitigations(self) -> Iterator[str]:
-        """Compute `prevention` incrementally: yield "" after each attempt, then the description of one that works."""
+        """Search for a `prevention`, yielding "" for each attempt and finally the description of a working change."""
         before, event = self._worlds[-2], self._trace.events[-1]
         lost = {outcome.service for outcome in self._trace.outcomes}
         for description, prepare in self._iter_mitigations():
@@ -334,7 +347,7 @@ class TraceDiagnoser:
 
 
 def _explain_resource(world: World, name: str, lang: str) -> Explanation:
-    """Explain a resource from the first node that clients can reach. Raise KeyError if there is none."""
+    """Explain a resource's state as seen from the first node that clients can reach, or raise KeyError."""
     members, cut_off = list(read_statuses(world)), world.network.unplugged
     reachable = next((node for node in members if node not in cut_off), "")
     cib = get_node_cib(world, reachable) if reachable else None
@@ -346,7 +359,7 @@ def _explain_resource(world: World, name: str, lang: str) -> Explanation:
 
 
 def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:
-    """Extend the cause if a start failed for lack of storage to which no constraint ties it; otherwise return ""."""
+    """Explain a start that failed because no constraint ties the resource to its storage. Otherwise, return ""."""
     failed = {cause.fields["resource"] for cause in explanation.causes if cause.key == "start-failed"}
     if not failed or (cib := get_current_cib(world)) is None:
         return ""
@@ -366,7 +379,7 @@ def _explain_missing_constraint(explanation: Explanation, world: World, lang: st
 
 
 def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
-    """Explain an outage that the cluster does not detect, for which it would otherwise report a placement score."""
+    """Explain an outage that the cluster has not detected, where the default explanation would cite only scores."""
     resource = explanation.subject
     if not explanation.situation.startswith("running"):
         return translate("check.cause.pending", lang, resource=resource)

@@ -25,16 +25,16 @@ _COPY = f"cibadmin --query > {CIB_COPY_PATH} && CIB_file={CIB_COPY_PATH}"
 _SHOW_COPY = f"CIB_file={CIB_COPY_PATH} crm configure show"
 _REPLACE = "cibadmin --replace --scope configuration --xml-file"
 PREPARE = {False: f"{_COPY} crm configure load replace {CRM_PATH}", True: f"{_COPY} {_REPLACE} {XML_PATH}"}
-"""The command that makes the copy, from crm statements (False) or from XML (True)."""
+"""The command that creates the trial CIB, keyed by whether the input is XML rather than crm statements."""
 STORE = {False: f"{PREPARE[False]} && {_REPLACE} {CIB_COPY_PATH}", True: f"{_REPLACE} {XML_PATH}"}
-"""The command line that stores the configuration, from crm statements (False) or from XML (True)."""
+"""The command that commits the configuration, keyed by whether the input is XML rather than crm statements."""
 
 NodeRoles = dict[str, str]
 
 
 @dataclass(frozen=True, slots=True)
 class ResourceImpact:
-    """The predicted effect on a resource: roles by node before and after, actions, and the nodes where it fails."""
+    """The predicted effect on a resource, including its old and new roles, its actions, and its failures by node."""
 
     resource: str
     before: NodeRoles
@@ -49,10 +49,11 @@ class ResourceImpact:
 
 @dataclass(frozen=True, slots=True)
 class DryRun:
-    """The result of a dry run. `command` commits the configuration atomically, and is "" if it was rejected.
+    """The result of a dry run.
 
-    `output` comes from the tools that load it, `verify_output` from crm_verify and `transition` from crm_simulate.
-    `before` and `after` are the configuration as crm statements.
+    `command` commits the configuration atomically, or is "" if the configuration was rejected. `output` is the output
+    of the tools that load it, `verify_output` is the output of crm_verify, and `transition` is the output of
+    crm_simulate. `before` and `after` hold the old and new configuration as crm statements.
     """
 
     node: str
@@ -99,7 +100,7 @@ def dry_run_config(session: Replay, node: str, text: str, *, xml: bool) -> DryRu
 
 
 def _write_file(session: Replay, node: str, path: str, text: str) -> Sandbox:
-    """Create a sandbox in which the node has this file."""
+    """Create a sandbox in which `node` has a file at `path` that contains `text`."""
     sandbox = Sandbox(session.world)
     sandbox.apply({"at": node, "write": path, "text": text})
     return sandbox
@@ -111,7 +112,7 @@ def _join_output(result: CommandResult) -> str:
 
 
 def _is_update_sufficient(session: Replay, node: str, text: str, expected: str) -> bool:
-    """Return whether ``crm configure load update`` gives the expected result, which it does if nothing is removed."""
+    """Return whether ``crm configure load update`` produces `expected`. An update cannot remove elements."""
     sandbox = _write_file(session, node, CRM_PATH, text)
     return not sandbox.run(node, f"{_COPY} {UPDATE_COMMAND}").exit and sandbox.run(node, _SHOW_COPY).stdout == expected
 

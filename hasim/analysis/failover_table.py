@@ -1,4 +1,7 @@
-"""The failover table: the effect of each single fault on each service, from simulation or the scheduler alone."""
+"""Build the failover table, which shows the effect of each single fault on each service.
+
+The results come from a simulation or from the scheduler alone.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +46,7 @@ class FailoverRowGroup:
 
     @property
     def has_outage(self) -> bool:
-        """Whether a service needs an administrator."""
+        """Whether any service stays unavailable until an administrator intervenes."""
         return any(outcome.verdict.is_outage for outcome in self.rows[0].outcomes)
 
     def list_outcomes(self, service: str) -> list[ServiceOutcome]:
@@ -61,12 +64,12 @@ def group_rows(rows: Iterable[FailoverRow]) -> list[FailoverRowGroup]:
 
 
 def location_key(event: Disturbance) -> Hashable:
-    """Return a key that is shared by failures of different processes or resources on one node."""
+    """Return a grouping key under which all process kills, or all resource failures, on one node are equal."""
     return (event.kind, event.node, event.times) if event.kind in ("killed", "fails") else event
 
 
 def similarity_key(event: Disturbance, outcomes: Iterable[ServiceOutcome]) -> Hashable:
-    """Return a key that is shared by faults with the same outages on different nodes.
+    """Return a grouping key under which faults on different nodes are equal if they cause the same outages.
 
     The names of multiple-active services are ignored, because they depend on the nodes.
     """
@@ -79,7 +82,7 @@ def similarity_key(event: Disturbance, outcomes: Iterable[ServiceOutcome]) -> Ha
 
 
 def build_static_table(config: ImportedConfig) -> tuple[FailoverRow, ...]:
-    """Predict the failure and the shutdown of each node, and the loss of each site.
+    """Predict the effects of each node's failure and shutdown, and of the loss of each site.
 
     Guest nodes are omitted, because they return with their resource after an unknown time.
     """

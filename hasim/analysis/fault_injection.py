@@ -65,13 +65,13 @@ def _iter_retry_counters(sim: Simulation) -> Iterator[Hashable]:
 
 
 IDLE_THRESHOLD_MS: Final = 240_000
-"""An unsettled cluster without activity for this long is only waiting for a slow monitor."""
+"""The idle time after which an unsettled cluster is assumed to be waiting only for a slow monitor."""
 MAX_SELF_RECOVERY_MS: Final = 3_600_000
 """How long to wait for the cluster to end an outage without an administrator."""
 MAX_RECHECKS: Final = 3
-"""Maximum number of recheck timers to wait for during that time."""
+"""The maximum number of recheck timers to wait for within `MAX_SELF_RECOVERY_MS`."""
 MAX_FENCING_WAITS: Final = 6
-"""How many periods of 600 s to wait for the DC to give up on fence devices that time out."""
+"""The maximum number of 600-second periods to wait for the DC to give up on fence devices that time out."""
 ACTIVITY_KINDS: Final = (TransitionRecord, FenceSuccessRecord, FenceRequestRecord, MembershipRecord)
 
 MONITORED_KINDS: Final = frozenset({"fails", "host-down", "unreachable"})
@@ -127,7 +127,7 @@ class ServiceOutcome:
 
 @dataclass(frozen=True, slots=True)
 class InjectionResult:
-    """The world after a disturbance, the inputs that led there, and the outcome for each service."""
+    """The result of an injection: the resulting world, the inputs that produced it, and each service's outcome."""
 
     event: Disturbance
     world: World = field(repr=False)
@@ -137,17 +137,17 @@ class InjectionResult:
 
     @property
     def outages(self) -> tuple[ServiceOutcome, ...]:
-        """The outcomes that need an administrator."""
+        """The outcomes that require an administrator to intervene."""
         return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
 
     @property
     def hides_failed_fencing(self) -> bool:
-        """Whether a node that lost power stays unfenced, although no outage shows it."""
+        """Whether a node that lost power remains unfenced without causing an outage."""
         if self.event.kind != "power-off" or self.outages or (cib := get_current_cib(self.world)) is None:
             return False
         cluster = unpack_cached(cib, int(self.world.now), self.world.timezone)
         is_unclean = any(node.unclean for node in cluster.nodes if node.name == self.event.node)
-        # In maintenance mode, the loss of an active node is reported with that cause.
+        # In maintenance mode, the lost node is reported with maintenance mode as the cause instead.
         return is_unclean and cluster.options.fencing_enabled and not cluster.options.maintenance_mode
 
 
@@ -161,10 +161,10 @@ class DowntimeMeter:
         self.downtime_ms = [0] * len(self.current)
         self.last_down_ms = [0] * len(self.current)
         self.concurrent_writes: dict[int, ServiceState] = {}
-        """The first state with two writers, by service index. Even a brief one corrupts data."""
+        """The first state with two writers, by service index. Even a brief overlap corrupts data."""
 
     def observe(self, sim: Simulation) -> bool:
-        """Account for the time since the last call; always returns False, so the simulation continues."""
+        """Add the downtime since the last call. Always return False, so that the simulation continues."""
         elapsed = sim.time - self._since
         if elapsed:
             for index, served in enumerate(self.current):
@@ -196,10 +196,10 @@ def inject_disturbance(world: World, event: Disturbance, services: Sequence[Serv
 
 
 def _elect_other_dc(world: World, services: Sequence[Service]) -> InjectionResult | None:
-    """Move the DC role to another node without leaving a second fault behind; None if that is impossible.
+    """Move the DC role to another node without lasting side effects. Return None if that is impossible.
 
-    A restarted controller loses its node's transient attributes, such as promotion scores. Most agents set them again
-    in their next monitor; the others need a reboot.
+    Restarting a controller clears its node's transient attributes, such as promotion scores. Most agents restore them
+    in their next monitor; otherwise, the node must be rebooted.
     """
     dc = next((stack.controller.dc for stack in world.stacks.values() if stack.controller is not None), "")
     expected = _list_attribute_names(world, dc)
@@ -218,19 +218,19 @@ def _elect_other_dc(world: World, services: Sequence[Service]) -> InjectionResul
 
 
 def _list_attribute_names(world: World, node: str) -> set[str]:
-    """Return the names of a node's transient attributes, except for internal ones and those about failures."""
+    """Return the names of a node's transient attributes, excluding internal and failure-related attributes."""
     status = read_status(world, node)
     names = status.attributes.get(node, ()) if status is not None else ()
     return {name for name in names if not name.startswith("#")}
 
 
 def _measure_impact(result: InjectionResult) -> tuple[int, int]:
-    """Count the lost services and the affected ones."""
+    """Return the number of lost services and the number of affected services."""
     return len(result.outages), sum(outcome.verdict is not ServiceVerdict.STAYS for outcome in result.outcomes)
 
 
 def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) -> InjectionResult | None:
-    """Inject an event with the current DC."""
+    """Inject an event without changing the DC."""
     meter = DowntimeMeter(ServiceMonitor(services), world)
     sandbox = Sandbox(world, meter.observe)
     flapping_since: int | None = None
@@ -278,7 +278,7 @@ def _is_retrying_fencing(world: World) -> bool:
 
 
 def _find_last_pending_monitor(world: World, since: int) -> int:
-    """Return the time (ms) by which every resource monitor will have run after `since`; 0 if all already have."""
+    """Return the time (ms) by which every monitor will have run again after `since`, or 0 if none is pending."""
     pending = {
         monitor.event
         for stack in world.stacks.values()

@@ -28,7 +28,7 @@ _SITE_ATTRIBUTE: Final = re.compile(
 
 
 def find_sites(cib: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
-    """Group nodes by location attribute (``site=tokyo``), omitting sites with only one node or with all of them."""
+    """Group nodes by a location attribute such as ``site=tokyo``. Omit sites that have one node or every node."""
     members: dict[str, list[str]] = defaultdict(list)
     for node in cib.nodes.all("node") if cib is not None else ():
         pairs = (pair for block in node.all("instance_attributes") for pair in block.all("nvpair"))
@@ -100,7 +100,7 @@ class Disturbance:
         return self.kind not in _COMMANDS and self.kind not in _RESTORING_KINDS | _OTHER_ADMIN_KINDS
 
     def update_excluded(self, excluded: frozenset[str]) -> frozenset[str]:
-        """Return the nodes that are not expected to serve after this event, given those `excluded` before it."""
+        """Update the `excluded` set of nodes that are not expected to serve, and return its value after this event."""
         if self.kind == "maintenance-on":
             return excluded | {ALL_NODES}
         if self.kind == "maintenance-off":
@@ -111,7 +111,7 @@ class Disturbance:
 
 
 def build_inputs(world: World, event: Disturbance) -> Sequence[Mapping[str, Any]]:
-    """Convert an event to simultaneous session inputs; empty if it does not apply to this world."""
+    """Convert an event to simultaneous session inputs. The result is empty if the event does not apply."""
     if event.kind == "site-off":
         return [{"fault": "power-off", "node": name} for name in event.site_nodes]
     if event.kind == "site-cut":
@@ -123,7 +123,7 @@ def build_inputs(world: World, event: Disturbance) -> Sequence[Mapping[str, Any]
 
 
 def _build_input(world: World, event: Disturbance) -> Mapping[str, Any] | None:
-    """Convert an event that affects a single place to a session input."""
+    """Convert an event that needs only one session input."""
     kind, node, other = event.kind, event.node, event.other
     match kind:
         case "power-off" | "power-on" | "broken" | "unplug" | "plug":
@@ -174,7 +174,7 @@ def _list_arguments(event: Disturbance) -> tuple[str, ...]:
 
 
 def _choose_admin_node(world: World, preferred: str) -> str:
-    """Return the preferred node if it runs Pacemaker, else the first one that does."""
+    """Return the preferred node if it runs Pacemaker, or else the first node that runs Pacemaker."""
     members = [name for name in world.nodes if read_status(world, name) is not None]
     return preferred if preferred in members else next(iter(members), "")
 
@@ -185,7 +185,7 @@ def iter_major_faults(world: World) -> Iterator[Disturbance]:
     network = world.network
     for name in up:
         yield Disturbance("power-off", name)
-    if has_fencing(world):  # Only fencing could restart a node, so "broken" otherwise equals "power-off".
+    if has_fencing(world):  # Without fencing, nothing restarts a node, so "broken" would be equivalent to "power-off".
         for name in up:
             yield Disturbance("broken", name)
     for name in up:
@@ -264,7 +264,7 @@ def list_daemons(world: World, node: str) -> list[str]:
 
 
 def _iter_running_resources(world: World) -> Iterator[tuple[str, str, int]]:
-    """Yield (primitive, node, migration threshold) for each running resource; 1 if it has no threshold."""
+    """Yield (primitive, node, migration threshold) for each running resource. An unset threshold is given as 1."""
     cib = get_current_cib(world)
     if cib is None:
         return

@@ -1,6 +1,6 @@
 """Detect nodes that would fence each other at the same time after a network partition.
 
-The simulation always lets one of them win, so it cannot show that both may be powered off.
+The simulation always lets one node win the race, so it cannot show that both may be powered off.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ from hasim.core.scheduler.actions.fencing import compute_node_priority, get_prio
 from hasim.i18n import translate
 
 REQUEST_SPREAD_MS: Final = 1000
-"""The largest time between the two fencing requests that was measured on real nodes."""
+"""The longest gap between the two fencing requests that was measured on real nodes."""
 
 
 def find_fence_race(world: World) -> tuple[str, str] | None:
-    """Return two nodes that can fence each other in a partition with no delay to choose a winner, or None.
+    """Return two nodes that could fence each other simultaneously in a network partition, or None.
 
-    Both must be allowed to fence, through ``two_node`` or ``no-quorum-policy=ignore``. A random delay avoids the race,
-    and so do different static delays or different node priorities with ``priority-fencing-delay``.
+    Both nodes must be allowed to fence, through ``two_node`` or ``no-quorum-policy=ignore``. The race is avoided by a
+    random delay, by different static delays, or by different node priorities with ``priority-fencing-delay``.
     """
     cib = get_current_cib(world)
     confs = {name: stack.corosync.conf for name, stack in world.stacks.items() if stack.corosync is not None}
@@ -54,7 +54,7 @@ def describe_fence_race(world: World, lang: str) -> list[str]:
 
 
 def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
-    """Return the static delay (ms) with which a node fences a target; None if it is random or cannot cause a race."""
+    """Return the static delay (ms) before `node` fences `target`, or None if it is random or no race is possible."""
     devices = _select_devices(sim, node, target)
     ranges = [device.get_delay_range(target) for device in devices]
     if not devices or any(most - base > REQUEST_SPREAD_MS for base, most in ranges):
@@ -64,7 +64,7 @@ def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
 
 
 def _select_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
-    """Return the first usable topology level, or single device, that can act while the target does the same."""
+    """Return the devices of the first usable topology level, or the first device, that can take part in a race."""
     capable = {device.id: device for device in list_capable_devices(sim, node, target)}
     levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
     usable = ([capable[name] for name in level] for level in levels if capable.keys() >= set(level))
@@ -72,7 +72,10 @@ def _select_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDe
 
 
 def _can_race(device: FenceDevice) -> bool:
-    """Return False for agents that need the target's help, and for SCSI reservations, which the disk serializes."""
+    """Return whether two nodes can use this kind of device against each other at the same time.
+
+    They cannot if the agent needs the target's cooperation or uses SCSI reservations, which the disk serializes.
+    """
     dependency, effect = classify_agent(device.type)
     if effect is FenceEffect.STORAGE:
         return dependency is not FenceDependency.SHARED_STORAGE

@@ -34,8 +34,8 @@ MAX_DIAGNOSED_TRACES: Final = 20
 class ExplainedFinding:
     """A finding with its cause and prevention.
 
-    `session` is the text of a session file that reproduces it, saved as `file`. `grouped_under` is the key of an
-    earlier finding that has the same cause or differs only in its nodes.
+    `session` is the text of a session file that reproduces the finding, and `file` is the name of that file.
+    `grouped_under` is the key of an earlier finding that has the same cause or differs only in its nodes.
     """
 
     finding: OutageFinding
@@ -92,7 +92,10 @@ def _build_row_key(row: FailoverRow) -> str:
 
 
 def _group_similar(findings: Sequence[OutageFinding]) -> Mapping[int, int]:
-    """Map the index of each single fault to that of an earlier similar one, if there are too many to list."""
+    """Map the index of each single-fault finding to the index of an earlier, similar finding.
+
+    Findings are grouped only if there are too many to list.
+    """
     single = [(index, finding.trace) for index, finding in enumerate(findings) if finding.is_single_fault]
     firsts: dict[Hashable, int] = {}
     leaders = {
@@ -106,12 +109,12 @@ def _group_similar(findings: Sequence[OutageFinding]) -> Mapping[int, int]:
 
 
 def _compute_rank(finding: OutageFinding) -> tuple[object, ...]:
-    """Order single faults before sequences, and each by severity."""
+    """Return a sort key that puts single faults before sequences, and then orders by severity."""
     return not finding.is_single_fault, *compute_severity_key(finding)
 
 
 def _group_by_cause(findings: Sequence[OutageFinding], diagnoses: Mapping[int, Diagnosis]) -> Mapping[int, int]:
-    """Map the index of each finding to that of an earlier one with the same cause and lost services."""
+    """Map the index of each finding to the index of an earlier finding with the same cause and lost services."""
     firsts: dict[Hashable, int] = {}
     leaders: dict[int, int] = {}
     losses: dict[int, set[Hashable]] = {}
@@ -134,7 +137,7 @@ def _group_by_cause(findings: Sequence[OutageFinding], diagnoses: Mapping[int, D
 
 
 def _select_for_diagnosis(findings: Sequence[OutageFinding], grouped: Collection[int]) -> list[int]:
-    """Return the indices of the findings to diagnose, in round-robin order of their kinds."""
+    """Return the indices of the findings to diagnose, alternating between the kinds of findings."""
     order, kinds = [], Counter[str]()
     for index, finding in enumerate(findings):
         if index not in grouped:
@@ -223,7 +226,7 @@ def build_report(
 
 
 def build_static_report(config: ImportedConfig, lang: str, baseline: frozenset[str] | None) -> OutageReport:
-    """Build the report for a configuration that only the scheduler can evaluate. It can fail, but never pass."""
+    """Build the report for a configuration that only the scheduler can evaluate. The verdict is never PASS."""
     table = build_static_table(config)
     names = tuple(outcome.service for outcome in table[0].outcomes) if table else ()
     accounted = {*names, *find_stopped_ids(config.cib, read_timestamp(config.cib))}

@@ -55,7 +55,7 @@ class OutageFinding:
 
     @property
     def is_single_fault(self) -> bool:
-        """Whether one event is enough."""
+        """Whether a single event causes the outage."""
         return len(self.trace.events) == 1
 
     @property
@@ -134,8 +134,8 @@ class OutageSearch:
 
     @property
     def config_errors(self) -> tuple[ConfigError, ...]:
-        """Impossible roles, invalid parameters, and unfenced nodes found so far. Each has ``describe(lang)``."""
-        if self._watchdog_errors:  # They already explain why no node is fenced.
+        """The errors found so far, such as invalid parameters and unfenced nodes. Each has ``describe(lang)``."""
+        if self._watchdog_errors:  # The watchdog errors already explain why no node is fenced.
             return self._static_errors
         unfenced = (event.node for event, summary in self._single_faults.items() if summary.hides_failed_fencing)
         return (*self._static_errors, *map(build_unfenced_error, unfenced if self.services else ()))
@@ -218,7 +218,7 @@ class OutageSearch:
         sequences = tuple(finding.key for finding in findings if not finding.is_single_fault)
         gaps = (*self.list_import_gaps(lang), *self._iter_search_gaps(lang))
         result = apply_baseline(required, sequences, gaps, None if baseline is None else frozenset(baseline))
-        # The race must not hide a proven failure, and with two links no single fault causes it.
+        # A possible race must not hide a proven failure. With two links, no single fault can cause a race.
         if not result.failures and self.initial_world.network.second is None:
             return replace(result, gaps=(*gaps, *describe_fence_race(self.initial_world, lang)))
         return result
@@ -332,7 +332,7 @@ class OutageSearch:
 def _iter_impossible_failures(
     world: World, services: Iterable[Service], faults: Iterable[Disturbance]
 ) -> Iterator[Disturbance]:
-    """Yield a failure for each running resource that none of `faults` can break."""
+    """Yield a failure event for each running resource that has no failure event in `faults`."""
     breakable = {event.other for event in faults if event.kind == "fails"}
     for part in (part for service in services for part in service.parts if part.id not in breakable):
         running = (name for name, machine in world.machines.items() if machine.on and part.is_running(machine))
@@ -361,7 +361,7 @@ def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:
 
 
 def compute_severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
-    """Order data corruption first, then outages that clients notice, then shorter traces."""
+    """Return a sort key that puts data corruption first, then outages that clients notice, then shorter traces."""
     outcomes = finding.trace.outcomes
     corrupts = any(outcome.conflict is ServicePartKind.DATA for outcome in outcomes)
     harmless = all(
@@ -372,6 +372,6 @@ def compute_severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
 
 
 def _similarity_key(finding: OutageFinding) -> object:
-    """Return a key that is shared by similar single faults and unique for a sequence."""
+    """Return a grouping key that is equal for similar single faults and unique for each sequence."""
     outcomes = tuple((outcome.service, outcome.verdict, outcome.conflict) for outcome in finding.trace.outcomes)
     return (finding.trace.events[0].kind, outcomes) if finding.is_single_fault else finding.trace.events

@@ -31,7 +31,7 @@ _STATE: Final = ("uname", "in_ccm", "crmd", "join", "expected")
 
 
 def compute_state_key(world: World | Simulation) -> str:
-    """Return a key that is equal for equivalent worlds, also across processes."""
+    """Return a key that is equal for equivalent worlds, even in different processes."""
     machines = sorted(world.machines)
     nodes = tuple(
         (name, _digest(normalize_machine(world.machines[name])), _digest_stack(world.stacks[name])) for name in machines
@@ -189,7 +189,7 @@ _HOST_LIST_PARAMETERS: Final = frozenset({"pcmk_host_list"})
 
 
 def group_symmetric_nodes(world: World, excluded: Collection[str] = ()) -> SymmetryGroups:
-    """Partition the nodes into symmetric groups; `excluded` nodes are not expected to serve."""
+    """Partition the nodes into groups of interchangeable nodes. `excluded` lists nodes not expected to serve."""
     state, groups = normalize_world(world, frozenset(excluded)), list[list[str]]()
     signatures = _compute_signatures(world)
     for name in world.nodes:
@@ -217,7 +217,7 @@ def drop_symmetric_events(
 
 
 def _compute_signatures(world: World) -> dict[str, Hashable]:
-    """Return a name-independent signature per node, as a cheap necessary condition for symmetry."""
+    """Return a name-independent signature for each node. Only nodes with equal signatures can be symmetric."""
     names = {identifier: "" for name in world.nodes for identifier in (name, *_list_addresses(world, name))}
     pattern, signatures = _compile_pattern(frozenset(names)), dict[str, Hashable]()
     for name in world.nodes:
@@ -298,7 +298,7 @@ def _normalize_unordered(element: Element) -> Hashable:
 
 
 def _strip_ids(part: Any) -> Any:
-    """Remove ids, except those of constraints created by a move or ban."""
+    """Remove all ids, except the ids of constraints created by a move or ban."""
     if len(part) != 3:
         return part
     tag, attributes, children = part

@@ -30,9 +30,9 @@ EventPath = tuple[Disturbance, ...]
 MAX_CACHED_WORLDS: Final = 1000
 """Cache size per process. Eviction is first in, first out, which matches the search order."""
 BATCH_SIZE: Final = 4
-"""Events per task: enough to amortize the transfer, few enough to stop promptly."""
+"""The number of events per task. It is large enough to amortize the transfer and small enough to stop promptly."""
 BATCH_PREFETCH: Final = 64
-"""Batches submitted ahead of the first awaited result, which bounds the number of busy workers."""
+"""The number of batches submitted ahead of the first awaited result. It limits the number of busy workers."""
 DEFAULT_PREFETCH: Final = 8
 """The number of other tasks submitted ahead of the first awaited result."""
 
@@ -50,7 +50,7 @@ class InjectionSummary:
 
     @property
     def outages(self) -> tuple[ServiceOutcome, ...]:
-        """The outcomes that need an administrator."""
+        """The outcomes that require an administrator to intervene."""
         return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
 
 
@@ -59,7 +59,7 @@ class HasEventPath(Protocol):
 
     @property
     def path(self) -> EventPath:
-        """The events from the initial world."""
+        """The events that lead from the initial world to this state."""
 
 
 HolderT = TypeVar("HolderT", bound=HasEventPath)
@@ -68,7 +68,7 @@ ResultT = TypeVar("ResultT")
 
 
 class StateSpace:
-    """A cache of the worlds reachable from an initial one, indexed by event path."""
+    """A cache of the worlds reachable from an initial world, indexed by event path."""
 
     def __init__(self, start: World) -> None:
         self.start = stop_client(start)
@@ -108,7 +108,10 @@ class StateSpace:
         return tuple(world for world in worlds if world is not None)
 
     def list_next_events(self, path: EventPath) -> tuple[Disturbance, ...]:
-        """List the applicable events up to symmetry; administrator actions come first, as they set up later faults."""
+        """List the applicable events, omitting symmetric duplicates.
+
+        Administrator actions come first, because they create the conditions for later faults.
+        """
         world, excluded = self.get_world(path), frozenset[str]()
         if world is None:
             return ()
@@ -123,7 +126,8 @@ class StateSpace:
         if result is None:
             return None
         key = compute_state_key(result.world)
-        # The search expands only the first of equivalent worlds. Diagnosis needs those of all single faults.
+        # The search expands only the first of several equivalent worlds, but diagnosis needs the world after every
+        # single fault.
         if not path or key not in self._visited:
             self._visited.add(key)
             self._store((*path, event), result.world)
@@ -132,7 +136,7 @@ class StateSpace:
         )
 
     def inject_batch(self, task: tuple[EventPath, Sequence[Disturbance]]) -> list[InjectionSummary | None]:
-        """Inject several events independently after the same path."""
+        """Inject each of several events separately into the world at the same path."""
         path, events = task
         return [self.inject(path, event) for event in events]
 

@@ -41,7 +41,7 @@ class FaultTrace:
 
 @dataclass(frozen=True, slots=True)
 class _SearchNode:
-    """A visited state, with the steps that led to it."""
+    """A visited state and the steps that led to it."""
 
     steps: tuple[InjectionSummary, ...] = ()
     excluded: frozenset[str] = frozenset()
@@ -92,7 +92,7 @@ class TraceSearch:
                 lost = self.find_outages(summary, excluded)
                 self._lost_by_path[*parent.path, event] = frozenset(item.service for item in lost)
                 new = [item for item in lost if item.service not in parent.lost_services]
-                # A concurrent write leaves no trace in the world, so the key includes the outages.
+                # The world does not record a concurrent write, so the key also includes the outages.
                 key = summary.state_key, excluded, frozenset((item.service, item.conflict) for item in lost)
                 if key in seen:
                     continue
@@ -113,7 +113,7 @@ class TraceSearch:
     def _expand_level(
         self, frontier: Sequence[_SearchNode], should_continue: Callable[[], bool]
     ) -> Iterator[tuple[_SearchNode, Disturbance, InjectionSummary | None]]:
-        """Inject every applicable event at each node; `unexpanded` stays positive if the search is stopped."""
+        """Inject every applicable event at each search node. Stopping early leaves `unexpanded` positive."""
         possible = zip(frontier, self.runner.iter_next_events(frontier), strict=True)
         results = self.runner.inject_all((node, event) for node, events in possible for event in events)
         self.unexpanded, current = len(frontier), frontier[0] if frontier else None
@@ -131,8 +131,8 @@ class TraceSearch:
     ) -> tuple[ServiceOutcome, ...]:
         """Return the outcomes that count as outages.
 
-        A stopped service counts only if some node could still run it. The node on which a resource keeps failing, or
-        from which it is being moved, cannot.
+            A stopped service counts only if some node could still run it, other than a node on which it keeps
+        failing or from which it is being moved.
         """
         event, outages = result.event, []
         for index, outcome in enumerate(result.outcomes):
@@ -147,7 +147,7 @@ class TraceSearch:
         return tuple(outages)
 
     def _is_minimal(self, path: EventPath, service: str) -> bool:
-        """Return whether no proper subsequence of the path loses the service."""
+        """Return whether every event in the path is needed to cause the loss of the service."""
         shorter = (subsequence for length in range(1, len(path)) for subsequence in combinations(path, length))
         return not any(service in self._find_lost_services(subsequence) for subsequence in shorter)
 

@@ -68,7 +68,7 @@ class CheckResult:
 def apply_baseline(
     required: tuple[str, ...], optional: tuple[str, ...], gaps: tuple[str, ...], baseline: frozenset[str] | None
 ) -> CheckResult:
-    """Build a result from finding keys. The `optional` ones, which need several events, count only with a baseline."""
+    """Build a result from finding keys. The `optional` keys (event sequences) count only if there is a baseline."""
     if baseline is None:
         return CheckResult(required, gaps)
     keys = dict.fromkeys((*required, *optional))

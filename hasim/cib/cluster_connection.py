@@ -1,4 +1,4 @@
-"""The interface between command-line tools and the cluster daemons, implemented by live nodes and by CIB files."""
+"""The interface between command-line tools and the cluster daemons, with live and file-based implementations."""
 
 from __future__ import annotations
 
@@ -52,11 +52,11 @@ class ClusterConnection(Protocol):
         """Return the CIB, including its status."""
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
-        """Store a changed CIB. It must derive from the result of a `query` at the same simulated time.
+        """Store a changed CIB, which must be based on the result of a `query` at the same simulated time.
 
-        The implementation maintains the versions (epoch on a configuration change, num_updates on a change of status
-        only) and, on a live cluster, cib-last-written and update-origin, -client and -user. Equal content changes
-        nothing.
+        The implementation increments epoch if the configuration changed, or num_updates if only the status changed. A
+        live cluster also sets cib-last-written, update-origin, update-client and update-user. Storing an unchanged CIB
+        has no effect.
         """
 
     def update_attribute(
@@ -64,8 +64,8 @@ class ClusterConnection(Protocol):
     ) -> None:
         """Set a transient attribute through the attribute daemon, or delete it if `value` is None.
 
-        `value` may be "value++" or "value+=n". `delay_ms` is the dampening: it applies when the attribute is
-        created, later only with `update_delay`. An empty `node` means the local one.
+        `value` may be "value++" or "value+=n". The dampening `delay_ms` applies to a new attribute, and to an existing
+        attribute only if `update_delay` is true. An empty `node` means the local node.
         """
 
     def update_attribute_delay(self, name: str, delay_ms: int) -> None:
@@ -83,10 +83,10 @@ class ClusterConnection(Protocol):
         """Ask the attribute daemon to delete the matching fail count and last-failure attributes. None matches all."""
 
     def delete_history(self, resource: str, node: str) -> None:
-        """Ask the controller to delete a resource instance's history on a node. It sends one reply."""
+        """Ask the controller to delete a resource instance's history on a node. The controller sends one reply."""
 
     def fail_resource(self, resource: str, node: str) -> None:
-        """Ask the controller to record a failed "asyncmon" operation for a resource instance. It sends one reply."""
+        """Ask the controller to record a failed "asyncmon" operation for a resource instance and send one reply."""
 
     def refresh_all(self, node: str | None) -> None:
         """Ask the controllers of all nodes, or of `node`, to reprobe all resources. One reply is sent."""

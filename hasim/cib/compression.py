@@ -1,4 +1,4 @@
-"""Compress and decompress files: the scheduler's inputs are saved as ``pe-input-9.bz2``, and reports as ``.gz``."""
+"""Compress and decompress bzip2 and gzip files, such as scheduler inputs (``pe-input-9.bz2``) and reports."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ class DecompressionLimitError(ValueError):
 
 
 def detect_compression(data: bytes) -> str:
-    """Return ".bz2" or ".gz" if the data starts like such a file, or else an empty string."""
+    """Return ".bz2" or ".gz" if the data starts with that format's signature, or else an empty string."""
     return next((suffix for suffix, signature in _SIGNATURES.items() if data.startswith(signature)), "")
 
 
@@ -31,10 +31,10 @@ def compress(data: bytes, suffix: str) -> bytes:
 
 
 def decompress(data: bytes, most: int) -> bytes:
-    """Decompress the content of a bzip2 or gzip file; any other data is returned as it is.
+    """Decompress the content of a bzip2 or gzip file. Other data is returned unchanged.
 
-    At most `most` bytes are decompressed, because a small file can contain gigabytes. Raises DecompressionLimitError
-    if there are more, and ValueError for a damaged file.
+    The output is limited to `most` bytes, because a small file can expand to gigabytes. Raises DecompressionLimitError
+    if the limit is exceeded, and ValueError for a damaged file.
     """
     suffix = detect_compression(data)
     if not suffix:

@@ -36,7 +36,7 @@ class Dialect(StrEnum):
 
     @property
     def has_systemd_219(self) -> bool:
-        """Whether systemd is version 219 (CentOS 7), whose messages differ from those of later versions."""
+        """Whether systemd is version 219 (CentOS 7), which prints different messages than later versions."""
         return self is Dialect.V1_1
 
     @property

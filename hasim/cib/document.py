@@ -103,7 +103,7 @@ class Cib:
 
     @cached_property
     def feature_set(self) -> tuple[int, ...]:
-        """The CRM feature set as numbers, such as (3, 16, 2); empty where it is absent or not a version."""
+        """The CRM feature set as a tuple such as (3, 16, 2), or an empty tuple if it is missing or invalid."""
         parts = (self.root.get("crm_feature_set") or "").split(".")
         return tuple(int(part) for part in parts) if all(part.isdecimal() for part in parts) else ()
 

@@ -67,7 +67,7 @@ def decode_bytes(data: bytes, *, cut: bool = False) -> str:
 
 
 def _find_declared_encoding(data: bytes) -> list[str]:
-    """Return the encoding in the XML declaration, unless the declaration itself is not written in it."""
+    """Return the encoding named in the XML declaration, provided that the declaration itself uses that encoding."""
     declaration = _XML_DECLARATION.match(data)
     if declaration is None:
         return []
@@ -94,5 +94,5 @@ def _is_japanese(text: str, data: bytes) -> bool:
     runs = _DOUBLE_BYTE_RUN.findall(text)
     if _NOT_JAPANESE.search(text) or len(_HALF_WIDTH_KANA.findall(text)) > sum(map(len, runs)):
         return False
-    # Accented Latin letters become rare kanji. Kana (first byte 0x82 or 0x83) and pairs of common kanji do not arise.
+    # Latin-1 text decodes to rare kanji, never to kana (first byte 0x82 or 0x83) or pairs of common kanji.
     return any(re.search(rb"[\x82\x83]|[\x88-\x98]{2}", run.encode("cp932")[::2]) for run in runs)

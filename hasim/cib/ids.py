@@ -18,7 +18,7 @@ _NAME: Final = re.compile(rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2
 _OTHER: Final = re.compile(rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]")
 
 FREE_FORM_ID_TAGS: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role", "role_ref"})
-"""Elements whose `id` may be any text, or refers to the id of another element."""
+"""Elements whose `id` attribute is free text or a reference to another element."""
 
 
 def is_id(text: str) -> bool:
@@ -31,7 +31,7 @@ def is_id(text: str) -> bool:
 
 
 def find_invalid_ids(root: Element) -> Iterator[Element]:
-    """Yield the elements whose id every schema rejects."""
+    """Yield the elements whose id is invalid in every schema version."""
     return (
         element
         for element in root.walk()
@@ -58,7 +58,7 @@ class ElementIdIndex:
         self._index: dict[tuple[str, str], Element] | None = None
 
     def resolve(self, element: Element) -> Element | None:
-        """Return the target of an element's ``id-ref``, the element itself if it has none, or None if it dangles."""
+        """Resolve an element's ``id-ref``. Return the element itself if it has none, or None if it is dangling."""
         target = element.attributes.get("id-ref")
         if target is None:
             return element

@@ -1,6 +1,6 @@
 """Evaluate sets of name-value pairs, such as options, meta-attributes and defaults.
 
-Sets with a higher score take precedence, and among equal scores the later one does. Sets whose rule fails are ignored.
+Sets with a higher score take precedence. In a tie, the later set wins. A set is ignored if its rule does not match.
 """
 
 from __future__ import annotations

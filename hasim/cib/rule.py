@@ -1,4 +1,4 @@
-"""Evaluate rules on node attributes, dates, resources and operations, after Pacemaker Explained, "Rules"."""
+"""Evaluate rules on node attributes, dates, resources and operations. See "Rules" in Pacemaker Explained."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class RuleContext:
     meta: Mapping[str, str] = field(default_factory=dict)
     """Meta-attributes, for ``value-source=meta``."""
     groups: tuple[str, ...] = ()
-    """The match of a resource pattern, followed by its groups."""
+    """The text matched by a resource pattern, followed by its capture groups."""
     zone: tzinfo = UTC
     """The time zone of dates without an offset."""
     boundaries: list[int] = field(default_factory=list)
@@ -77,7 +77,7 @@ class RuleContext:
 
 
 def evaluate_rule(rule: Element, context: RuleContext, depth: int = 0) -> bool:
-    """Return whether a ``rule`` element passes; an empty one does. Raise CibError if it refers to itself."""
+    """Return whether a ``rule`` element matches. An empty rule matches. Raise CibError for a circular reference."""
     if depth > _MAX_DEPTH:
         raise CibError(f"rule {rule.id} refers to itself")
     conditions = [child for child in rule.children if child.tag == "rule" or child.tag in _CHECKS]
@@ -220,7 +220,10 @@ def _end_of_range(condition: Element, start: datetime | None, end: datetime | No
 
 
 def _record_boundaries(context: RuleContext, operation: str, start: datetime | None, end: datetime | None) -> None:
-    """Record when the result of a date condition changes: a range includes its end, ``gt`` excludes its start."""
+    """Record the times at which the result of a date condition changes.
+
+    A range includes its end time, and ``gt`` excludes its start time.
+    """
     if start is not None and operation != "lt":
         context.boundaries.append(int(start.timestamp()) + (operation == "gt"))
     if end is not None and operation != "gt":

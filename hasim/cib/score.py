@@ -1,4 +1,4 @@
-"""Score arithmetic, parsing and formatting, after Pacemaker Explained, "Infinity Math"."""
+"""Score arithmetic, parsing and formatting. See "Infinity Math" in Pacemaker Explained."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def clip(score: int) -> int:
 
 
 def add(left: int, right: int) -> int:
-    """Add two scores. -INFINITY takes precedence over INFINITY, and both over any finite score.
+    """Add two scores. -INFINITY overrides INFINITY, which overrides any finite score.
 
     >>> add(INFINITY, -INFINITY), add(INFINITY, -5), add(999_999, 7), add(2, 3)
     (-1000000, 1000000, 1000000, 5)

@@ -31,17 +31,17 @@ _SECRET_METADATA_NAME: Final = re.compile(
     r"_(script|file|path|dir|command|method|type|prompt|timeout|ttl|length|backend|binary|empty|enabled|url|uri|host)s?$"
     r"|script$|file$|^public"
 )
-"""Names of parameters that describe a secret (its file, script, timeout ...) and do not contain it."""
+"""Matches parameters that only describe a secret, such as its file, script or timeout."""
 _FUNCTIONAL: Final = re.compile(r"pcmk_|#|(fail-count|last-failure|master)-.*=[+-]?(\d+|INFINITY)$")
-"""Attributes that Pacemaker itself reads, as ``name=value``. Their names may contain those of nodes and resources."""
+"""Matches ``name=value`` for attributes that Pacemaker reads. These names can include node and resource names."""
 _NUMBER: Final = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
-"""The value of a ``key`` that only distinguishes nodes, such as the key of a disk reservation."""
+"""Matches a ``key`` value that only identifies a node, such as a disk reservation key."""
 _MASKED: Final = re.compile(r"(\*{8}|REDACTED)\d*")
 
 _NAME: Final = re.compile(r"(?<![\w.-])([\w.-]++)\"?\s*+[=:]\s*+|(?<!\S)--?([\w-]++)[ \t]++(?!-)")
 _QUOTED: Final = r"""\\?"(?P<double>[^"]*?)\\?"|'(?P<single>[^']*+)'"""
 _ASSIGNED_VALUE: Final = re.compile(rf"""{_QUOTED}|(?P<bare>(?:(?![;&]{{1,2}}(?:[\w.-]+=|\s|$))[^\s,"'])+)""")
-"""A value, which ends at whitespace, a comma, or a semicolon before the next name."""
+"""Matches an assigned value, which ends at whitespace, a comma, or a semicolon before the next name."""
 _ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
 _SECRET_FORMS: Final = tuple(
     re.compile(pattern)
@@ -79,7 +79,7 @@ _NAMED_FORMS: Final = tuple(
         rf"(?<!\S)set ++(?P<name>[\w.-]++) ++{_ARGUMENT}",
     )
 )
-"""The patterns in which XML and the cluster tools specify a name and its value separately."""
+"""Patterns for XML and tool arguments that specify a name and its value separately."""
 _PASSWORD_OPTIONS: Final = tuple(
     (re.compile(programs), options)
     for programs, options in (
@@ -109,7 +109,7 @@ _COMMAND: Final = re.compile(r"""(?:(?!=["'-])[^\n;|&])+""")
 _WORD: Final = re.compile(r"""[^\s"']++""")
 _OPTION_VALUE: Final = re.compile(rf"[ \t]*+{_ARGUMENT}")
 _OPTION: Final = re.compile(r"(?<!\S)--?(?!inf(inity)?\b|[UL] \S++$)[a-z]", re.IGNORECASE)
-"""The start of an option, except for a negative score and the label or UUID of a file system."""
+"""Matches the start of an option, but not a negative score or a file system label or UUID."""
 _COMMAND_PARAMETER: Final = re.compile(r"cmd|command|script|args|opts|options")
 _FREE_TEXT_ATTRIBUTES: Final = ("value", "path", "options", "run-command")
 """XML attributes that hold free text."""
@@ -216,7 +216,7 @@ def _iter_password_input(text: str) -> Iterator[Span]:
 
 
 def _split_input(text: str, words: Span, reader: str) -> Iterator[Span]:
-    """Yield the passwords in shell words, without quotes, printf formats and the user names that chpasswd reads."""
+    """Yield the password spans in shell words, excluding quotes, printf formats and chpasswd user names."""
     parts = [part.span(part.lastindex or 0) for part in _WORD_PART.finditer(text, *words)]
     for part in parts:
         for line in _INPUT_LINE.finditer(text, *part):
@@ -264,7 +264,7 @@ def _is_generated(value: str) -> bool:
 
 
 def mask_value(name: str, value: str) -> str:
-    """Mask the secrets in the value of a parameter or attribute. A command line loses all its arguments.
+    """Mask the secrets in the value of a parameter or attribute. In a command line, all arguments are masked.
 
     >>> mask_value("monitor_cmd", "/usr/bin/check admin hunter2"), mask_value("extra", "-x hunter2")
     ('/usr/bin/check ********', '********')
@@ -280,7 +280,7 @@ def mask_value(name: str, value: str) -> str:
 
 
 def _mask_prose(text: str, known: Collection[str]) -> str:
-    """Mask the `known` secrets in a description or an exit reason, and all that follows a word such as "password"."""
+    """Mask the `known` secrets in a description or exit reason, and any text after a word such as "password"."""
     text = mask_text(_WORD.sub(lambda word: MASK if word[0].strip(".,:;()[]") in known else word[0], text))
     mention = next((word for word in re.finditer(r"[\w-]+", text) if is_secret(word[0])), None)
     if mention is None or not text[mention.end() :].strip(" .:=*"):

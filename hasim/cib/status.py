@@ -12,7 +12,7 @@ from hasim.cib.element import Element
 class HistoryEntry:
     """An entry in a resource's operation history (``lrm_rsc_op``).
 
-    Times are in epoch seconds unless the name ends in ``_ms``, and absent numbers are -1. `other` has the remaining
+    Times are in epoch seconds unless the name ends in ``_ms``, and absent numbers are -1. `other` holds the remaining
     attributes, such as digests and migration endpoints.
     """
 

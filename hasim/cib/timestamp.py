@@ -12,7 +12,10 @@ DEFAULT_NOW: Final = 1_777_798_800
 
 
 def read_timestamp(cib: Cib) -> int:
-    """Return the ``execution-date``, else the time of the last operation, else `DEFAULT_NOW`, in epoch seconds."""
+    """Return the CIB's time in epoch seconds.
+
+    This is the ``execution-date`` if present, then the time of the last operation, and finally `DEFAULT_NOW`.
+    """
     execution_date = parse_integer(cib.root.get("execution-date"))
     if execution_date is not None:
         return max(0, min(execution_date, 253_402_300_799))

@@ -27,7 +27,7 @@ def parse_boolean(text: str | None) -> bool | None:
 
 
 def is_true(text: str | None) -> bool:
-    """Return whether the text is a true boolean."""
+    """Return whether the text is a Boolean with the value true."""
     return text is not None and text.lower() in _TRUE
 
 

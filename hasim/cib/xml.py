@@ -16,7 +16,7 @@ MAX_DEPTH = 200
 COMMENT = "#comment"
 """The pseudo-tag of a comment."""
 CDATA = "#cdata"
-"""The tag of a child whose text is written as a CDATA section; it is the only child of its element."""
+"""The pseudo-tag of a CDATA section, which must be the only child of its element."""
 
 
 class _TreeBuilder:
@@ -44,7 +44,7 @@ class _TreeBuilder:
         self.open[-1][3].append(text)
 
     def comment(self, text: str) -> None:
-        if self.open:  # comments before and after the root element are dropped
+        if self.open:  # Comments outside the root element are dropped.
             self.open[-1][2].append(Element(COMMENT, text=text))
 
     def doctype(self, *_: object) -> None:
@@ -72,9 +72,9 @@ def parse_xml(text: str | bytes) -> Element:
         parser.Parse(data, True)
     except expat.ExpatError as error:
         raise CibError(f"XML is not well-formed: {error}") from None
-    except (LookupError, ValueError) as error:  # an encoding that Python does not know, or a stray byte
+    except (LookupError, ValueError) as error:  # The encoding is unknown, or a byte is invalid.
         raise CibError(f"XML cannot be read: {error}") from None
-    assert builder.root is not None  # a document without a root is not well-formed
+    assert builder.root is not None  # A well-formed document has a root.
     return builder.root
 
 
@@ -114,8 +114,8 @@ _CONTROL = {"\t": "    ", "\n": "\\n", "\r": "\\r"}
 def escape_like_pacemaker(value: str) -> str:
     """Escape an attribute value like the XML writer of Pacemaker 2.1.5.
 
-    Tabs become four spaces, and other control characters backslash escapes. Escaping stops at the first non-ASCII
-    character, so the result may be invalid XML.
+    Tabs become four spaces, and other control characters become backslash escapes. Escaping stops at the first
+    non-ASCII character, so the result may be invalid XML.
     """
     start, rest = _ascii_start(value)
     return "".join(_MARKUP.get(character) or _visible(character) for character in start) + rest

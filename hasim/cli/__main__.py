@@ -1,4 +1,4 @@
-"""`python -m hasim.cli`, the same as the command `hasim`."""
+"""The entry point for ``python -m hasim.cli``, which is equivalent to the ``hasim`` command."""
 
 import sys
 

@@ -12,7 +12,7 @@ from hasim.i18n import LANGUAGES
 
 
 class CommandParser(argparse.ArgumentParser):
-    """A parser that keeps the line breaks of its examples."""
+    """An argument parser that preserves the line breaks in the examples of its help text."""
 
     def __init__(self, prog: str, description: str = "", epilog: str = "", **options: Any) -> None:
         formatter = argparse.RawDescriptionHelpFormatter

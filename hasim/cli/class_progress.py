@@ -81,7 +81,7 @@ def run(args: Namespace) -> ExitStatus:
 def _summarize_submission(
     submission: LearnerSubmission, grades: Mapping[Path, SessionGrade], lang: str
 ) -> LearnerProgress:
-    """Build a learner's row. Only the newest file is read here; the others were graded in subprocesses."""
+    """Build a learner's row from the newest file and the grades that subprocesses computed."""
     files: dict[Path, SavedSessionFile] = {}
     for path in submission.files:
         with suppress(OSError):  # The file's grade already reports the error.

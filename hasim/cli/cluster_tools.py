@@ -66,7 +66,7 @@ def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
 
 
 def _decode_argument(argument: str) -> str:
-    """Decode the bytes in an argument that are not valid in the locale, unless it names an existing file."""
+    """Decode an argument that contains bytes invalid in the current locale, unless it names an existing file."""
     if not re.search(r"[\udc80-\udcff]", argument) or os.path.exists(argument):
         return argument
     try:

@@ -23,7 +23,7 @@ REFRESH_INTERVAL_SECONDS = 0.1
 
 
 class ExitStatus(IntEnum):
-    """Exit statuses of the subcommands. Those from 64 to 78 follow ``sysexits.h``."""
+    """Exit statuses of the subcommands. The values 64 to 78 follow ``sysexits.h``."""
 
     OK = 0
     CHECK_FAILED = 1
@@ -74,7 +74,7 @@ def report_write_errors(path: str) -> Iterator[None]:
 
 @contextmanager
 def configure_output() -> Iterator[None]:
-    """Escape the characters that the encoding of the standard streams lacks, and restore the streams afterwards."""
+    """Make the standard streams escape characters that they cannot encode, and restore the streams on exit."""
     streams = [stream for stream in (sys.stdout, sys.stderr) if isinstance(stream, TextIOWrapper)]
     settings = [(stream, stream.encoding, stream.errors) for stream in streams]
     for stream in streams:
@@ -108,7 +108,7 @@ def escape_control_characters(text: str) -> str:
 
 @contextmanager
 def show_progress(description: str) -> Iterator[Callable[[int, int], None]]:
-    """Yield a callback ``(completed, total)`` that draws a progress bar, or prints every 50th step to a log."""
+    """Yield a ``(completed, total)`` callback that draws a progress bar, or logs every 50th step if redirected."""
     with _open_progress_bar() as update:
 
         def report(completed: int, total: int) -> None:

@@ -10,7 +10,7 @@ BINDER: Final = "https://mybinder.org"
 GITHUB: Final = "https://github.com"
 PAGES_DOMAIN: Final = "github.io"
 PLACEHOLDER: Final = ("OWNER", "NAME")
-"""Owner and name of a project that has not been published."""
+"""The owner and repository name to use if the project has not been published."""
 
 _NAME: Final = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
@@ -32,7 +32,7 @@ def build_launch_links(
 ) -> LaunchLinks:
     """Return the URLs of a notebook such as "en/01-failover.ipynb" in a published repository.
 
-    `hub` is a JupyterHub with nbgitpuller, and `site` the JupyterLite site (default: ``live`` on GitHub Pages).
+    `hub` is a JupyterHub with nbgitpuller, and `site` is the JupyterLite site (default: ``live`` on GitHub Pages).
     Raises `LaunchLinkError` for an invalid name or URL.
     """
     for part in (owner, name):

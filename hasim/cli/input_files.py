@@ -21,7 +21,7 @@ CONFIG_HELP = "a file with CIB XML, a crm configuration, or pcs commands"
 
 
 def load_config(path: str, lang: str, *, runs: bool = True, corosync_conf: str | None = None) -> ImportedConfig:
-    """Import a configuration file and print its warnings. Stub agents are mentioned only if `runs` is true."""
+    """Import a configuration file and print its warnings, including those about stub agents if `runs` is true."""
     from hasim.importers import parse_config
 
     config = parse_config(read_text(path), corosync_conf=corosync_conf)

@@ -25,7 +25,7 @@ SETTINGS = Path(__file__).with_name("settings")
 """JupyterLab settings that disable the news and update notifications."""
 LABEXTENSIONS = Path(__file__).parents[1] / "lab" / "labextensions"
 LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
-"""The option that serves the extension from the package, because an installed copy can be stale in a checkout."""
+"""The option that loads the extension from the package. In a checkout, an installed copy may be outdated."""
 LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (
@@ -79,7 +79,7 @@ def resolve_lesson(query: str, lang: str) -> str:
 def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
     """Create a notebook that imports a copy of `source`, and return its path relative to `folder`.
 
-    The copy has its secrets masked and the permissions of the original. An existing file is never overwritten.
+    The copy has its secrets masked and keeps the original's permissions. An existing file is never overwritten.
     Raises OSError, ConfigImportError or Unsupported if the configuration cannot be imported.
     """
     original = str(source)

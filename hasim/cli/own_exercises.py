@@ -23,7 +23,7 @@ def add_exercises_option(parser: CommandParser) -> None:
 
 
 def validate_exercise_file(path: str, lang: str) -> list[str]:
-    """Return the ids of the exercises in a file, or none if `path` is empty. Raise CommandError for any defect."""
+    """Return the exercise ids in a file, or [] if `path` is empty. Raise CommandError if an exercise is invalid."""
     with report_read_errors(path, ExerciseError, SessionError), redirect_stdout(sys.stderr):
         exercises = load_exercise_file(path, lang) if path else []
         for exercise in exercises:

@@ -25,12 +25,15 @@ def count_cpus() -> int:
 
 
 GC_THRESHOLDS: Final = (20_000, 10, 10)
-"""Thresholds for `gc.set_threshold`. With the defaults, collections take an eighth of a search's time."""
+"""Thresholds for `gc.set_threshold`. With the defaults, garbage collection takes an eighth of the search time."""
 
 
 @contextmanager
 def open_executor(workers: int | None = None, dask_scheduler: str = "") -> Iterator[Executor | None]:
-    """Yield an executor with one worker per CPU by default; None for one worker or if processes cannot be started."""
+    """Yield an executor, by default with one worker per CPU.
+
+    Yield None if there is only one worker or if processes cannot be started.
+    """
     previous = gc.get_threshold()
     gc.set_threshold(*GC_THRESHOLDS)
     try:
@@ -78,19 +81,19 @@ def _open_pool(workers: int) -> Iterator[Executor | None]:
     finally:
         executor.shutdown(wait=False, cancel_futures=True)
         for process in active_children():
-            if process not in existing:  # Its pending results are no longer needed.
+            if process not in existing:  # The worker's pending results are no longer needed.
                 process.terminate()
 
 
 def _initialize_worker() -> None:
-    """Ignore Ctrl-C in workers: after an interrupt, the parent still needs them to explain its findings."""
+    """Make a worker ignore Ctrl-C, because the parent still needs it to diagnose findings after an interrupt."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     gc.set_threshold(*GC_THRESHOLDS)
     Thread(target=_exit_with_parent, daemon=True).start()
 
 
 def _exit_with_parent() -> None:
-    """End this worker when its parent ends, even if the parent is killed and cannot clean up."""
+    """Terminate this worker when its parent exits, even if the parent is killed and cannot clean up."""
     if (parent := parent_process()) is not None:
         parent.join()
         os._exit(1)

@@ -40,7 +40,7 @@ class DaemonUnreachableError(Exception):
 
 
 def _rebase_change(before: Cib, after: Cib, present: Cib) -> Cib:
-    """Apply a change that was based on an older CIB to the current one, section by section."""
+    """Apply a change that was made to an older CIB to the current CIB, section by section."""
     for old, new in ((before.configuration, after.configuration), (before.status, after.status)):
         if new is not old:
             present = present.with_section(new)
@@ -50,7 +50,7 @@ def _rebase_change(before: Cib, after: Cib, present: Cib) -> Cib:
 class LiveCluster(FencerClient):
     """The cluster as seen from a machine. Every method raises ``error`` if the daemon that it needs is not running.
 
-    On a Pacemaker Remote node (``local``), requests go to the daemons of the cluster ``node`` that is connected to it.
+    If ``local`` is a Pacemaker Remote node, requests go to the daemons on ``node``, the cluster node connected to it.
     """
 
     live = True

@@ -26,10 +26,11 @@ BACKGROUND_EVENTS = frozenset(
 
 
 def settle(sim: Simulation) -> bool:
-    """Run until there is no activity and every recurring monitor has run once; return False if busy at the limit.
+    """Run until the cluster is idle and every recurring monitor has run once.
 
-    Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
-    attributes, but not expiring failures, rechecks and clients.
+    Return False if the cluster is still busy at the time limit. Booting machines, unit jobs, agents, membership
+    changes, elections, joins, transitions and dampened attributes count as activity. Expiring failures, rechecks and
+    clients do not.
     """
     started_at, was_idle = sim.time, False
     halfway = started_at + SETTLE_TIMEOUT_MS // 2
@@ -43,7 +44,8 @@ def settle(sim: Simulation) -> bool:
         was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
         if due > started_at + SETTLE_TIMEOUT_MS:
             sim.run_until(started_at + SETTLE_TIMEOUT_MS)
-            # An idle cluster reaches this point if a monitor has a longer interval or slow monitors always overlap.
+            # An idle cluster also reaches the time limit if a monitor interval exceeds it or slow monitors always
+            # overlap.
             return was_idle and not (sim.records and sim.records[-1].time > halfway)
         sim.step()
     return True

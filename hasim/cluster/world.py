@@ -1,4 +1,4 @@
-"""The world extended with cluster software, in its frozen and mutable forms."""
+"""The frozen and mutable forms of a world that includes cluster software."""
 
 from __future__ import annotations
 

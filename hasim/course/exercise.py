@@ -27,7 +27,7 @@ Item = TypeVar("Item")
 
 
 class ExerciseError(ValueError):
-    """An exercise is defined incorrectly. This is a problem for its author to fix, not a learner's mistake."""
+    """Raised if an exercise is defined incorrectly. It indicates a mistake by the author, not the learner."""
 
 
 class _PlainText(Message):
@@ -38,7 +38,7 @@ class _PlainText(Message):
 
 
 def convert_text(text: Message | str, argument: str) -> Message:
-    """Return a string or a Message as a Message. Raise TypeError, naming the argument, for anything else."""
+    """Convert a string or Message to a Message. For any other type, raise a TypeError that names the argument."""
     if not isinstance(text, Message | str):
         raise TypeError(f"{argument} must be a string, not {type(text).__name__}")
     return text if isinstance(text, Message) else _PlainText(text)
@@ -112,7 +112,7 @@ class ExerciseSetup:
 
     @classmethod
     def from_session(cls, session: Session) -> ExerciseSetup:
-        """Return a setup that reproduces the current state of a session. Later changes to it have no effect."""
+        """Return a setup that reproduces a session's current state. Later changes to the session do not affect it."""
         excluded = ("hasim", "scenario", "lang", "exercise", SETUP_KEY, *LEARNER_KEYS)
         settings = {key: value for key, value in session.header.items() if key not in excluded}
         steps = (*session.setup_steps, *session.history)
@@ -205,7 +205,7 @@ class Exercise(Protocol):
         """The initial cluster."""
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
-        """Evaluate `session` (a task) or `answer` (a quiz), with feedback in the language `lang`."""
+        """Evaluate `session` for a task or `answer` for a quiz, with feedback in the language `lang`."""
 
     def validate(self, lang: str = "en") -> None:
         """Raise ExerciseError if the exercise is defined incorrectly."""
@@ -478,13 +478,13 @@ class TaskExercise:
 
 
 def _is_built_in(predicate: SessionPredicate) -> bool:
-    """Return whether a predicate is part of the course, whose names the test suite checks instead."""
+    """Return whether a predicate belongs to the built-in course. The test suite validates the names that these use."""
     function = predicate.func if isinstance(predicate, partial) else predicate
     return str(getattr(function, "__module__", "")).startswith("hasim.course.")
 
 
 def _is_caused_by_learner(error: Exception, session: Session, names: ValidNames) -> bool:
-    """Return whether a predicate raised because something valid is missing or stopped in the learner's cluster."""
+    """Return whether a predicate's error is due to a missing or stopped part of the learner's cluster."""
     if isinstance(error, UnknownNameError):
         exists = error.name in (*read_resources(session.world), *session.machines)
         return error.name in names.by_kind["subject"] and not exists
@@ -498,7 +498,7 @@ def _is_caused_by_learner(error: Exception, session: Session, names: ValidNames)
 def _find_replaced_resources(session: Session) -> list[str]:
     """List the initial resources that were removed or given another agent.
 
-    A Dummy agent would satisfy most goals. Fence devices are exempt, because goals test their effect.
+    Otherwise, a Dummy agent would satisfy most goals. Fence devices are exempt, because goals test their effect.
     """
     current = _list_agents(session.world)
     return [

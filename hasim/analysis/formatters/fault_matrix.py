@@ -15,16 +15,16 @@ from hasim.i18n import format_list, translate
 MAX_ROWS: Final = 10
 """The maximum number of rows in the short report."""
 MAX_LINES: Final = 15
-"""The maximum number of lines in the short table, whose rows wrap if the names are long."""
+"""The maximum number of lines in the short table. A row with long names wraps onto several lines."""
 MAX_COLUMNS: Final = 3
 """The maximum number of service columns per table. The verbose report continues in additional tables."""
 MAX_NAMES_LENGTH: Final = 24
-"""The length of a list of daemons or resources above which the short report prints only their count."""
+"""The maximum length of a list of daemon or resource names. The short report replaces longer lists with a count."""
 NO_EFFECT: Final = "-"
 
 
 def format_fault_matrix(rows: Sequence[FailoverRow], services: Sequence[str], lang: str, *, verbose: bool) -> list[str]:
-    """Format the table. Unless `verbose`, keep the worst faults and services, and count the others."""
+    """Format the table. Unless `verbose` is true, show only the worst faults and services, and count the rest."""
     if verbose:
         groups, lines = group_rows(rows), []
         for start in range(0, len(services), MAX_COLUMNS):
@@ -72,7 +72,7 @@ def _format_groups(
 
 
 def describe_harmless(rows: Sequence[FailoverRow], lang: str) -> str:
-    """Count the faults that interrupt no service."""
+    """Describe how many faults interrupt no service."""
     return translate("check.harmless", lang, harmless=sum(row.is_harmless for row in rows), count=len(rows))
 
 

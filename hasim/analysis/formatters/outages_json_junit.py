@@ -18,7 +18,7 @@ from hasim.i18n import translate
 
 
 def format_json(report: OutageReport, lang: str) -> str:
-    """Format the complete report. The output can serve as a baseline, through its ``accepted`` list."""
+    """Format the complete report as JSON. Its ``accepted`` list lets the output serve as a baseline."""
     blank = {"events": [], "outcome": [], "prevention": "", "alike": "", "like": []}
     errors = [
         {"key": error.key, "services": sorted(error.related), "why": error.describe(lang), **blank}
@@ -90,7 +90,7 @@ def parse_baseline(text: str) -> frozenset[str]:
 
 
 def format_junit(report: OutageReport, lang: str) -> str:
-    """Format one test case per single fault and service, and one per sequence."""
+    """Format the report as JUnit XML, with a test case for each (single fault, service) pair and each sequence."""
     failures = report.result.failures
     cases = []
     for error in report.config_errors:
@@ -149,7 +149,7 @@ def build_testcase(group: str, name: str, failure: str, cause: str) -> Element:
 def format_testsuite(
     cases: Sequence[Element], name: str, result: CheckResult, assumptions: Sequence[str], warnings: Sequence[str]
 ) -> str:
-    """Serialize test cases as JUnit XML in ASCII. Each reason for an inconclusive verdict is a test with an error."""
+    """Serialize test cases as ASCII-only JUnit XML. Each reason for an inconclusive verdict becomes a test error."""
     values = [("verdict", str(result.verdict)), *(("assumption", text) for text in assumptions)]
     properties = Element(
         "properties", {}, tuple(Element("property", {"name": key, "value": value}) for key, value in values)

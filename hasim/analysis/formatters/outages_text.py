@@ -20,7 +20,7 @@ MAX_NAMES: Final = 5
 MAX_OUTCOMES: Final = 3
 """The maximum number of distinct outcomes per fault."""
 MAX_FINDINGS: Final = 3
-"""The maximum number of root causes, and of keys that a baseline rejects, in the short report."""
+"""The maximum number of root causes in the short report. It also limits the keys listed as not in the baseline."""
 
 
 def format_text(report: OutageReport, lang: str, *, verbose: bool = False, has_baseline: bool = False) -> str:
@@ -33,7 +33,8 @@ def format_text(report: OutageReport, lang: str, *, verbose: bool = False, has_b
     lines += [""] if findings else []
     for number, (paragraphs, files) in enumerate(findings[:limit], 1):
         lines += format_item(number, paragraphs)
-        lines += ["    " + translate("check.file", lang, file=file) for file in files]  # Unwrapped, for copying.
+        # These lines are not wrapped, so that the paths can be copied.
+        lines += ["    " + translate("check.file", lang, file=file) for file in files]
     if omitted := len(findings) - len(findings[:limit]):
         lines += wrap_text(translate("check.more", lang, count=omitted))
     if report.services and report.table:
@@ -51,7 +52,7 @@ def format_preamble(headline: str, result: CheckResult, assumptions: Sequence[st
 
 
 def _format_placement(report: OutageReport, lang: str, limit: int | None) -> list[str]:
-    """Format the initial nodes of the single-node services, and a legend for the table."""
+    """Format the table's legend, which includes the initial node of each single-node service."""
     places = [f"{name} ({nodes[0]})" for name, nodes in report.placement.items() if len(nodes) == 1]
     names = ", ".join(places[:limit]) + (", ..." if places[:limit] != places else "")
     return wrap_text(translate("check.table.start", lang, names=names)) if places else []
@@ -72,7 +73,7 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
         yield [summary, *(translate(key, lang, words=text) for key, text in parts if text)], []
     leaders = [entry for entry in report.findings if not entry.grouped_under]
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if entry.finding.is_single_fault)
-    if unfenced:  # These follow the outages, whose diagnosis names the specific cause.
+    if unfenced:  # Unfenced nodes are listed after the outages, whose diagnoses name the specific cause.
         merged = replace(unfenced[0], subject=format_names([error.subject for error in unfenced], lang))
         yield [merged.describe(lang)], []
     commands = set()

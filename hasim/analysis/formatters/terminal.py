@@ -1,6 +1,6 @@
 """Lay out paragraphs and tables for an 80-column terminal.
 
-Rich is imported on use, because the widgets share the formatters and the JupyterLite site does not include it.
+Rich is imported lazily, because the widgets also use these formatters and the JupyterLite site lacks Rich.
 """
 
 from __future__ import annotations

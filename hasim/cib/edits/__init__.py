@@ -1,1 +1,1 @@
-"""Changing a CIB: editing elements and name/value pairs, computing and applying patches, selecting by XPath."""
+"""Modify a CIB by editing elements and name-value pairs, applying patches, and selecting elements by XPath."""

@@ -11,7 +11,7 @@ from hasim.cib.score import parse_score
 
 
 class EditError(Exception):
-    """Raised if an edit is impossible. `reason` is the system error text, and `failed` the offending element."""
+    """Raised if an edit is impossible. `reason` is the system error text, and `failed` is the offending element."""
 
     def __init__(self, reason: str, failed: Element | None = None) -> None:
         super().__init__(reason)
@@ -26,7 +26,7 @@ def _section(cib: Cib, scope: str) -> Element:
 
 
 def _list_fragments(fragment: Element, section: Element) -> list[Element]:
-    """Return the children of the fragment if it is the section itself, else just the fragment."""
+    """Return the fragment's children if the fragment is a whole section, or else a list with only the fragment."""
     return list(fragment.children) if fragment.tag == section.tag else [fragment]
 
 
@@ -50,7 +50,10 @@ def create_element(cib: Cib, scope: str, fragment: Element) -> Cib:
 
 
 def modify_element(cib: Cib, scope: str, fragment: Element, *, create: bool) -> Cib:
-    """Merge a fragment into the element with the same tag and id. If there is none, `create` it or raise EditError."""
+    """Merge a fragment into the element with the same tag and id.
+
+    If there is no such element, create it if `create` is true, or else raise EditError.
+    """
     if fragment.tag == "cib":
         return _with_updates(Cib(_merge(cib.root, fragment)), cib)
     section = _section(cib, scope)
@@ -109,7 +112,7 @@ def _merge(present: Element, fragment: Element) -> Element:
 
 
 def replace_element(cib: Cib, scope: str, fragment: Element) -> Cib:
-    """Replace the element with the same tag and id. Raise EditError if there is none, or for an older CIB."""
+    """Replace the element with the same tag and id. Raise EditError if it is missing or the new CIB is older."""
     if fragment.tag == "cib":
         if Cib(fragment).version < cib.version:
             raise EditError("Update was older than existing configuration", fragment)
@@ -126,8 +129,8 @@ def replace_element(cib: Cib, scope: str, fragment: Element) -> Cib:
 def delete_element(cib: Cib, scope: str, fragment: Element) -> Cib:
     """Delete the first element, if any, with the tag and attributes of the fragment.
 
-    If the fragment is the section itself, this applies to each of its children. ``cibadmin --delete-all`` behaves the
-    same, as it deletes all matches only for an XPath.
+    If the fragment is a whole section, each of its children is deleted in this way. ``cibadmin --delete-all`` behaves
+    the same, because it deletes every match only when it is given an XPath.
     """
     section = _section(cib, scope)
     if scope and fragment.tag == section.tag:

@@ -30,7 +30,7 @@ def make_safe_id(text: str) -> str:
 def find_pairs(
     holder: Element, set_tag: str, name: str = "", *, set_id: str = "", pair_id: str = "", deep: bool = False
 ) -> list[NvpairMatch]:
-    """Find pairs in the sets with the tag `set_tag`, optionally filtered by name or id; `deep` searches recursively."""
+    """Find the pairs in sets tagged `set_tag`, optionally by name or id. If `deep` is true, search recursively."""
     sets = [nvset for nvset in (holder.walk() if deep else holder.children) if nvset.tag == set_tag]
     return [
         NvpairMatch(nvset, pair)

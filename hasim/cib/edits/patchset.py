@@ -1,4 +1,4 @@
-"""Patchsets in Pacemaker's XML format, version 2, and the digests with which it compares copies of a CIB.
+"""Patchsets in version 2 of Pacemaker's XML format, and the digests that Pacemaker uses to compare CIBs.
 
 Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
 """
@@ -73,7 +73,7 @@ def _iter_changes(old: Element, new: Element, path: str) -> Iterator[Element]:
 
 
 def _iter_attribute_changes(old: Element, new: Element) -> Iterator[Element]:
-    """Yield the changed or reordered attributes, then the removed ones."""
+    """Yield the changed or reordered attributes, followed by the removed attributes."""
     positions = {name: index for index, name in enumerate(old.attributes)}
     for index, (name, value) in enumerate(new.attributes.items()):
         if old.get(name) != value or positions[name] != index:
@@ -116,7 +116,7 @@ def source_version(patch: Element) -> tuple[int, int, int] | None:
 
 
 def apply_patchset(root: Element, patch: Element) -> Element:
-    """Apply a patch to a document. Raise PatchError if it does not fit."""
+    """Apply a patch to a document. Raise PatchError if the patch does not match the document."""
     moves = []
     for change in patch.all("change"):
         if change.get("operation") in ("create", "move"):

@@ -1,6 +1,6 @@
 """The attributes with a fixed set of values, and the schema versions that allow each value.
 
-The table reflects the RELAX NG schemas of Pacemaker 2.1.5. Later schemas are treated like its newest one.
+The table reflects the RELAX NG schemas of Pacemaker 2.1.5. Later schemas are treated like the newest of these.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ ENUMERATIONS = {
     "rule": {"boolean-op": "and or"},
     "template": {"class": _CLASS},
 }
-"""The values that any schema allows, separated by spaces, by element and attribute."""
+"""The space-separated values that at least one schema version allows, keyed by element and attribute."""
 
 _ADDED = {
     ("*", "Promoted"): (3, 7),
@@ -82,7 +82,9 @@ def parse_schema_version(name: str) -> SchemaVersion:
 
 
 def list_allowed_values(tag: str, attribute: str, version: SchemaVersion | None) -> tuple[str, ...]:
-    """Return the values of an attribute in a schema version, or in any if it is None; empty if they are not fixed.
+    """Return the values that a schema version allows for an attribute.
+
+    If `version` is None, all versions are considered. The result is empty if the attribute is not an enumeration.
 
     Examples
     --------
@@ -109,5 +111,5 @@ def find_invalid_values(root: Element, version: SchemaVersion | None) -> Iterato
 
 
 def has_legacy_schema(cib: Cib) -> bool:
-    """Return whether a CIB has a schema of Pacemaker 1.1."""
+    """Return whether a CIB uses a Pacemaker 1.1 schema."""
     return parse_schema_version(cib.root.get("validate-with") or "") < (3, 0)

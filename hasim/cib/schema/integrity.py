@@ -37,7 +37,8 @@ _DOUBLING = {
     "rsc_order": ("kind", "score", "symmetrical", "require-all"),
     "rsc_ticket": ("loss-policy",),
 }
-"""Optional attributes that each double how often the real validator reports a dangling reference."""
+"""Optional attributes that affect error output. Each doubles how often the real validator reports a dangling reference.
+"""
 _WITHOUT_ID = ("acl_target", "node", "resource_ref", "obj_ref", "role", "role_ref")
 """Elements whose `id` attribute is not an XML ID."""
 _UNKNOWN = 'validity error : IDREF attribute {} references an unknown ID "{}"'

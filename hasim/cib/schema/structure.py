@@ -1,6 +1,6 @@
-"""Check which children, attributes and values each element has.
+"""Validate the children, attributes and attribute values of each element.
 
-Only what violates every ``pacemaker-3.*`` schema is reported. Enumerated attributes are in `enumerations`.
+Only violations of every ``pacemaker-3.*`` schema are reported. See `enumerations` for enumerated attributes.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _integer: ValueCheck = re.compile(r"\s*[+-]?\d+\s*").fullmatch
 
 @dataclass(frozen=True, slots=True)
 class _ElementRule:
-    """The attributes, with their value checks, and the child tags that an element may have."""
+    """The rule for one element type: its allowed attributes with their validators, and its allowed child tags."""
 
     required: dict[str, ValueCheck] = field(default_factory=dict)
     optional: dict[str, ValueCheck] = field(default_factory=dict)
@@ -187,7 +187,7 @@ _CONFIGURATION = _ElementRule(children=(*_SECTIONS, "rsc_defaults", "op_defaults
 
 
 def find_structure_violations(root: Element) -> Iterator[str]:
-    """Yield one message per structural violation, worded as by libxml2."""
+    """Yield one message per structural violation, in the wording of libxml2."""
     for child in root.children:
         if child.tag not in ("configuration", "status") and not child.tag.startswith("#"):
             yield f"element {child.tag}: Relax-NG validity error : Element cib has extra content: {child.tag}"
@@ -237,7 +237,7 @@ _SIDES = {
     "rsc_order": (("first", "then"),),
     "rsc_ticket": (("rsc",),),
 }
-"""The alternative groups of attributes that a constraint without resource sets requires."""
+"""The attribute groups for each constraint type. A constraint without resource sets needs one complete group."""
 
 
 def _check_choices(element: Element) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""The apache agent. It finds the pid file in Apache's configuration leniently, ignoring all other errors in it."""
+"""The apache agent. It reads the pid file path from Apache's configuration, ignoring any errors in that file."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _VOLATILE_DIRECTORIES = "/var/log/", "/run/", "/var/lib/pacemaker/"
 
 
 _cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
-"""The file system that was read, its irrelevant paths, and the result, by machine and configuration file."""
+"""Cached (file system, ignored paths, pid file) entries, keyed by machine and configuration file."""
 
 
 def find_pid_file(machine: Machine, config: str) -> str:
@@ -87,11 +87,11 @@ HTML_END = "</ *html *>"
 _PAGE_PARAMETERS = ("statusurl", "testregex", "testregex10", "testurl", "testconffile")
 
 MONITOR_MS, FIRST_CHECK_MS, CHECK_INTERVAL_MS = 80, 150, 1000
-"""Durations in ms of a status request, of the wait before the first check, and of the interval between checks."""
+"""Times in ms: the duration of a status request, the delay before the first check, and the check interval."""
 GRACEFUL_STOP_MS, RETRY_INTERVAL_MS, NO_OP_STOP_MS, ORPHAN_CHECK_MS = 2100, 1000, 80, 1150
-"""Durations in ms of a graceful stop, a forced-stop check interval, a no-op stop, and the final orphan check."""
+"""Durations in ms of a graceful stop, the pause between checks in a forced stop, a no-op stop, and the orphan check."""
 TERM_TIMEOUT_MS = 10_000
-"""Time in ms that the server gets to exit after SIGTERM. The preceding graceful stop gets half the timeout."""
+"""Time in ms allowed for the server to exit after SIGTERM. The graceful stop before it may use half the timeout."""
 NO_RESPONSE = -1
 INVALID_ENVIRONMENT_REASON = "environment is invalid, resource considered stopped"
 """The exit reason if the program or the configuration file is missing."""
@@ -120,7 +120,10 @@ class Apache(ResourceAgent):
         return int(text) if text.isdecimal() and machine.find_process(int(text)) is not None else 0
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the pid file's process is alive or, if the configuration is missing, an httpd that used it."""
+        """Return whether the process in the pid file is alive.
+
+        If the configuration file is missing, look for an httpd process that was started with it instead.
+        """
         path = self._config(machine, parameters)
         if machine.find_file(path) is None:
             return any(path in process.command for process in machine.processes.find_by_name(machine.os.apache.process))
@@ -139,7 +142,7 @@ class Apache(ResourceAgent):
         return any(path in process.command for process in processes) or self.is_running(machine, parameters)
 
     def _validate(self, call: AgentCall) -> str:
-        """Return why the agent cannot run (no program or no configuration file); "" if it can."""
+        """Return an error message if the program or configuration file is missing, or else ""."""
         binary = call.parameters.get("httpd", call.machine.os.apache.program)
         if call.machine.find_file(binary) is None:
             return "apache httpd program not found"
@@ -177,7 +180,10 @@ class Apache(ResourceAgent):
         return ActionResult(state, reason, MONITOR_MS)
 
     def _should_retry(self, call: AgentCall) -> bool:
-        """Return whether a recurring monitor should retry without a pid file (five times, except in dialect 1.1)."""
+        """Return whether a recurring monitor that finds no pid file should retry.
+
+        It retries up to five times, except in dialect 1.1.
+        """
         if call.probe or call.machine.dialect.has_legacy_agents or len(call.phase) >= len("retry") + 5:
             return False
         return call.machine.find_file(find_pid_file(call.machine, self._config(call.machine, call.parameters))) is None
@@ -225,7 +231,7 @@ class Apache(ResourceAgent):
         return self._kill_orphans(call)
 
     def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
-        """Send TERM, HUP and KILL, a second apart, until no server of this configuration is left."""
+        """Send SIGTERM, SIGHUP and SIGKILL, one second apart, until no process with this configuration remains."""
         orphans = self._find_orphans(call)
         if not orphans:
             return ActionResult(OK, after=ORPHAN_CHECK_MS if call.phase in _SIGNALS else NO_OP_STOP_MS)
@@ -247,4 +253,4 @@ _SIGNALS: Mapping[str, tuple[str, int]] = {
     "hung up": ("killed", KILL),
     "killed": ("killed", KILL),
 }
-"""The next phase and the signal to send for each phase of terminating orphans."""
+"""Maps each phase of orphan termination to the next phase and the signal to send."""

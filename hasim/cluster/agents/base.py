@@ -248,14 +248,14 @@ def find_agent(agent_class: str, provider: str, type_: str, stub_agents: Collect
 def find_installed_agent(
     machine: Machine, agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()
 ) -> ResourceAgent | None:
-    """Return the agent that runs on a machine, which is that of :func:`find_agent` unless its file was changed."""
+    """Return the agent that runs on a machine. Unless its file was changed, this is the result of `find_agent`."""
     if agent_class == "ocf" and read_agent_script(machine.files, provider, type_):
         return _agents[SCRIPT]
     return find_agent(agent_class, provider, type_, stub_agents)
 
 
 def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[str, str]) -> ResourceAgent:
-    """Return the agent that determines a resource's status, which is the model unless a script has replaced it."""
+    """Return the agent that determines a resource's status: the built-in model, or a script that replaced it."""
     provider, type_ = parameters.get("#provider"), parameters.get("#type", "")
     script = read_agent_script(machine.files, provider, type_) if provider else ""
     return _agents[SCRIPT] if provider and script and format_model_call(provider, type_) not in script else agent

@@ -16,7 +16,10 @@ from hasim.util.fast_replace import replace
 
 CHECK_MS, START_MS, PROMOTE_MS = 60, 1100, 120
 SCORES = "5 10 1000 10000"
-"""Promotion scores for data that is only consistent, current on the peer only, current without a peer, or current."""
+"""The four promotion scores, from lowest to highest.
+
+They apply if the data is merely consistent, up to date only on the peer, up to date without a peer, or up to date.
+"""
 
 
 @register_agent("ocf:linbit:drbd")
@@ -92,7 +95,8 @@ class Drbd(ResourceAgent):
         linked = drbd_state.list_connected_peers(call.sim, call.node, self._name(call))
         if copy.up_to_date:
             self._set(call, known if copy.role == PRIMARY or linked else unknown)
-        elif copy.disk_state == "Inconsistent":  # no replica has been declared the source of the first synchronization
+        # No replica has been chosen as the source of the initial synchronization.
+        elif copy.disk_state == "Inconsistent":
             self._set(call, None)
         else:
             self._set(call, remote if linked else consistent)

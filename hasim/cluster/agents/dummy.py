@@ -131,7 +131,7 @@ class HeartbeatDummy(Dummy):
         return parameters.get("state") or f"{self.directory}/Dummy-{parameters.get('#id', '')}.state"
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return OK if the state file exists; if not, a recurring monitor gives an exit reason and a probe does not."""
+        """Return OK if the state file exists. If it is missing, only a recurring monitor sets an exit reason."""
         if self._is_up(call):
             return ActionResult(OK, after=DURATION_MS)
         return ActionResult(NOT_RUNNING, "" if call.probe else "No process state file found", DURATION_MS)

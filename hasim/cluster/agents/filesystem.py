@@ -59,7 +59,7 @@ class Filesystem(ResourceAgent):
         return find_mount(machine, parameters.get("directory", "")) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return the error for a missing parameter `device` or `directory`, or for a program that is not installed."""
+        """Return an error if the `device` or `directory` parameter or a required program is missing."""
         if not call.parameters.get("device"):
             return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
         if not call.parameters.get("directory"):
@@ -133,12 +133,13 @@ class Filesystem(ResourceAgent):
         )
 
     def _record_double_mount(self, call: AgentCall, mount: MountEntry) -> None:
-        """Record a "double-mount" if another machine has the same disk mounted without a cluster file system."""
+        """Record a "double-mount" event if another machine has mounted the same disk without a cluster file system."""
         if mount.fstype in CLUSTER_AWARE or not is_local(mount.device, mount.fstype):
             return
         others = [name for name, machine in call.sim.machines.items() if name != call.node and machine.on]
         place = get_volume_key(call.sim, call.node, mount.device)
-        if "drbd" in mount.device or call.machine.os.name:  # the same path may name different data on another machine
+        # The same path may refer to different data on another machine.
+        if "drbd" in mount.device or call.machine.os.name:
             others = [name for name in others if get_volume_key(call.sim, name, mount.device) == place]
         for name in others:
             if any(other.device == mount.device for other in list_mounts(call.sim.machines[name])):

@@ -1,4 +1,4 @@
-"""Registration of all agents, by importing every module in this package and its subpackages."""
+"""Register all agents by importing every module in this package and its subpackages."""
 
 from __future__ import annotations
 

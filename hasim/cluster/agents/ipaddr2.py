@@ -43,7 +43,7 @@ class IPaddr2(ResourceAgent):
     parameters = ("ip", "nic", "cidr_netmask", "broadcast", "iflabel", "arp_count", "arp_interval", "arp_bg")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether an interface has the address or, for an instance of a unique clone, its share of it."""
+        """Return whether an interface has the address or, in a unique clone, whether this instance is sharing it."""
         parameters, share = _select_instance(parameters, parameters.get("#id", ""))
         if share and share not in list_shares(machine, parameters.get("ip", "")):
             return False
@@ -99,7 +99,10 @@ class IPaddr2(ResourceAgent):
         return ActionResult(OK if there else NOT_RUNNING, after=PROBE_MS if call.probe else MONITOR_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Add the address and announce it; a missing interface is NOT_CONFIGURED if `nic` names it, else ERROR."""
+        """Add and announce the address.
+
+        If the interface is missing, return NOT_CONFIGURED if `nic` is set, or ERROR otherwise.
+        """
         if not self._valid(call):
             return ActionResult(NOT_CONFIGURED, "IP address (the ip parameter) is mandatory")
         if self._find_holder(call.machine, call.parameters) is not None:

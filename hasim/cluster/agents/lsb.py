@@ -1,4 +1,7 @@
-"""The lsb resource class. A packaged init script controls a systemd unit, and any other runs a same-named daemon."""
+"""The lsb resource class.
+
+An init script from a package controls a systemd unit. Any other script runs a daemon with the script's name.
+"""
 
 from __future__ import annotations
 

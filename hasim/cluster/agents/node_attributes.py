@@ -16,7 +16,7 @@ from hasim.cluster.primitive_lookup import list_primitives, read_parameters
 from hasim.core.failcount import FAIL_COUNT_PREFIX
 
 PING_AGENTS: Final = ("ping", "pingd", "healthLNET")
-"""Agents that publish the number of reachable hosts times ``multiplier``."""
+"""Agents that publish the number of reachable hosts, multiplied by ``multiplier``."""
 BUILT_IN_ATTRIBUTES: Final = frozenset(
     {"#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name", "#ra-version"}
 )
@@ -27,15 +27,16 @@ _HEALTH_ATTRIBUTES: Final = {"HealthCPU": "#health-cpu", "HealthIOWait": "#healt
 
 @dataclass(frozen=True, slots=True)
 class PublishedAttribute:
-    """A node attribute with its values on a healthy node, without a network, and after the agent has stopped.
+    """A node attribute that a monitoring agent publishes.
 
-    `stopped` is None if the agent deletes the attribute. If `survives_stop` is true, a stop leaves the last value.
+    `healthy` is its normal value, and `disconnected` is its value without a network. `stopped` is its value after the
+    agent stops, or None if the agent deletes it. If `survives_stop` is true, a stop leaves the last value in place.
     """
 
     name: str
     healthy: str
     disconnected: str | None = None
-    """None if the value does not depend on the network."""
+    """The value without a network, or None if the attribute does not depend on the network."""
     stopped: str | None = None
     survives_stop: bool = False
 
@@ -84,7 +85,7 @@ def iter_tested_attributes(element: Element) -> Iterator[str]:
 
 
 def find_external_attributes(cib: Cib) -> frozenset[str]:
-    """Return the attributes that rules read but that neither Pacemaker, the nodes section nor a known agent defines."""
+    """Return the attributes that rules read but that are not set by Pacemaker, the nodes section or a known agent."""
     known = {
         *BUILT_IN_ATTRIBUTES,
         "#role",
@@ -99,5 +100,5 @@ def find_external_attributes(cib: Cib) -> frozenset[str]:
 
 
 def list_resource_stubs(stub_agents: Iterable[str]) -> list[str]:
-    """Return the replaced agents that could set node attributes, which excludes fence agents."""
+    """Return the stubbed resource agents. Fence agents are omitted because they cannot set node attributes."""
     return sorted(agent for agent in stub_agents if not agent.startswith("stonith:"))

@@ -1,4 +1,4 @@
-"""The pgsqlms agent (PAF): PostgreSQL servers start as standbys, and the primary's monitor scores its successors."""
+"""The pgsqlms agent (PAF). PostgreSQL servers start as standbys, and the primary sets their promotion scores."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ FAILED_PROMOTED = 9
 """The exit status for a failed promoted instance."""
 CHECK_MS, START_MS, STOP_MS, PROMOTE_MS, RECOVERY_MS = 200, 1300, 1200, 1200, 2500
 INITIAL_SCORE, BEST_SCORE, SCORE_STEP, DISCONNECTED_SCORE = "1", 1000, 10, "-1000"
-"""Promotion scores of the initial primary and the best standby, the decrement per rank, and a disconnected standby."""
+"""Promotion scores: the initial primary, the best standby, the decrement for each lower rank, a disconnected standby.
+"""
 
 
 @register_agent("ocf:heartbeat:pgsqlms")

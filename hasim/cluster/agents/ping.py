@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
 
 PROBE_MS, STOP_MS, PACKET_INTERVAL_MS = 25, 40, 1000
-"""Durations in ms of a probe of a stopped resource, of a stop, and of the interval between packets to one host."""
+"""Times in ms: the duration of a probe of a stopped resource, the duration of a stop, and the ping interval."""
 OVERHEAD_MS = 100
 _UNITS = {"ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000, "hr": 3_600_000}
 
@@ -43,7 +43,7 @@ def is_pingable(sim: Simulation, node: str, address: str) -> bool:
 
 
 def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
-    """Return the ping timeout in seconds, by default the host's share of the operation timeout."""
+    """Return the ping timeout in seconds. By default, the operation timeout is divided among the hosts."""
     timeout = re.fullmatch(r"([0-9]{1,9})(.*)", call.parameters.get("timeout", ""))
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
     seconds = int(timeout[1]) * _UNITS.get(timeout[2], 1000) // 1000 if timeout else share

@@ -27,7 +27,7 @@ def has_imported_score(call: AgentCall) -> bool:
 
 
 def _find_target(call: AgentCall) -> str:
-    """Return the node that stores the attribute, which is a guest's host if ``container-attribute-target=host``."""
+    """Return the node that stores the attribute. With ``container-attribute-target=host``, this is a guest's host."""
     host = call.sim.network.carriers.get(call.node)
     router = find_router_node(call.sim, call.node) if host else ""
     cib = call.sim.stacks[router].cib if router else None

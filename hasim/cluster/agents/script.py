@@ -39,7 +39,7 @@ _FOREVER_MS = 10**13
 _MAX_REASON_LENGTH = 128
 _MAX_LOGGED_LINES = 20
 _CHARGED_SHARE = 10
-"""One in this many script steps counts against an input's budget, so that an input can span many monitor runs."""
+"""The divisor for script steps charged to an input's budget, which lets one input span many monitor runs."""
 _DEGRADED = {190: OK, 191: PROMOTED}
 _STATUS_AFTER = {
     "start": OK, "demote": OK, "migrate_from": OK, "promote": PROMOTED, "stop": NOT_RUNNING, "migrate_to": NOT_RUNNING

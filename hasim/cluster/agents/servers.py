@@ -18,13 +18,13 @@ from hasim.linux.services.servers.config import ServerError
 from hasim.linux.services.servers.lifecycle import find_mysqld, find_server, start_server
 
 MONITOR_MS, START_MS, STOP_MS, DATABASE_START_MS = 60, 200, 1100, 2100
-"""Durations in ms. The real agents sleep for a second after a stop, and for two after the start of a database."""
+"""Durations in ms. The real agents sleep for one second after a stop and two seconds after starting a database."""
 KILL_MARGIN_MS = 5000
 """Time in ms before the operation timeout at which a server that ignores SIGTERM is killed."""
 
 
 def _stop_process(call: AgentCall, process: Process | None) -> ActionOutcome:
-    """Send TERM and wait for the process to end; send KILL shortly before the timeout."""
+    """Send SIGTERM and wait for the process to exit, sending SIGKILL shortly before the timeout."""
     if process is None:
         return ActionResult(OK, after=MONITOR_MS)
     if not call.phase or call.elapsed >= call.request.timeout - KILL_MARGIN_MS:
@@ -97,7 +97,7 @@ class NginxAgent(PidFileAgent):
         return [self.program, "-c", parameters.get("configfile") or nginx.CONFIG]
 
     def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """Return the ``pid`` directive, which the agent finds even in a file with errors."""
+        """Return the path in the ``pid`` directive, which the agent finds even if the file has errors."""
         path = self.build_command(parameters)[-1]
         match = re.search(
             r"(?m)^\s*pid\s+\"?([^\s;\"]+)", machine.files.read(path) if machine.files.is_file(path) else ""
@@ -115,7 +115,7 @@ class NginxAgent(PidFileAgent):
         return result
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Check the process and, from depth 10, that the status page matches ``status10regex``."""
+        """Check the process. At depth 10 or above, also check that the status page matches ``status10regex``."""
         process = self._find_process(call.machine, call.parameters)
         depth = call.parameters.get("OCF_CHECK_LEVEL") or call.request.meta.get("OCF_CHECK_LEVEL", "")
         if process is None or not depth.isdecimal() or int(depth[:9]) < 10:

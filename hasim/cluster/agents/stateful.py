@@ -51,7 +51,7 @@ class Stateful(ResourceAgent):
             set_promotion_score(call, score)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return PROMOTED, OK if unpromoted, NOT_RUNNING without a state file, ERROR if its content is unknown."""
+        """Report the role in the state file. Return NOT_RUNNING if the file is missing, or ERROR if it is invalid."""
         word = self._state(call).lower()
         if word in PROMOTED_WORDS:
             self._score(call, PROMOTED_SCORE)

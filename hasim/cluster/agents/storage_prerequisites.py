@@ -1,8 +1,8 @@
-"""Storage prerequisites of stub agents: files need a mount, and a mount needs a device.
+"""Storage prerequisites of stub agents: files require a mount, and a mount requires a device.
 
 Only dependencies that are visible in the configuration count: a path below the directory of a Filesystem
 resource, and a DRBD device or volume group that is a resource. Anything the cluster does not manage is assumed to
-exist. The exit statuses are those of the real agents.
+exist. The exit statuses match the real agents.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ AGENTS_REQUIRING_PATHS: Final = frozenset({"exportfs", "redis", "dhcpd", "proftp
 
 @dataclass(frozen=True, slots=True)
 class Prerequisite:
-    """One of the primitives in ``on`` must run on the machine; otherwise a start returns ``missing``."""
+    """A storage dependency. A start returns ``missing`` unless a primitive in ``on`` runs on the machine."""
 
     on: tuple[Element, ...]
     missing: ActionResult
@@ -117,7 +117,7 @@ def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisit
 
 
 def _find_unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
-    """Return the unmanaged primitives; their own meta-attributes take precedence over the defaults."""
+    """Return the unmanaged primitives. A primitive's own meta-attributes take precedence over the defaults."""
     context = RuleContext(0, ElementIdIndex(configuration))
     holders = {
         inner.id: element

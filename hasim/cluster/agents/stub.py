@@ -34,7 +34,7 @@ from hasim.util.fast_replace import replace
 CHECK_MS, START_MS, STOP_MS, ROLE_CHANGE_MS = 50, 500, 300, 200
 RETRY_INTERVAL_MS = 1000
 BUSY_TIMEOUTS_MS = {"LVM-activate": 300, "LVM": 10_000}
-"""Time in ms after which an agent gives up stopping a busy device; other agents retry until their timeout."""
+"""Time in ms after which each listed agent gives up stopping a busy device. Other agents retry until they time out."""
 UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 PID_DIRECTORY = "/run/resource-agents"
 
@@ -133,9 +133,9 @@ class StubAgent(ResourceAgent):
         return ActionResult(ERROR if self._process(call) else OK, after=STOP_MS)
 
     def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:
-        """Return the outcome of stopping storage that is in use, or None if it is not.
+        """Return the outcome of stopping storage that is still in use, or None if the storage is not in use.
 
-        Filesystem kills the users and retries, DRBD retries without killing them, and LVM eventually gives up.
+        Filesystem kills the processes that use it and retries, DRBD only retries, and LVM eventually gives up.
         """
         needed_by = find_dependent_processes(call)
         if not needed_by:

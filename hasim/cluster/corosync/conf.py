@@ -59,9 +59,9 @@ class ConfSection:
 
 @dataclass(frozen=True, slots=True)
 class NodeEntry:
-    """An entry of the nodelist; ``node_id`` is 0 if the id is to be derived from the address.
+    """An entry of the nodelist.
 
-    ``second`` is the address in the second ring, "" without one.
+    ``node_id`` is 0 if the id is derived from the address. ``second`` is the address in the second ring, or "".
     """
 
     name: str
@@ -73,7 +73,7 @@ class NodeEntry:
 
 @dataclass(frozen=True, slots=True)
 class DeviceConf:
-    """The settings of a ``net`` quorum device, including its votes, its qnetd address, and timeouts in ms."""
+    """The settings of a ``net`` quorum device, including its votes, its qnetd address, and its timeouts in ms."""
 
     votes: int
     host: str
@@ -86,7 +86,7 @@ class DeviceConf:
 
 @dataclass(frozen=True, slots=True)
 class CorosyncConf:
-    """The settings that corosync takes from the file. Times are in ms; ``expected`` is 0 without expected_votes."""
+    """The settings read from corosync.conf. Times are in ms, and ``expected`` is 0 if expected_votes is unset."""
 
     transport: str
     token: int
@@ -134,10 +134,9 @@ class CorosyncConf:
 
 
 def parse(text: str, *, words: bool = False) -> ConfSection:
-    """Parse a file into blocks. Raises ConfError on a line that is neither block, key nor end of block.
+    """Parse corosync.conf into sections. Raise ConfError for a line that is not a key or a section delimiter.
 
-    With ``words``, it also raises ConfError for a value that is not one of the words that Corosync 3 accepts for its
-    key.
+    If ``words`` is true, also raise ConfError for a keyword value that Corosync 3 does not accept.
     """
     return _block("", iter(enumerate(text.splitlines(), 1)), 0, words)
 
@@ -296,7 +295,7 @@ def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dial
 
 
 def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
-    """Return the quorum device settings. Its votes default to the total node votes minus one."""
+    """Return the quorum device settings. By default, the device has one vote fewer than all nodes combined."""
     section = quorum.first("device")
     if not section.keys.get("model"):
         return None
@@ -326,7 +325,7 @@ def _check_nodes(nodes: tuple[NodeEntry, ...]) -> None:
 
 
 def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[NodeEntry, ...]) -> None:
-    """Raise ConfError for a quorum device together with settings that votequorum does not allow with it."""
+    """Raise ConfError if a quorum device is combined with votequorum settings that are incompatible with it."""
     lasting, breaking = quorum.number("last_man_standing") == 1, quorum.number("auto_tie_breaker") == 1
     if device is None:
         return
@@ -362,7 +361,10 @@ def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
 
 
 def _read_multicast_group(totem: ConfSection, interface: ConfSection) -> str:
-    """Return the multicast group (address or cluster name, and port), which must match for nodes to communicate."""
+    """Return the multicast group, which must match for nodes to communicate.
+
+    The group consists of the address or cluster name, and the port.
+    """
     address = interface.keys.get("mcastaddr") or totem.keys.get("cluster_name", "")
     if interface.keys.get("broadcast") == "yes":
         address = "255.255.255.255"

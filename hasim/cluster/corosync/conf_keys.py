@@ -1,7 +1,7 @@
 """All known keys of corosync.conf, and what each does in a simulated cluster.
 
 A key is *honored* if hasim implements it, and *harmless* if it has no visible effect on membership, quorum or logs. A
-key is *refused* if some of its values change behavior that hasim does not simulate; Corosync does not start with these.
+key is *refused* if some of its values change behavior that hasim does not simulate; such values prevent startup.
 Keys and sections that are not listed are ignored, as Corosync itself does. See corosync.conf(5) and votequorum(5).
 """
 
@@ -25,7 +25,7 @@ class KeySupport(Enum):
 
 @dataclass(frozen=True, slots=True)
 class ConfKey:
-    """The support level of a key and, for a refused key, the values still allowed and the affected dialects."""
+    """A key's support level. A refused key also lists its allowed values and the dialects that refuse it."""
 
     part: KeySupport
     allowed: frozenset[str] = frozenset()
@@ -61,7 +61,7 @@ KEYS: dict[str, ConfKey] = {
     ),
     **_all(KeySupport.HARMLESS, "totem", "knet_compression_model knet_compression_threshold knet_compression_level"),
     **_all(KeySupport.HARMLESS, "totem", "knet_pmtud_interval knet_mtu cancel_token_hold_on_retransmit link_mode"),
-    # A second ring is used as soon as the first one fails, and the first one again when it is repaired.
+    # The second ring takes over as soon as the first ring fails, and the first is used again once repaired.
     **_all(KeySupport.HARMLESS, "totem", "rrp_problem_count_timeout rrp_problem_count_threshold"),
     **_all(KeySupport.HARMLESS, "totem", "rrp_problem_count_mcast_threshold rrp_token_expired_timeout"),
     **_all(KeySupport.HARMLESS, "totem", "rrp_autorecovery_check_timeout"),
@@ -108,7 +108,7 @@ KEYS: dict[str, ConfKey] = {
     **_all(KeySupport.HARMLESS, "aisexec", "user group"),
     **_all(KeySupport.HARMLESS, "amf", "mode"),
 }
-"""All known keys by their paths, without the numbers of nodes and interfaces."""
+"""All known keys, by path. The paths omit node and interface numbers."""
 
 
 def find_unsupported_settings(tree: ConfSection, dialect: Dialect) -> Iterator[str]:

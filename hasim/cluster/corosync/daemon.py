@@ -86,10 +86,10 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.CorosyncReady]) -> No
 
 
 def _rejects_itself(sim: Simulation, corosync: CorosyncState) -> bool:
-    """Return whether Corosync waits forever for its own token.
+    """Return whether Corosync drops its own packets and therefore waits forever for the token.
 
-    With udp and udpu, Corosync 3 sends from 127.0.0.1 if the nodelist gives its node any loopback address, but drops
-    packets from an address that is not in the nodelist.
+    With udp and udpu, Corosync 3 sends from 127.0.0.1 if the nodelist gives its node any loopback address. It then
+    drops these packets if that address is not in the nodelist.
     """
     by_socket = not sim.dialect.has_corosync_2 and corosync.conf.transport != "knet"
     return by_socket and is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
@@ -150,7 +150,7 @@ def on_network_change(sim: Simulation, event: ScheduledEvent[NetworkChanged]) ->
 
 
 def _log_link_changes(sim: Simulation, node: str) -> None:
-    """Log failed and restored links of a node with redundant links, since the membership does not change."""
+    """Log the failed and restored links of a node with redundant links. Such changes do not affect the membership."""
     corosync = sim.stacks[node].corosync
     links = count_links(sim, node)
     if corosync is None or links < 2:

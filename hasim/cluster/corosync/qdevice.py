@@ -103,8 +103,8 @@ def _describe_partition(sim: Simulation, group: Partition) -> PartitionInfo:
 def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: int) -> PartitionInfo | None:
     """Return the partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
 
-    With ffsplit it is the largest partition, which must have at least half of the nodes; with lms the largest that is
-    connected to the arbiter. Ties are resolved by the number of connected nodes, then by the tie breaker.
+    With ffsplit, the largest partition wins if it has at least half of the nodes. With lms, the largest partition that
+    is connected to the arbiter wins. Ties are resolved by the number of connected nodes, then by the tie breaker.
 
     >>> device = DeviceConf(1, "192.168.0.1")
     >>> choose_partition(device, [PartitionInfo((1,), 1), PartitionInfo((2,), 1)], 2)

@@ -67,7 +67,7 @@ on(MachineOff)(check_heartbeats)
 
 
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
-    """Schedule each node's detection of a change in the arbiter's reachability."""
+    """Schedule the time at which each node detects that the arbiter has become reachable or unreachable."""
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:

@@ -171,9 +171,9 @@ def _is_bound_by_interface(sim: Simulation, conf: CorosyncConf) -> bool:
 
 
 def _find_bind_address(sim: Simulation, node: str, conf: CorosyncConf) -> str:
-    """Return the local address that Corosync uses: from the nodelist, or of an interface in the network of bindnetaddr.
+    """Return the local address that Corosync binds to, taken from the nodelist or an interface matching bindnetaddr.
 
-    It is a loopback address if no interface matches, or if /etc/hosts maps the machine's own name to one.
+    The result is a loopback address if no interface matches, or if /etc/hosts maps the machine's own name to loopback.
     """
     own = sim.network.addresses[node]
     if not _is_bound_by_interface(sim, conf):

@@ -26,11 +26,11 @@ from hasim.util.fast_replace import replace
 LEAVE_DELAY_MS = 60
 """Time in ms from an announced leave to the new ring."""
 TOKEN_ROTATION_MS = 60
-"""Time in ms between the last token and a failure, which shortens the detection time by the same amount."""
+"""Time in ms between the last token and a failure. It is subtracted from the detection time."""
 MERGE_DELAY_MS = 300
-"""Time in ms from the first message of a new node to the common ring."""
+"""Time in ms from a new node's first message until the merged ring forms."""
 RELINK_DELAY_MS = 1400
-"""Time in ms until the common ring forms if the link between the nodes was down."""
+"""Time in ms until the merged ring forms if the link between the nodes was down."""
 
 
 def can_communicate(sim: Simulation, node: str, other: str) -> bool:
@@ -65,7 +65,7 @@ def count_links(sim: Simulation, node: str) -> int:
 
 
 def is_link_up(sim: Simulation, node: str, other: str, link: int) -> bool:
-    """Return whether packets pass between two machines in the network of a link."""
+    """Return whether two machines can exchange packets over the given link."""
     network = sim.network.links[link]
     for name, peer in ((node, other), (other, node)):
         machine = sim.machines[name]
@@ -94,8 +94,7 @@ def _is_listed(sim: Simulation, node: str, other: str) -> bool:
 def is_entry_for(sim: Simulation, reader: str, entry: NodeEntry, node: str) -> bool:
     """Return whether an entry of `reader`'s nodelist refers to `node`, by address or by name.
 
-    A machine resolves its own name regardless of /etc/hosts. Names missing from /etc/hosts are resolved by other
-    means.
+    A machine resolves its own name regardless of /etc/hosts. Names missing from /etc/hosts are assumed to resolve.
     """
     if entry.address == LOOPBACK:
         return reader == node
@@ -172,7 +171,7 @@ def _list_known_peers(sim: Simulation, node: str) -> list[KnownPeer]:
 
 
 def _needs_relink(sim: Simulation, group: tuple[str, ...]) -> bool:
-    """Return whether knet first has to detect that its links to known nodes are up again, which takes longer."""
+    """Return whether the merge is delayed because knet must first detect that its links are up again."""
     knet = any(c.conf.transport == "knet" for n in group if (c := sim.stacks[n].corosync))
     return knet and all({seen.name for seen in _list_known_peers(sim, name)} >= set(group) for name in group)
 
@@ -222,7 +221,7 @@ def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue])
 def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> None:
     """Give all nodes of a partition the same new ring, then notify the daemons on each of them.
 
-    ``announced`` is a node that announced its departure.
+    ``announced`` names the node that left in an orderly way, if any.
     """
     sequence = max(sim.stacks[name].ring_sequence for name in group) + 4
     ids = [_get_node_id(sim, name) for name in group]

@@ -68,14 +68,14 @@ def count_device_votes(corosync: CorosyncState) -> int:
 
 
 def has_tie_breaker(conf: CorosyncConf) -> bool:
-    """Return whether auto_tie_breaker has an effect: with an odd number of votes, only together with wait_for_all."""
+    """Return whether auto_tie_breaker has an effect. With an odd number of votes, it also requires wait_for_all."""
     return conf.auto_tie_breaker and (conf.wait_for_all or conf.votes % 2 == 0)
 
 
 def can_lower_expected_votes(corosync: CorosyncState) -> bool:
-    """Return whether last_man_standing may lower the expected votes to the present ones.
+    """Return whether last_man_standing may lower the expected votes to the current total.
 
-    All nodes must have one vote each. From 2 votes to 1 it is only possible with auto_tie_breaker.
+    Every node must have exactly one vote. Lowering from 2 votes to 1 also requires auto_tie_breaker.
     """
     conf = corosync.conf
     smaller = corosync.total < corosync.expected
@@ -85,7 +85,7 @@ def can_lower_expected_votes(corosync: CorosyncState) -> bool:
 
 
 def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
-    """Lower the expected votes to those of the current members, after the last_man_standing window."""
+    """Lower the expected votes to the current members' total, after the last_man_standing window."""
     ids = [corosync.seen[name].node_id for name in corosync.members]
     lowered = replace(corosync, expected=corosync.total, highest_expected=corosync.total, majority=tuple(ids))
     return recalculate_quorum(lowered, corosync.members, ids)

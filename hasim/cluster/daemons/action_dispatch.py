@@ -40,7 +40,7 @@ RESEND_DELAY_MS = 500
 
 
 def _list_involved_nodes(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
-    """Return the DC and, if different, the member that executes the action."""
+    """Return the DC and the node that executes the action, without duplicates."""
     dc, action = event.node, event.data.action
     host = action.router_node or action.node
     is_sent = action.operation != "stonith" and action.mode != "cib" and host in list_peers(sim, dc)
@@ -162,7 +162,7 @@ def _record_pending(sim: Simulation, node: str, request: OperationRequest) -> No
 
 
 def _cancel(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
-    """Cancel a recurring operation and delete its entry from the history; a stop cancels it but keeps the entry."""
+    """Cancel a recurring operation and delete its history entry. A stop, by contrast, keeps the entry."""
     if action.primitive is not None:
         task = action.attributes.get("CRM_meta_operation", "monitor")
         name = f"{action.primitive.id}_{task}_{action.interval_ms}"

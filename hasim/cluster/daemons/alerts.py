@@ -36,7 +36,7 @@ STATUSES = {CANCELED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not install
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """An alert agent to run for the event types in ``kinds``, with at most one recipient."""
+    """An alert agent, the event types (``kinds``) that trigger it, and at most one recipient."""
 
     id: str
     path: str
@@ -48,7 +48,7 @@ class Alert:
 
 
 def read_alerts(sim: Simulation, node: str) -> Iterator[Alert]:
-    """Return the alerts of a node's CIB that are enabled, one for each recipient."""
+    """Yield the enabled alerts in a node's CIB, once for each recipient."""
     cib = sim.stacks[node].cib
     section = cib.configuration.first("alerts") if cib is not None else None
     for alert in section.all("alert") if section is not None else ():
@@ -70,7 +70,7 @@ def _read_nvpairs(element: Element, tag: str) -> dict[str, str]:
 
 
 def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
-    """Return the kinds of events that an alert selects, and the attributes if it selects some by name."""
+    """Return the event kinds that an alert selects, and the attribute names that it is limited to, if any."""
     select = alert.first("select")
     if select is None:
         return DEFAULT_ALERT_KINDS, frozenset()
@@ -81,7 +81,7 @@ def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
 
 
 def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
-    """Run all alerts that select events of this kind on the node's executor."""
+    """Run every alert that selects this kind of event, using the node's executor."""
     for alert in read_alerts(sim, node):
         executor = sim.stacks[node].executor
         if executor is None or kind not in alert.kinds:
@@ -109,7 +109,7 @@ def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], at
 
 
 def _format_time(sim: Simulation, form: str) -> str:
-    """Return the current time in a format of date(1), with %N for nanoseconds and %06N for microseconds."""
+    """Format the current time as date(1) does, with %N for nanoseconds and %06N for microseconds."""
     moment = to_local_time(sim.now, sim.timezone)
     micro = f"{moment.microsecond:06d}"
     return moment.strftime(form.replace("%06N", micro).replace("%03N", micro[:3]).replace("%N", f"{micro}000"))
@@ -117,7 +117,7 @@ def _format_time(sim: Simulation, form: str) -> str:
 
 @on(events.AlertDue)
 def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
-    """Run an alert's program; a program that is missing or fails changes nothing but the log."""
+    """Run an alert agent. If it is missing or fails, the only effect is a log message."""
     if not sim.machines[event.node].on or sim.stacks[event.node].executor is None:
         return
     status = run_command(sim, event.node, (event.data.path,), event.data.variables)

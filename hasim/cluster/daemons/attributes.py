@@ -33,7 +33,7 @@ def list_attrd_nodes(sim: Simulation, node: str) -> list[str]:
 
 
 def get_value(sim: Simulation, node: str, host: str, name: str) -> str | None:
-    """Return the value of an attribute for ``host``, as the daemon on ``node`` holds it; None if it is not set."""
+    """Return the value of an attribute for ``host`` according to the daemon on ``node``, or None if it is unset."""
     daemon = sim.stacks[node].attributes
     attribute = daemon.attributes.get(name) if daemon else None
     return attribute.values.get(host) if attribute else None
@@ -69,13 +69,13 @@ def update(
     set_delay: bool = False,
     cause: str = "cleanup",
 ) -> None:
-    """Set an attribute of ``host`` through the daemon on ``node``; the value None deletes it.
+    """Set an attribute of ``host`` through the daemon on ``node``, or delete it if the value is None.
 
-    ``delay`` (ms) is used if the attribute is new, or with ``set_delay``; if only the delay changes, the values are
-    written immediately. ``cause`` is the reason for deleting a fail count, for the event history.
+    ``delay`` (ms) applies if the attribute is new or ``set_delay`` is true. If only the delay changes, the values are
+    written immediately. ``cause`` is the reason recorded in the event history when a fail count is deleted.
 
-    The daemon sends the change to all members, itself included. While the ring has lost its token, the change waits;
-    then it reaches the members that are left.
+    The daemon sends the change to all members, including itself. If the ring has lost its token, the change is
+    delivered to the remaining members once a new ring forms.
     """
     node = find_router_node(sim, node)
     daemon = sim.stacks[node].attributes if node else None
@@ -162,7 +162,7 @@ def on_dampening_expired(sim: Simulation, event: ScheduledEvent[events.Dampening
 def write(sim: Simulation, node: str, name: str, cause: str = "lost") -> None:
     """Write all values of an attribute to the CIB, and emit `AttributeWritten` if any value changed.
 
-    The CIB's value for a node without a daemon is left as it is, unless the daemons hold a value for that node.
+    For a node without a daemon, the value in the CIB is kept unless the other daemons hold a value for that node.
     """
     daemon = sim.stacks[node].attributes
     cib = sim.stacks[node].cib
@@ -262,7 +262,7 @@ def _remove_host(attribute: TransientAttribute, host: str) -> TransientAttribute
 def _elect_writer(sim: Simulation, node: str) -> None:
     """Elect a writer unless there is exactly one.
 
-    The daemon that has been running longest wins, then the first name in alphabetical order (`attrd_election_cb` in
+    The longest-running daemon wins, with ties broken alphabetically by node name (`attrd_election_cb` in
     daemons/attrd/attrd_elections.c).
     """
     running = {
@@ -295,7 +295,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[events.AttrdStarted]) -> Non
 
 
 def _clear(sim: Simulation, node: str) -> None:
-    """Write every attribute that the CIB has for a node, which removes those that no daemon holds."""
+    """Rewrite all of a node's attributes in the CIB, which removes any that no daemon holds."""
     cib = sim.stacks[node].cib
     for state in cib.status.all("node_state") if cib is not None else ():
         pairs = state.find("transient_attributes", "instance_attributes") if state.get("uname") == node else None
@@ -321,7 +321,7 @@ def merge(sim: Simulation, node: str) -> None:
 
 @on(events.AttrdExited)
 def on_exit(sim: Simulation, event: ScheduledEvent[events.AttrdExited]) -> None:
-    """Remove the node of an exited daemon from the memory of its peers.
+    """Make the remaining daemons discard the attributes of a node whose daemon has exited.
 
     The node's attributes remain in the CIB until a new daemon clears them, so a node that is shutting down is not asked
     to shut down again.
@@ -334,7 +334,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[events.AttrdExited]) -> None:
 
 @on(events.MembershipChanged)
 def on_membership_change(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Remove the attributes of nodes that have left from memory, and add those of nodes that have joined."""
+    """Drop the in-memory attributes of nodes that have left, and add the attributes of nodes that have joined."""
     daemon: AttrdState | None = sim.stacks[event.node].attributes
     if daemon is None:
         return

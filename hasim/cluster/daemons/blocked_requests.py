@@ -28,7 +28,7 @@ TIMED_OUT = "Connection timed out"
 
 
 def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, canceled: bool) -> None:
-    """Send an operation to a frozen executor. ``cancelled`` is true if recurring operations were canceled first."""
+    """Send an operation to a frozen executor. ``canceled`` indicates that recurring operations were canceled first."""
     frozen = executor.get_executor(sim, node)
     request = replace(request, call=frozen.next_call if frozen else 0)  # The call ID to record on failure.
     _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT_MS if canceled else 0), request)

@@ -39,9 +39,9 @@ def get_cib(sim: Simulation, node: str) -> Cib:
 
 
 def start_manager(sim: Simulation, node: str) -> None:
-    """Load the saved configuration, without status and DC.
+    """Start the CIB manager by loading the saved configuration, without its status and DC.
 
-    It is ignored if its file is missing or was edited by hand, so that the real file's digest would not match.
+    The saved configuration is ignored if its file is missing or was edited by hand, which invalidates the digest.
     """
     saved = sim.stacks[node].disk
     file = sim.machines[node].find_file(PATH)
@@ -80,7 +80,7 @@ def store(sim: Simulation, node: str, cib: Cib) -> None:
 
 
 def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]) -> None:
-    """Replace the status section by the result of ``edit``; `num_updates` is incremented if that changes it."""
+    """Replace the status section with the result of ``edit``, and increment `num_updates` if it changed."""
     cib = get_cib(sim, node)
     status = edit(cib.status)
     if status is cib.status:
@@ -90,7 +90,7 @@ def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]
 
 
 def update_root(sim: Simulation, node: str, **values: str) -> None:
-    """Set attributes of the CIB's root such as have-quorum and dc-uuid (with underscores instead of hyphens)."""
+    """Set attributes of the CIB's root element. Underscores in the keyword names become hyphens."""
     cib = get_cib(sim, node)
     changes: dict[str, str | None] = {name.replace("_", "-"): value for name, value in values.items()}
     if any(cib.root.get(name) != value for name, value in changes.items()):

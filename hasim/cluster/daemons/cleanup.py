@@ -1,4 +1,4 @@
-"""Requests from tools to controllers: delete a history, record a failure, probe everything again."""
+"""Handle requests from tools to delete a resource's history, record a failure, or reprobe all resources."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailure
 def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
     """Ask the controllers of one node, or of the whole partition, to delete all histories.
 
-    The requester receives a single reply, from its local controller if included and otherwise from the first one.
+    The requester receives a single reply, from its local controller if that was asked, or else from the first one.
     """
     served = [name for host in list_controllers(sim, asker) for name in (host, *get_controller(sim, host).connections)]
     chosen = [name for name in served if node in (None, name)]

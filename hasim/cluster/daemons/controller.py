@@ -61,7 +61,7 @@ _STATE_CHANGES: Mapping[tuple[str, str], str] = {
     ("S_IDLE", "S_INTEGRATION"): "I_NODE_JOIN C_FSA_INTERNAL peer_update_callback",
     ("S_PENDING", "S_NOT_DC"): "I_NOT_DC C_HA_MESSAGE do_cl_join_finalize_respond",
 }
-"""Input, cause and origin of the state changes that are logged as notices; all others are logged as info."""
+"""The input, cause and origin of each state change that is logged as a notice. Other changes are logged as info."""
 
 
 def set_state(sim: Simulation, node: str, state: str, why: str = "") -> None:
@@ -111,7 +111,7 @@ def list_event_controllers(sim: Simulation, event: ScheduledEvent[object]) -> li
 
 
 def get_cluster_option(sim: Simulation, node: str, name: str, default: str) -> str:
-    """Return the effective value of a cluster property in the node's copy of the CIB, under either of its names."""
+    """Return the effective value of a cluster property in the node's CIB, accepting its old or new name."""
     cib = sim.stacks[node].cib
     if cib is None:
         return default
@@ -135,7 +135,7 @@ def is_shutdown_lock_enabled(sim: Simulation, node: str) -> bool:
 
 
 def must_self_fence(sim: Simulation, node: str) -> bool:
-    """Return whether a node has lost the quorum that it once had, and no-quorum-policy demands fencing for that.
+    """Return whether a node has lost quorum and no-quorum-policy requires it to be fenced.
 
     A cluster that is still waiting for its first quorum is never fenced (`ever_had_quorum` in
     daemons/controld/controld_membership.c).
@@ -148,7 +148,7 @@ def must_self_fence(sim: Simulation, node: str) -> bool:
 
 
 def track_quorum(sim: Simulation, node: str) -> bool:
-    """Record quorum, or reset a node that must self-fence and runs sbd. Return whether the node stays up."""
+    """Track quorum, resetting the node if it must self-fence and runs sbd. Return whether the node stays up."""
     if get_corosync(sim, node).quorate:
         set_controller(sim, node, had_quorum=True)
     elif sim.stacks[node].sbd is not None and must_self_fence(sim, node):
@@ -205,10 +205,10 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.ControllerReady]) -> 
 
 
 def add_nodes(sim: Simulation, node: str) -> None:
-    """Add an entry to the configuration for every node that Corosync knows.
+    """Add a node entry to the configuration for every node that Corosync knows.
 
-    After the nodelist has changed, an entry takes the name that now has its ID, and an entry whose name has another ID
-    is removed (``populate_cib_nodes`` in Pacemaker's controller).
+    If the nodelist has changed, each entry is renamed to match its ID, and an entry is removed if its name now belongs
+    to another ID (``populate_cib_nodes`` in Pacemaker's controller).
     """
     corosync = sim.stacks[node].corosync
     if corosync is None:
@@ -239,7 +239,7 @@ def get_dc_deadtime(sim: Simulation, node: str) -> int:
 
 
 def announce_features(sim: Simulation, node: str) -> None:
-    """Publish the feature set of a node that joins as a node attribute (not in dialect 1.1)."""
+    """Publish a joining node's feature set as a node attribute, except in dialect 1.1."""
     if sim.dialect.publishes_feature_sets:
         attributes.update(sim, node, node, "#feature-set", FEATURE_SETS[sim.dialect])
 

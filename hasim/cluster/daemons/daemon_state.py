@@ -69,11 +69,11 @@ class CorosyncState:
 
 @dataclass(frozen=True, slots=True)
 class PacemakerdState:
-    """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` means that it has a running Corosync.
+    """The state of a running pacemakerd.
 
-    ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
-    ``failed_checks`` counts consecutive failed liveness checks by role. ``fatal`` means that it is stopping because a
-    daemon had a fatal error.
+    ``children`` maps roles to process IDs, and ``connected`` is true while Corosync is running. ``columns`` holds the
+    scheduler's process ID and its log column widths, which never shrink. ``failed_checks`` counts consecutive failed
+    liveness checks by role. ``fatal`` is true if pacemakerd is stopping because a daemon had a fatal error.
     """
 
     pid: int
@@ -89,11 +89,11 @@ class PacemakerdState:
 
 @dataclass(frozen=True, slots=True)
 class OperationRequest:
-    """An operation that an executor is to run.
+    """A request for an executor to run an operation.
 
-    ``parameters`` are the agent's (names as in its metadata), ``meta`` the ``CRM_meta_...`` attributes. ``interval``
-    and ``timeout`` are in ms; ``key`` is the transition key, ``target`` the expected exit status.
-    ``lock_time`` is the start (epoch seconds) of the resource's shutdown lock, or empty.
+    ``parameters`` holds the agent's parameters, and ``meta`` holds the ``CRM_meta_...`` attributes. ``interval`` and
+    ``timeout`` are in ms. ``key`` is the transition key, and ``target`` is the expected exit status. ``lock_time`` is
+    the start (epoch seconds) of the resource's shutdown lock, or empty if there is no lock.
     """
 
     resource: str
@@ -118,9 +118,10 @@ class OperationRequest:
 
 @dataclass(frozen=True, slots=True)
 class InFlightOperation:
-    """An operation in progress since ``started_at`` (ms), in ``phase``. ``event`` is the ID of its next event.
+    """An operation in progress.
 
-    ``progress`` and ``note`` are copied from the agent's latest `ActionPending`, and ``is_volatile`` from its result.
+    ``started_at`` is its start time in ms, and ``event`` is the ID of its next event. ``phase``, ``progress`` and
+    ``note`` come from the agent's latest `ActionPending`. ``is_volatile`` is copied from the agent's result.
     """
 
     request: OperationRequest
@@ -165,9 +166,10 @@ class ExecutorState:
 
 @dataclass(frozen=True, slots=True)
 class RemotedState:
-    """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
+    """The state of a running pacemaker-remoted.
 
-    ``leaving`` means that it is shutting down and waiting for the cluster to stop the resources on its node.
+    ``port`` is its listening port, and ``client`` is the connected cluster node. ``leaving`` is true while it is
+    shutting down and waiting for the cluster to stop the node's resources.
     """
 
     pid: int
@@ -200,7 +202,7 @@ class TransientAttribute:
 
 @dataclass(frozen=True, slots=True)
 class AttrdState:
-    """The attribute daemon of one node; ``writer`` means that it was elected to write the values to the CIB."""
+    """The state of a node's attribute daemon. ``writer`` is true if it was elected to write values to the CIB."""
 
     pid: int
     writer: bool = False
@@ -277,7 +279,7 @@ class ControllerState:
     escalated: bool = False
     """Whether the controller is exiting without the DC's permission, which the DC treats as a failure."""
     action_limit: int = 0
-    """The node-action-limit that the controller has announced; below 1 for the default."""
+    """The node-action-limit that the controller has announced. A value below 1 selects the default."""
     stop_parameters: Mapping[tuple[str, str], Mapping[str, str]] = field(default_factory=dict)
     """The parameters of the last successful start, reload, or monitor, by node and resource."""
     had_quorum: bool = False
@@ -323,7 +325,7 @@ class NodeDaemonStates:
 
 
 def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
-    """Return the resources without a process, namely started fence devices and Pacemaker Remote connections."""
+    """Return the resources that have no process: started fence devices and Pacemaker Remote connections."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
     connections = stack.controller.connections if stack.controller is not None else {}
     return devices | {name for name, connection in connections.items() if not connection.taken}
@@ -363,9 +365,9 @@ def set_corosync(sim: Simulation, node: str, **changes: Any) -> None:
 
 
 def list_peers(sim: Simulation, node: str) -> list[str]:
-    """Return the members of the node's partition according to its Corosync, itself included; [] without Corosync.
+    """Return the members of the node's partition, including itself, or [] if Corosync is not running there.
 
-    A node whose Corosync is frozen reaches only itself.
+    If the node's Corosync is frozen, only the node itself is returned.
     """
     stack = sim.stacks[node]
     if stack.corosync is None:

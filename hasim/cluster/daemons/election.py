@@ -61,7 +61,7 @@ def on_controller_ready(sim: Simulation, event: ScheduledEvent[events.Controller
 @on(events.DcDeadtimeExpired)
 @requires("controld", "corosync")
 def on_deadtime_expired(sim: Simulation, event: ScheduledEvent[events.DcDeadtimeExpired]) -> None:
-    """Start an election if a controller has waited for a DC for as long as `dc-deadtime`."""
+    """Start an election if a controller has found no DC within `dc-deadtime`."""
     controller = sim.stacks[event.node].controller
     if controller and controller.timer == event.number and controller.state == "S_PENDING":
         log(
@@ -220,13 +220,12 @@ def put_property(config: Element, name: str, value: str) -> Element:
 def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) -> None:
     """Mark members as online and all other nodes as down, and store the histories that new members report.
 
-    An entry is created once and keeps its place. If several nodes are new, the DC's entry usually comes last, because
-    the attribute daemons of the others publish their feature sets before the DC confirms itself (in 15 of 20 cold
-    starts of real nodes; in dialect 1.1 they publish none).
+    Each entry keeps its position once it is created. If several nodes are new, the DC's entry usually comes last,
+    because the other nodes publish their feature sets before the DC confirms its own join. This was observed in 15 of
+    20 cold starts of real nodes. In dialect 1.1, nodes do not publish feature sets.
 
-    A node that left together with the old DC, and was never a member under the new one, is expected to be down: it is
-    not unclean, and is fenced only if something may run there (`join_make_offer` in
-    daemons/controld/controld_join_dc.c).
+    A node that left together with the old DC and never joined the new DC is expected to be down. It is not unclean, and
+    is fenced only if resources may be running there (`join_make_offer` in daemons/controld/controld_join_dc.c).
     """
     last = dc if sim.dialect.publishes_feature_sets else ""
     ids = {get_node_id(sim, name): name for name in sorted(members, key=lambda name: name == last)}
@@ -257,7 +256,7 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
 
 
 def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str | None]:
-    """Return the node_state attributes for membership and controller, as keywords or (in dialect 3.0) timestamps."""
+    """Return the node_state attributes for membership and controller state. Dialect 3.0 uses timestamps as values."""
     if sim.dialect.records_membership_time:
         since = str(int(sim.now)) if present else "0"
         return {"in_ccm": since, "crmd": since, "crm-debug-origin": "do_state_transition"}
@@ -275,7 +274,7 @@ def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, unexp
 
 
 def _write_attributes(sim: Simulation, dc: str, new: list[str], replaced: bool) -> None:
-    """Publish the attributes of new members; the daemons write all others again only if the CIB was replaced.
+    """Publish the attributes of new members. Other attributes are rewritten only if the CIB was replaced.
 
     If only a node's controller restarted, the node's attributes are missing from the CIB until one of them changes.
     """
@@ -334,7 +333,7 @@ def _handle_as_dc(sim: Simulation, dc: str, event: ScheduledEvent[events.Members
 def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool = False, orderly: bool = False) -> None:
     """Record the loss of a node or its controller in the CIB, and trigger a scheduler run.
 
-    The delay also applies to a lost controller, which usually respawns before the DC acts on its node.
+    The run is delayed even if only the controller was lost, so the controller usually respawns before the DC acts.
     """
     node_id = _find_node_id(sim, dc, name)
     state = status_edits.find_node_state(cibstore.get_cib(sim, dc).status, node_id) if sim.stacks[dc].cib else None

@@ -16,19 +16,19 @@ if TYPE_CHECKING:
 
 
 class ResetTimer(NamedTuple):
-    """Base class of machine resets, which are ignored unless ``booted`` is still the machine's boot time."""
+    """Base class of machine reset events. An event is ignored if ``booted`` is no longer the machine's boot time."""
 
     booted: int
 
 
 class OperationTimer(NamedTuple):
-    """Base class of the steps of a resource's operation in progress."""
+    """Base class of the events for the steps of a resource operation."""
 
     resource: str
 
 
 class FenceTimer(NamedTuple):
-    """Base class of the steps of a fencing operation."""
+    """Base class of the events for the steps of a fencing operation."""
 
     id: str
 
@@ -68,7 +68,7 @@ class TokenLost(ProcessTimer):
 
 
 class RingFormationDue(NamedTuple):
-    """The nodes in ``group`` form a ring. ``announced`` is a node that announced its departure."""
+    """The nodes in ``group`` form a ring. ``announced`` names the node that left in an orderly way, if any."""
 
     group: tuple[str, ...]
     announced: str
@@ -87,7 +87,7 @@ class LastManStandingDue(NamedTuple):
 
 
 class QnetdStatusDue(NamedTuple):
-    """The quorum device notices whether qnetd is reachable."""
+    """The quorum device detects a change in the reachability of qnetd."""
 
     pid: int
     is_up: bool
@@ -121,7 +121,7 @@ class OperationSubmitted(NamedTuple):
 
 
 class RequestTimeout(NamedTuple):
-    """A controller's ``request`` to the executor, or to the attribute daemon if it is None, has timed out."""
+    """A controller's request has timed out. ``request`` is None if it was sent to the attribute daemon."""
 
     request: OperationRequest | None
 
@@ -219,7 +219,7 @@ class JoinRoundEndDue(NamedTuple):
 
 
 class ConfigurationChanged(NamedTuple):
-    """The configuration has changed; ``properties`` is true if cluster properties did."""
+    """The configuration has changed. ``properties`` is true if the change includes cluster properties."""
 
     properties: bool
 
@@ -355,7 +355,7 @@ class ResultDelivered(NamedTuple):
 
 
 class OperationResultRecorded(NamedTuple):
-    """A result was written to the CIB, by the controller on ``host`` if that is given."""
+    """A result was written to the CIB. ``host``, if set, is the node whose controller wrote it."""
 
     result: OperationResult
     host: str = ""
@@ -398,7 +398,7 @@ class FencePowerCut(NamedTuple):
 
 
 class FenceAgentExited(NamedTuple):
-    """The agent fails for ``reason`` or completes ``action``; ``cut`` means that the power was cut before."""
+    """A fence agent has completed ``action`` or failed with ``reason``. ``cut`` is true if power was already cut."""
 
     id: str
     device: str
@@ -428,7 +428,7 @@ class SelfFenceDue(ResetTimer):
 
 
 class StonithTimeoutTooLow(NamedTuple):
-    """The agent external/sbd raises ``stonith-timeout``."""
+    """The external/sbd agent increases ``stonith-timeout`` because it is too low."""
 
     seconds: int
 
@@ -449,7 +449,7 @@ class SbdPollDue(ProcessTimer):
 
 
 class SbdWatchdogExpired(NamedTuple):
-    """The watchdog that sbd no longer feeds resets the machine; ``watchers`` survive a killed sbd."""
+    """The watchdog resets the machine because sbd stopped feeding it. ``watchers`` lists those that outlived sbd."""
 
     booted: int
     why: str
@@ -476,7 +476,7 @@ class RemotedExitDue(ProcessTimer):
 
 
 class LateFailCountDue(NamedTuple):
-    """The fail count of a failed connection arrives and aborts the transition."""
+    """The fail count of a failed connection reaches the CIB and aborts the transition."""
 
 
 # HTTP client

@@ -1,8 +1,8 @@
 """The local executor, which runs one operation at a time per resource and repeats recurring operations.
 
-It reports every result of a one-off operation, but a recurring one's result only if it differs from the last one. A
-recurring operation whose result is unchanged is run again only after its machine has changed (see
-:meth:`~hasim.linux.mutable_world.MutableWorld.schedule_dormant`), so a healthy cluster costs nothing.
+It reports the result of every one-time operation, but reports a recurring operation only when its result changes. A
+recurring operation with an unchanged result runs again only after its machine has changed (see
+:meth:`~hasim.linux.mutable_world.MutableWorld.schedule_dormant`), so a healthy cluster takes no time to simulate.
 """
 
 from __future__ import annotations
@@ -64,14 +64,14 @@ class OperationResult:
 
 
 def get_executor(sim: Simulation, node: str) -> ExecutorState | None:
-    """Return the executor of a node, None if none is running."""
+    """Return a node's executor state, or None if the executor is not running."""
     return sim.stacks[node].executor
 
 
 def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool = True) -> int:
-    """Accept an operation and return its call id; ``known`` is False for the first operation of a resource.
+    """Accept an operation and return its call ID, or -1 if no executor is running.
 
-    It returns -1 if no executor is running.
+    ``known`` is False for the first operation of a resource.
     """
     executor = get_executor(sim, node)
     if executor is None:
@@ -113,7 +113,7 @@ def resume_recurring(sim: Simulation, node: str, request: OperationRequest, rc: 
 
 
 def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[OperationRequest]:
-    """Cancel a resource's recurring operation ``name``, or all if omitted. Each cancellation consumes a call ID."""
+    """Cancel the recurring operation ``name``, or all of a resource's by default. Each cancellation uses a call ID."""
     executor = get_executor(sim, node)
     if executor is None:
         return []
@@ -224,10 +224,10 @@ def _fail_missing_agent(sim: Simulation, name: str) -> ActionResult:
 
 
 def _check_agent_file(sim: Simulation, node: str, flight: InFlightOperation) -> ActionResult | None:
-    """Return the result if the agent's file was removed or is not executable; None if the agent can run.
+    """Return an error result if the agent's file is missing or not executable, or None if the agent can run.
 
-    Agents without a file of their own can always run. The messages are those of Pacemaker 2.1.5; for the later runs of
-    a recurring operation, they have the file's whole path.
+    Agents without a file can always run. The messages match Pacemaker 2.1.5, which prints the file's full path for
+    repeated runs of a recurring operation.
     """
     request = flight.request
     agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)

@@ -21,7 +21,7 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
 
 FREEZABLE_SERVICES = frozenset({"httpd", "apache2", "sbd"})
-"""The other programs whose models react to SIGSTOP."""
+"""The programs, besides the cluster daemons, for which SIGSTOP is simulated."""
 
 
 def _get_role(sim: Simulation, name: str) -> str:
@@ -41,7 +41,7 @@ def reject_unsupported_freeze(sim: Simulation, event: ScheduledEvent[FreezeReque
 
 
 def _find_limitation(sim: Simulation, node: str, role: str, frozen: frozenset[str]) -> str:
-    """Return the circumstance in which a frozen daemon is not simulated, or "" if there is none."""
+    """Describe the condition under which freezing this daemon is not simulated, or return "" if it is supported."""
     stack = sim.stacks[node]
     if stack.controller is not None and stack.controller.connections:
         return "on a node that is connected to a Pacemaker Remote node"
@@ -127,7 +127,7 @@ def _resume_corosync(sim: Simulation, node: str, paused: int) -> None:
 
 
 def _store_missed_failures(sim: Simulation, node: str) -> None:
-    """Store what monitors found during the pause. On real nodes this reaches the history but not the fail counts."""
+    """Store the failures that monitors detected during the pause. As on real nodes, fail counts are not updated."""
     rest = []
     for handler, event in sim.stacks[node].backlog:
         if isinstance(event.data, events.ResultDelivered) and event.data.result.repeat:

@@ -1,6 +1,6 @@
 """pacemakerd's liveness check, which kills a daemon that does not answer (since Pacemaker 2.1.3).
 
-pacemakerd checks one daemon per second, in turn, and kills one that has failed five checks in a row. That takes 30 to
+pacemakerd checks one daemon per second, in turn, and kills one that has failed five checks in a row. This takes 30 to
 36 seconds for a single daemon. The checks are simulated only while a daemon is frozen. Corresponds to
 `check_next_subdaemon` in daemons/pacemakerd/pcmkd_subdaemons.c.
 """
@@ -16,7 +16,7 @@ from hasim.linux.process import KILL, kill
 from hasim.util.fast_replace import replace
 
 CHECK_INTERVAL_MS, CHECK_TIMEOUT_MS = 1000, 2000
-"""Time in ms between two checks, and until a check without an answer fails."""
+"""The interval between checks and the timeout of a check, in ms."""
 MAX_ATTEMPTS = 5
 
 

@@ -16,7 +16,7 @@ PEER_LOGGING_ROLES = ("attrd", "fenced", "based")
 
 
 def log_peers(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Write the log lines of all daemons on a node about a new membership."""
+    """Log a membership change from every daemon on a node."""
     node, left, joined = event.node, event.data.left, event.data.joined
     come = [] if joined == (node,) else [name for name in joined if name != node]
     if event.data.quorum_changed:
@@ -28,7 +28,7 @@ def log_peers(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) 
 
 
 def log_initial_membership(sim: Simulation, node: str) -> None:
-    """Write the log lines of a new controller about quorum and the current members."""
+    """Log the quorum state and the current members from a new controller."""
     corosync = sim.stacks[node].corosync
     if corosync is None:
         return

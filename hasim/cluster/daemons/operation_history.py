@@ -34,7 +34,7 @@ def is_failure(result: OperationResult) -> bool:
 
 
 def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, call: int, host: str = "") -> Element:
-    """Return the lrm_rsc_op element of a result under the given id; a last failure lacks some digests."""
+    """Build the lrm_rsc_op element for a result, with the given id. A last-failure entry omits some digests."""
     request = _normalize_request(result)
     repeat = result.repeat
     attributes = {
@@ -112,7 +112,7 @@ def _compute_restart_digest(
 
 
 def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...]) -> dict[str, str]:
-    """Return the names of an agent's secret parameters, and the digest of all others."""
+    """Return the names of an agent's secret parameters, and the digest of the remaining parameters."""
     names = [name for name in reversed(parameters) if name in SECRET_PARAMETERS]
     if not names:
         return {}
@@ -150,7 +150,7 @@ def store_result(sim: Simulation, node: str, result: OperationResult, host: str 
     host = host or find_router_node(sim, node)
     history = get_history(sim, node, host).get(request.resource) or _create_history(request)
     if request.operation == "stop":
-        # An imported status from Pacemaker 1.0 has an entry for each action, which no later result would replace.
+        # A status imported from Pacemaker 1.0 has one entry per action, which later results would not replace.
         legacy = frozenset(f"{request.resource}_{action}_0" for action in ("start", "promote", "monitor"))
         history = status_edits.drop_operations(history, legacy)
     for name in list_entry_ids(sim.dialect, result):
@@ -161,7 +161,7 @@ def store_result(sim: Simulation, node: str, result: OperationResult, host: str 
 
 
 def _update_lock(sim: Simulation, node: str, host: str, result: OperationResult) -> None:
-    """Record a shutdown lock in the CIB while the resource is known to be stopped, and end it otherwise.
+    """Keep a shutdown lock in the CIB while the resource is known to be stopped, and release it otherwise.
 
     Corresponds to `should_preserve_lock` in daemons/controld/controld_execd.c.
     """
@@ -184,7 +184,7 @@ def _create_history(request: OperationRequest) -> Element:
 def get_history(sim: Simulation, node: str, host: str = "") -> Mapping[str, Element]:
     """Return the results of operations on a node, as lrm_resource elements by resource.
 
-    A cluster node's history is in its controller's memory, whereas a Pacemaker Remote node's is only in the CIB.
+    A cluster node keeps its history in the controller. For a Pacemaker Remote node, it exists only in the CIB.
     """
     controller = sim.stacks[node].controller if node in sim.stacks else None
     if controller is not None:

@@ -1,4 +1,4 @@
-"""How the DC evaluates the results of operations: confirmed actions, failures, fail counts."""
+"""Evaluate operation results on the DC, confirming actions and counting failures."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ def on_attribute_change(sim: Simulation, event: ScheduledEvent[events.AttributeW
 
 
 PROPERTIES_DELAY_MS = 1000
-"""Time in ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
+"""Time in ms from a change of cluster properties until the scheduler runs, which lets all daemons read the change."""
 
 
 @on(events.ConfigurationChanged)

@@ -1,4 +1,4 @@
-"""pacemakerd and its six child daemons as processes: starting, monitoring, respawning and stopping them."""
+"""Start, monitor, respawn and stop pacemakerd and its six child daemons."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
 
 
 def _fail_fast(sim: Simulation, node: str) -> bool:
-    """Return the value of PCMK_fail_fast in the environment files that the unit reads; the last assignment counts."""
+    """Return whether PCMK_fail_fast is enabled in the unit's environment files. The last assignment wins."""
     answer = ""
     for path in ("/etc/sysconfig/pacemaker", "/etc/default/pacemaker"):
         file = sim.machines[node].find_file(path)

@@ -49,11 +49,11 @@ _SERIES = {
     "pe-warn": (" (with warnings)", "warning"),
     "pe-error": (" (with errors)", "error"),
 }
-"""For each series of inputs, the remark in the last log line of a decision and its severity."""
+"""The text and severity of a decision's final log message, by input series."""
 
 
 def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, source: str) -> None:
-    """Write the log lines about transition ``number`` in the real order; ``source`` is the path of its input."""
+    """Log transition ``number`` in the same order as Pacemaker. ``source`` is the path of its input file."""
     if not sim.logs:
         return
     cluster, launcher = decision.cluster, sim.stacks[dc].launcher
@@ -147,7 +147,7 @@ def _format_failure(sim: Simulation, failure: FailureDiagnostic) -> LogMessage:
 
 
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
-    """Return the log lines about resources that have reached their migration threshold on a node."""
+    """Yield the log lines about resources that have reached their migration threshold on a node."""
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
             count = get_fail_count(leaf, node).count
@@ -158,7 +158,7 @@ def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
 
 
 def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
-    """Return the log lines about resources that run on several nodes although they must run on one."""
+    """Yield the log lines about resources that are active on several nodes but may run on only one."""
     for leaf in cluster.leaves():
         places = [node for node in leaf.active_on if node.online and not node.unclean]
         if len(places) > 1 and leaf.managed and leaf.multiple_active is MultipleActive.STOP_START:

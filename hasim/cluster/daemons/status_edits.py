@@ -9,7 +9,7 @@ from hasim.cib import Element
 from hasim.util.fast_replace import replace
 
 LOCK = "shutdown-lock"
-"""The attribute of an lrm_resource with the start of its shutdown lock in epoch seconds; 0 after the lock has ended."""
+"""The lrm_resource attribute that holds the start of a shutdown lock in epoch seconds, or 0 once it has ended."""
 
 
 def _replace_child(parent: Element, old: Element | None, new: Element | None) -> Element:
@@ -22,7 +22,7 @@ def _replace_child(parent: Element, old: Element | None, new: Element | None) ->
 
 
 def find_node_state(status: Element, node_id: str) -> Element | None:
-    """Return the node_state element of a node, None if it has none."""
+    """Return a node's node_state element, or None if it has none."""
     return next((child for child in status.children if child.id == node_id), None)
 
 
@@ -62,7 +62,7 @@ def find_histories(status: Element, node_id: str) -> dict[str, Element]:
 
 
 def find_locked_histories(status: Element, node_id: str) -> dict[str, Element]:
-    """Return the histories of the resources that are locked to a node; they are kept when the node rejoins."""
+    """Return the histories of the resources that are locked to a node. These are kept when the node rejoins."""
     histories = find_histories(status, node_id)
     return {name: history for name, history in histories.items() if history.get(LOCK) not in (None, "0")}
 
@@ -74,9 +74,9 @@ def put_resource(
     history: Element | None,
     values: Mapping[str, str | None] = MappingProxyType({}),
 ) -> Element:
-    """Replace a resource's history on a node, and set attributes of the node's state; None removes the history.
+    """Replace a resource's history on a node, or remove it if None, and set attributes of the node's state.
 
-    A shutdown lock is kept unless the new history has a value for it.
+    An existing shutdown lock is kept unless the new history overrides it.
     """
     state = find_node_state(status, node_id)
     if state is None:
@@ -113,7 +113,7 @@ def make_attribute_id(node_id: str, name: str) -> str:
 
 
 def put_attribute(status: Element, node_id: str, name: str, value: str | None) -> Element:
-    """Set a node's transient attribute, or delete it if the value is None; nothing happens if the node has no state."""
+    """Set a node's transient attribute, or delete it if the value is None. Do nothing if the node has no state."""
     state = find_node_state(status, node_id)
     if state is None:
         return status

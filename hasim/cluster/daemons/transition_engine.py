@@ -50,7 +50,7 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """Schedule the next recheck if it could produce a different decision.
 
     Pacemaker runs the scheduler after every cluster-recheck-interval. The simulation skips this run unless the decision
-    depends on time, or stops a resource because of multiple-active=stop_only, which the next decision starts again.
+    depends on time, or multiple-active=stop_only has stopped a resource that the next run would start again.
     Dialect 1.1 uses only the interval. Since 2.0, the scheduler calculates the exact recheck time.
     """
     sim.cancel(get_controller(sim, dc).recheck)
@@ -64,7 +64,7 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
 
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
-    """Replace the pending recheck by one after cluster-recheck-interval, or after `within` ms if that is sooner."""
+    """Reschedule the recheck for cluster-recheck-interval from now, or for `within` ms from now if that is sooner."""
     wait = (
         parse_duration(get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")) or DEFAULT_RECHECK_INTERVAL_MS
     )
@@ -75,7 +75,7 @@ def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> Non
 MAX_ENTRIES: Final = 64
 """Number of cached decisions at which the cache is cleared."""
 LARGE_DECISION_ACTIONS: Final = 500
-"""The action count that makes a decision too large to cache, because it would occupy several megabytes."""
+"""The number of actions at which a decision is too large to cache, because it would occupy several megabytes."""
 
 _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
 
@@ -95,15 +95,15 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
 
 
 SCHEDULER_DELAY_MS = 15
-"""Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
+"""Time in ms from an abort until the scheduler runs. The delay combines simultaneous events into one run."""
 DISPATCH_DELAY_MS = 10
 """Time in ms from the dispatch of an action until it reaches the executor on its node."""
 CONFIRM_DELAY_MS = 6
 """Time in ms from a result until the actions that waited for it start."""
 DEFAULT_ACTION_LIMIT = 4
-"""The default node-action-limit, which is twice the two cores of a simulated machine."""
+"""The default node-action-limit, which is twice the number of cores of a simulated machine."""
 _UNDELAYED_REASONS = ("Cluster recheck", "Peer Cancelled")
-"""The reasons for a run of the scheduler after a recheck and after a join."""
+"""The abort reasons for a recheck and a join, to which transition-delay does not apply."""
 
 
 def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_DELAY_MS) -> None:

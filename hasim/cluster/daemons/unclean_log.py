@@ -1,6 +1,6 @@
 """The scheduler's log messages about unclean nodes: why they need fencing, and whether they are fenced.
 
-The formats are those of Pacemaker 2.1.5 (`pe_fence_node`, `schedule_fencing_and_shutdowns`), or of 1.1.
+The formats match Pacemaker 2.1.5 (`pe_fence_node`, `schedule_fencing_and_shutdowns`) or Pacemaker 1.1.
 """
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ _MEMBERSHIP_REASONS = frozenset(
         ReasonKind.PENDING,
     }
 )
-"""The reasons that follow from a node's state alone, without the history of its resources."""
+"""The fencing reasons that depend only on a node's state, not on its resource history."""
 
 
 def format_fencing_reason(item: FencingDiagnostic, dialect: Dialect) -> Iterator[LogMessage]:
-    """Yield the messages that say why a cluster, remote or guest node needs fencing."""
+    """Yield the messages that explain why a cluster, remote or guest node needs fencing."""
     node, reason = item.node, str(item.reason)
     if item.reason.kind is ReasonKind.REQUESTED and not dialect.has_revised_log_messages:
         reason = "termination was requested"

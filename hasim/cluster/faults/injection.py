@@ -132,7 +132,10 @@ FAULTS: Mapping[str, Callable[..., None]] = {
 
 
 def apply_fault(sim: Simulation, fault: str, where: Mapping[str, Any]) -> None:
-    """Inject a fault at the ``node``, ``between``, ``host``, or ``disk`` in ``where``. Raise ValueError if invalid."""
+    """Inject a fault, or raise ValueError if it is invalid.
+
+    ``where`` specifies the location with the keys ``node``, ``between``, ``host``, or ``disk``.
+    """
     if fault not in FAULTS:
         raise ValueError(f"unknown fault {fault!r}; choose from: {', '.join(FAULTS)}")
     FAULTS[fault](sim, where)

@@ -52,7 +52,7 @@ def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
 
 
 def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[RunningPrimitive]:
-    """Yield the running primitives in stop order, or the containers of a bundle, on `nodes` or anywhere."""
+    """Yield a resource's running primitives in stop order, or a bundle's containers, optionally only on `nodes`."""
     leaves = [replica.container for replica in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
     if resource.in_clone is not None:
         members = {leaf.configured_id for leaf in leaves}
@@ -91,7 +91,7 @@ def _find_remote_daemon(world: World, node: str) -> Process | None:
 
 
 def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
-    """Return an operating system command that stops the target, or None if only its agent can."""
+    """Return an operating system command that stops the target, or None if only its agent can stop it."""
     primitive, node = target
     machine, parameters = world.machines[node], read_parameters(target.element)
     agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)

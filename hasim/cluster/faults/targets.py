@@ -54,7 +54,10 @@ FaultTarget = Process | AddressFaultTarget | StateFileFaultTarget | MountFaultTa
 
 
 def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarget | None:
-    """Return the target whose loss stops the resource on the node, or None if there is none or it is not running."""
+    """Return the target whose removal stops the resource on a node.
+
+    Return None if the resource is not running or has no such target.
+    """
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
     agent = find_agent(*names, world.stub_agents)
     if agent is None or agent.in_executor:
@@ -80,13 +83,13 @@ def _find_main_process(machine: Machine, name: str) -> Process | None:
 
 
 def _list_process_candidates(machine: Machine) -> Iterator[tuple[FaultTarget, Machine]]:
-    """Return each process with a copy of the machine that lacks it."""
+    """Yield each process together with a copy of the machine from which it has been removed."""
     for process in machine.processes.by_pid.values():
         yield process, replace(machine, processes=machine.processes.remove(process.pid))
 
 
 def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterator[tuple[FaultTarget, Machine]]:
-    """Return each address, mount and file that a resource might need, with a copy of the machine that lacks it."""
+    """Yield each address, mount and file that a resource might need, with a copy of the machine without it."""
     for interface in machine.interfaces:
         for address in interface.addresses:
             if not address.permanent:

@@ -1,6 +1,6 @@
-"""Fence agents: how they reach their hardware, how long they take, and their effect.
+"""Fence agents, including their access to hardware, their durations, and their effects.
 
-To add one, write a subclass of :class:`FenceAgent` and register it in :data:`FENCE_AGENTS`.
+To add an agent, subclass :class:`FenceAgent` and register it in :data:`FENCE_AGENTS`.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 LOGIN_TIMEOUT_SECONDS = 5
 """The default timeout in seconds for a device that does not answer."""
 LOGIN_MS, POWER_OFF_MS = 80, 1000
-"""Durations in ms of a device login and of a power-off until the device confirms it."""
+"""The duration in ms of a device login, and the time in ms until the device confirms a power-off."""
 DEFAULT_RETRIES, RETRY_DELAY_MS = 2, 1000
 """The default number of attempts (see pcmk_ACTION_retries), and the pause in ms between attempts."""
 HANG_MS = 10**9
@@ -46,18 +46,18 @@ class FenceCall:
     plug: str = ""
 
     def get_milliseconds(self, name: str, default: int = 0) -> int:
-        """Return the value of a parameter that is in seconds, converted to ms."""
+        """Return the value of a parameter, converted from seconds to milliseconds."""
         text = self.parameters.get(name, "")
         return int(text) * 1000 if text.isdecimal() else default * 1000
 
     def get_parameter(self, *names: str) -> str:
-        """Return the value of the first parameter that is set among the given alternative names."""
+        """Return the value of the first of the named parameters that is set."""
         return next((self.parameters[name] for name in names if self.parameters.get(name)), "")
 
 
 @dataclass(frozen=True, slots=True)
 class FenceResult:
-    """The planned result of using a device: it takes ``after`` ms and succeeds if ``reason`` is empty."""
+    """The planned result of a device action. It takes ``after`` ms and succeeds if ``reason`` is empty."""
 
     after: int
     reason: str = ""
@@ -66,9 +66,9 @@ class FenceResult:
 class FenceAgent:
     """Base class of fence agents.
 
-    ``lists`` is true if the device can list its targets, ``in_two_steps`` if a reboot is an off followed by an
-    on, and ``by_target`` if only the target itself can use the device while the others wait.
-    ``needs_unfencing`` is true if only unfencing reverses an off, so that a reboot has no on phase.
+    ``lists`` is true if the device can list its targets. ``in_two_steps`` is true if a reboot consists of separate off
+    and on actions. ``by_target`` is true if only the target itself can use the device, while the other nodes wait.
+    ``needs_unfencing`` is true if only unfencing reverses an off action, so that a reboot has no on phase.
     """
 
     lists: ClassVar[bool] = True
@@ -86,13 +86,13 @@ class FenceAgent:
     def find_victim(self, use: FenceCall) -> str:
         """Return the machine that would be powered off, or "" if there is none.
 
-        With an OS profile, the user chooses the outlet and virtual machine names, so an unknown name means the target.
+        With an OS profile, users choose the outlet and VM names, so an unknown name is assumed to mean the target.
         """
         is_assumed = use.sim.machines[use.node].os != DEFAULT_PROFILE and use.target in use.sim.nodes
         return hardware.find_server_by_outlet(use.sim, use.plug) or (use.target if is_assumed else "")
 
     def list_addresses(self, sim: Simulation) -> list[str]:
-        """Return the addresses of the simulated hardware that the agent controls; none if it needs no address."""
+        """Return the addresses of the simulated hardware that the agent controls, or [] if it needs no address."""
         return []
 
     def list_targets(self, use: FenceCall) -> list[str]:
@@ -107,7 +107,7 @@ class FenceAgent:
         return FenceResult(wait, reason) if reason else FenceResult(LOGIN_MS)
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
-        """Plan an off, on or reboot; :meth:`switch` executes it when the planned time has passed."""
+        """Plan an off, on or reboot action. :meth:`switch` executes it when the planned time has passed."""
         pause = use.get_milliseconds("delay")
         reason = self.find_problem(use)
         if reason:
@@ -118,7 +118,7 @@ class FenceAgent:
         return FenceResult(pause + turns * (POWER_OFF_MS + use.get_milliseconds("power_wait")))
 
     def switch(self, use: FenceCall, action: str) -> str:
-        """Execute the action; return why it failed, or ""."""
+        """Execute the action. Return an error message, or "" on success."""
         reason = self.find_problem(use)
         victim = self.find_victim(use)
         if reason or not victim:
@@ -146,7 +146,7 @@ class HypervisorAgent(FenceAgent):
         return [sim.network.hypervisor]
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """Return the virtual machines, which are all nodes."""
+        """Return the names of all nodes, because each is a virtual machine."""
         return list(use.sim.nodes)
 
 
@@ -156,7 +156,7 @@ class BmcAgent(FenceAgent):
     lists = False
 
     def list_addresses(self, sim: Simulation) -> list[str]:
-        """Return the addresses of all BMCs, and of the session's shared device, which acts as a chassis manager."""
+        """Return the addresses of all BMCs and of the session's shared device, which acts as a chassis manager."""
         network = sim.network
         return [*network.bmcs.values(), *([network.power_switch] if network.power_switch == network.hypervisor else [])]
 
@@ -166,7 +166,7 @@ class BmcAgent(FenceAgent):
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
     def find_victim(self, use: FenceCall) -> str:
-        """Return the server that the BMC belongs to; a chassis manager switches the target."""
+        """Return the server that the BMC belongs to, or the target if the device is a chassis manager."""
         address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
         if address == use.sim.network.power_switch:
             return use.target
@@ -211,7 +211,7 @@ class SshFenceAgent(FenceAgent):
         return f"ssh: {use.target}: {connection}" if isinstance(connection, ConnectFailure) else ""
 
     def switch(self, use: FenceCall, action: str) -> str:
-        """Reset the target or switch it off; it cannot be switched on."""
+        """Reset or power off the target. This agent cannot power a machine on."""
         reason = self._refusal(use)
         if not reason and action in ("off", "reboot"):
             hardware.cut_power(use.sim, use.target)
@@ -281,7 +281,7 @@ class SbdFenceAgent(FenceAgent):
         return [disk for disk in disks if disk is not None]
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the disks cannot be used at all."""
+        """Return the reason the disks are unusable, or "" if they can be used."""
         if not self.disks(use):
             return "No sbd device(s) found in the configuration."
         return "" if self._readable(use) else "sbd list failed: == disk unreadable!"
@@ -298,7 +298,7 @@ class SbdFenceAgent(FenceAgent):
         return FenceResult(LOGIN_MS, reason)
 
     def _check_timeout(self, use: FenceCall) -> str:
-        """Return an error message if stonith-timeout is too short, in which case the agent increases it, or else ""."""
+        """Return an error message if stonith-timeout is too short, or else "". On error, the agent increases it."""
         return ""
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:

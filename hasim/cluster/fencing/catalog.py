@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 
 
 class FenceDependency(StrEnum):
-    """What must be available for a fence agent to succeed."""
+    """The component that must be available for a fence agent to succeed."""
 
     BMC = "bmc"
     NETWORK_DEVICE = "device"
@@ -27,7 +27,7 @@ class FenceDependency(StrEnum):
 
 
 class FenceEffect(StrEnum):
-    """What a successful fence agent has done to its target."""
+    """The effect of a successful fence agent on its target."""
 
     POWER = "power"
     STORAGE = "storage"

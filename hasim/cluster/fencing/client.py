@@ -44,13 +44,13 @@ class FencerClient:
         return devices.list_device_targets(self.sim, self.node, known) if known is not None else None
 
     def fence_device_problem(self, device: str) -> str | None:
-        """Return why a device does not work, "" if it does; None if the device is unknown."""
+        """Return a device's error message, "" if the device works, or None if it is unknown."""
         self._fencer()
         known = devices.find_device(self.sim, self.node, device)
         return devices.find_device_problem(self.sim, self.node, known) if known is not None else None
 
     def fence_history(self, target: str = "") -> list[FenceOperation]:
-        """Return the fencing operations, optionally only against ``target``, pending ones first and newest first."""
+        """Return the fencing operations, optionally only for ``target``. Pending ones come first, then the newest."""
         return self._fencer().history(target)
 
     def clear_fence_history(self, target: str = "") -> None:
@@ -61,7 +61,7 @@ class FencerClient:
     def request_fencing(
         self, target: str, action: str, client: str, *, timeout: int, delay: int = 0, tolerance: int = 0
     ) -> str:
-        """Request a fencing action (reboot, off or on; times in ms) and return the operation's id."""
+        """Request a reboot, off or on action, and return the operation's id. Times are in ms."""
         self._fencer()
         reject_hanging_command(self.sim, self.node, "corosync")
         options = {"timeout": timeout, "delay": delay, "tolerance": tolerance}

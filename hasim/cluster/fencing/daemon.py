@@ -36,7 +36,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 
 
 def _mark_devices_stopped(sim: Simulation, node: str) -> None:
-    """Mark all started devices as stopped, because the next fencer does not know them; their monitors fail at once."""
+    """Mark all started devices as stopped, because a new fencer will not know them. Their monitors then fail."""
     executor = sim.stacks[node].executor
     if executor is None or not executor.devices:
         return

@@ -1,4 +1,4 @@
-"""Fence devices: their configuration, their targets, and which node uses which of them, by topology level.
+"""Read the fence device configuration, and select devices and executing nodes by target and topology level.
 
 The fencer of every node registers each configured device, unless the device is disabled or location constraints ban it
 from that node. A device can be used without being started; starting it only makes the cluster monitor it.
@@ -40,11 +40,11 @@ class FenceDevice:
     banned: frozenset[str] = frozenset()
     """The nodes on which the device must not be used."""
     agent: FenceAgent | None = None
-    """The device's agent, None if it is not installed."""
+    """The device's agent, or None if it is not installed."""
 
     @property
     def priority(self) -> int:
-        """The device's priority; if several devices can fence a target, those with a higher one are tried first."""
+        """The device's priority. If several devices can fence a target, the highest priority is tried first."""
         text = self.parameters.get("priority", "0")
         return int(text) if text.lstrip("-").isdecimal() else 0
 
@@ -110,7 +110,7 @@ class FenceDevice:
 
 
 def parse_host_map(text: str) -> dict[str, str]:
-    """Parse a map such as ``node1:1;node2:2``; a value with several ports is kept as it is.
+    """Parse a map such as ``node1:1;node2:2``; a value with several ports is not split.
 
     >>> parse_host_map("node1:1;node2:2,3 node3=x")
     {'node1': '1', 'node2': '2,3', 'node3': 'x'}
@@ -174,7 +174,7 @@ def _read_devices_cached(
 
 
 def _build_device(leaf: Primitive, cluster: WorkingSet, stub_agents: frozenset[str]) -> FenceDevice:
-    """Build a device; it is banned from nodes on which its location constraints, or its parents', do not allow it."""
+    """Build a device, banning it from the nodes that its own or its parents' location constraints exclude."""
     scores: dict[str, int] = {}
     for location in cluster.locations:
         if location.resource in iter_ancestry(leaf):
@@ -232,7 +232,7 @@ def list_capable_devices(sim: Simulation, node: str, target: str) -> list[FenceD
 
 
 def find_device_problem(sim: Simulation, node: str, device: FenceDevice) -> str:
-    """Return why a device's monitor fails; "" if it succeeds."""
+    """Return the reason a device's monitor fails, or "" if it succeeds."""
     agent = device.agent
     return agent.monitor(build_call(sim, node, device)).reason if agent is not None else "No such file or directory"
 
@@ -305,7 +305,7 @@ def compute_total_timeout(sim: Simulation, operation: FenceOperation) -> int:
 
 
 def _list_attempts(sim: Simulation, operation: FenceOperation, name: str, action: str) -> tuple[FenceAttempt, ...]:
-    """Return the nodes that can use a device; those on which the device is started come first."""
+    """Return the nodes that can use a device, starting with the nodes on which it is started."""
     peers = [peer for peer in list_executioners(sim, operation) if _is_usable(sim, peer, name, operation.target)]
     ranked = sorted(peers, key=lambda peer: not _is_monitored(sim, peer, name))
     return tuple(FenceAttempt(peer, name, action) for peer in ranked)
@@ -324,7 +324,7 @@ def _is_monitored(sim: Simulation, peer: str, name: str) -> bool:
 def read_topology(sim: Simulation, node: str, target: str) -> dict[int, tuple[str, ...]]:
     """Return the devices of each topology level that applies to a target, by level.
 
-    Levels for the node's name take precedence over those for a pattern, and these over those for an attribute.
+    Levels that match by node name take precedence, followed by pattern matches and then attribute matches.
     """
     cib = sim.stacks[node].cib
     section = cib.configuration.first("fencing-topology") if cib else None
@@ -341,7 +341,7 @@ def read_topology(sim: Simulation, node: str, target: str) -> dict[int, tuple[st
 
 
 def _index(level: Element) -> int:
-    """Return the number of a level, from 1 to 9; 0 if it is invalid, so that the level is ignored."""
+    """Return a level's index, from 1 to 9. An invalid index is returned as 0, so that the level is ignored."""
     text = level.get("index") or ""
     return int(text) if len(text) == 1 and text in "123456789" else 0
 

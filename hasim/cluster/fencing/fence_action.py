@@ -1,4 +1,4 @@
-"""Fencing from the DC's view: the action of a transition that requests it, and the consequences of its result.
+"""Request fencing for a transition on the DC, and handle the result.
 
 After successful fencing, the node's state is set to down and its history is deleted, so that the scheduler can start
 its resources elsewhere. The DC does this regardless of who requested the fencing.
@@ -27,7 +27,7 @@ from hasim.linux.process import finish
 from hasim.util.fast_replace import replace
 
 EXTERNAL_FENCING_DELAY_MS = 1000
-"""Time in ms from fencing that was not requested by the DC to the next run of the scheduler."""
+"""Time in ms until the scheduler runs after fencing that the DC did not request."""
 ENDED_BY_FENCING = 100
 """The exit status of daemons whose node was fenced; pacemakerd does not restart them."""
 DEFAULT_TIMEOUT_MS, DEFAULT_ATTEMPTS = 60_000, 10
@@ -156,7 +156,7 @@ def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transit
 
 
 def _stop_transition(sim: Simulation, dc: str, *, restart: bool) -> None:
-    """End the transition; without `restart`, the scheduler runs again only after some other event."""
+    """End the transition. Unless `restart` is true, the scheduler does not run until another event triggers it."""
     if restart:
         abort(sim, dc, "Stonith failed")
         return
@@ -200,9 +200,10 @@ def _find_node_id(sim: Simulation, dc: str, target: str) -> str:
 
 
 def _handle_own_fencing(sim: Simulation, operation: FenceOperation) -> None:
-    """Make a running node that learns of its own fencing leave the cluster, as others have taken over its resources.
+    """Take a running node out of the cluster after it is notified that it has been fenced.
 
-    Pacemaker exits immediately without stopping any resource; with fence-reaction=panic the machine resets itself.
+    Other nodes have already taken over its resources, so Pacemaker exits immediately without stopping them. With
+    fence-reaction=panic, the machine resets itself instead.
     """
     node = operation.target
     by = operation.delegate or "the cluster"
@@ -241,7 +242,7 @@ def panic(sim: Simulation, event: ScheduledEvent[events.SelfFenceDue]) -> None:
 
 
 def _defer_cleanup(sim: Simulation, node: str, target: str) -> None:
-    """Store the fencing of the DC in the controllers so that the next DC records it."""
+    """Remember in each controller that the DC was fenced, so that the next DC records it in the CIB."""
     for name in list_controllers(sim, node):
         known = get_controller(sim, name).nodes_to_clean
         set_controller(sim, name, nodes_to_clean=known | {target})
@@ -249,7 +250,7 @@ def _defer_cleanup(sim: Simulation, node: str, target: str) -> None:
 
 @on(events.JoinRoundEndDue)
 def clean_up(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
-    """Record the fencing of nodes that a new DC learned of before its election."""
+    """Record in the CIB the nodes that were fenced before the new DC was elected."""
     dc = event.node
     if not is_dc(sim, dc):
         return

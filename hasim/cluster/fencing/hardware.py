@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from hasim.linux.network.state import Network
 
 BMC_OFFSET = 100
-"""Offset between the addresses of a server and its BMC: .201 has its BMC at .101."""
+"""The offset from a server's address to its BMC's address. For example, the BMC of .201 is at .101."""
 
 
 def get_bmc_address(address: str) -> str:
@@ -34,7 +34,7 @@ def find_server_by_bmc(network: Network, board: str) -> str:
 
 
 def find_server_by_outlet(sim: Simulation, plug: str) -> str:
-    """Return the machine at an outlet of the power switch, given by name or by number from 1, or ""."""
+    """Return the machine connected to a power switch outlet, or "". `plug` is a name or a one-based number."""
     if plug.isdecimal() and 1 <= int(plug) <= len(sim.nodes):
         return sim.nodes[int(plug) - 1]
     return plug if plug in sim.nodes else ""

@@ -53,7 +53,7 @@ SELF_RESET_MS = 1000
 def can_self_fence(sim: Simulation, node: str, target: str) -> bool:
     """Return whether a fencer may rely on the target's watchdog.
 
-    A configured device ``watchdog`` limits that to the nodes in its pcmk_host_list.
+    If a device named ``watchdog`` is configured, only the nodes in its pcmk_host_list qualify.
     """
     if not get_watchdog_timeout(sim, node):
         return False
@@ -62,7 +62,7 @@ def can_self_fence(sim: Simulation, node: str, target: str) -> bool:
 
 
 def wait_for_reset(sim: Simulation, operation: FenceOperation) -> str:
-    """Ask the target to reset itself if it is reachable, and wait; return a line for the fencer's log."""
+    """Ask a reachable target to reset itself, and wait for the reset. Return a message for the fencer's log."""
     owner, target = operation.owner, operation.target
     if target in list_fencers(sim, owner):
         sim.schedule(SELF_RESET_MS, events.SelfFenceDue(sim.machines[target].booted), target)
@@ -78,13 +78,13 @@ QUERY_MS, LIST_MS, REPLY_MS, BUSY_RETRY_MS = 5, 100, 5, 100
 TIMEOUT_FACTOR = 1.2
 """The factor by which an operation may exceed the timeout of its actions."""
 RETRY_WINDOW = 0.7
-"""The fraction of its timeout after which a failed action is not repeated (``update_remaining_timeout``)."""
+"""The fraction of the timeout after which a failed action is no longer retried (``update_remaining_timeout``)."""
 NO_DEVICE = "No fence device"
 HUMAN = "a human"
 """The `delegate` of a manual confirmation."""
 GAVE_UP = "No data available"
 NO_DEVICE_STATUS, FAILED_STATUS = 105, 1
-"""The exit statuses of a tool whose fencing operation failed for lack of a device or for another reason."""
+"""A tool's exit statuses when fencing fails because no device is available, and when it fails for another reason."""
 
 _FenceStep = events.FenceTimer | events.FenceAgentDue | events.FencePowerCut | events.FenceAgentExited
 
@@ -107,10 +107,10 @@ def request(
     delay: int = 0,
     tolerance: int = 0,
 ) -> FenceOperation:
-    """Request the fencing of a target from the fencer on ``node``, and return the operation, which may have ended.
+    """Ask the fencer on ``node`` to fence a target, and return the operation, which may already have ended.
 
-    ``timeout``, ``delay`` and ``tolerance`` are in ms. If an equal operation is in progress, or has succeeded within
-    the tolerance, that one is returned.
+    ``timeout``, ``delay`` and ``tolerance`` are in ms. If an identical operation is in progress or has succeeded within
+    ``tolerance``, it is returned instead.
     """
     log(
         sim,
@@ -161,7 +161,7 @@ def _is_duplicate(sim: Simulation, node: str, target: str, action: str, toleranc
 
 
 def _choose_owner(sim: Simulation, node: str, target: str) -> str:
-    """Return the node that handles the request, which is a peer if the local node is the target and has peers."""
+    """Return the node that handles the request. If the local node is the target, a peer is preferred."""
     if node != target:
         return node
     return next((name for name in list_fencers(sim, node) if name != target), node)
@@ -278,7 +278,7 @@ def on_power_cut(sim: Simulation, event: ScheduledEvent[events.FencePowerCut]) -
 
 
 def _switch(sim: Simulation, operation: FenceOperation, action: str) -> str:
-    """Switch the target by the device's hardware; return why that failed, or ""."""
+    """Apply a power action to the target through the device. Return an error message, or "" on success."""
     attempt = operation.steps[0][0]
     device = find_device(sim, attempt.peer, attempt.device)
     if device is None or device.agent is None:
@@ -373,7 +373,7 @@ def on_watchdog_timeout(sim: Simulation, event: ScheduledEvent[events.WatchdogFe
 def finish(
     sim: Simulation, operation: FenceOperation, reason: str = "", errno: int = 0, *, at: str = ""
 ) -> FenceOperation:
-    """Record the end of an operation at every fencer that its owner (or ``at``) reaches, and emit `FencingEnded`."""
+    """End an operation on every fencer reachable from its owner (or from ``at``), and emit `FencingEnded`."""
     at = at or operation.owner
     phase = FencePhase.FAILED if reason else FencePhase.DONE
     ended = replace(operation, phase=phase, completed=sim.time, reason=reason, errno=errno, steps=())

@@ -25,7 +25,7 @@ class FencePhase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FenceAttempt:
-    """One way to execute a fencing step: ``peer`` uses ``device`` for ``action`` (off, on, or reboot)."""
+    """One option for executing a fencing step, in which node ``peer`` runs ``action`` on ``device``."""
 
     peer: str
     device: str

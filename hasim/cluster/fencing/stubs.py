@@ -30,7 +30,7 @@ HOST_PARAMETERS: Final = ("hostlist", "HOSTLIST", "hostname", "nodename")
 
 
 def parse_hostlist(text: str) -> list[str]:
-    """Return the host names in the ``hostlist`` of a cluster-glue plugin, without the device's names for them.
+    """Return the host names in the ``hostlist`` of a cluster-glue plugin, without their device-specific aliases.
 
     >>> parse_hostlist("a:vm1,b:vm2"), parse_hostlist("a=vm1;b"), parse_hostlist("AUTO")
     (['a', 'b'], ['a', 'b'], [])
@@ -63,7 +63,7 @@ class NetworkStub(StubFenceAgent):
     """A power switch, hypervisor or cloud API that is reached through the node's network interface."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used: the node is unplugged, or the device's address does not answer."""
+        """Return an error message if the node is unplugged or the device's address does not respond."""
         network, address = use.sim.network, use.get_parameter("ip", "ipaddr")
         if address in network.hosts:
             return "" if network.is_host_reachable(use.node, address) else UNREACHABLE
@@ -74,7 +74,7 @@ class BmcStub(NetworkStub):
     """A BMC, which fails together with its server."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used: it is unreachable, or its server has a hardware failure."""
+        """Return an error message if the device is unreachable or its server has a hardware failure."""
         server = use.sim.machines.get(use.target or use.get_parameter("pcmk_host_list", *HOST_PARAMETERS))
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
@@ -101,7 +101,7 @@ class ReservationStub(FabricStub):
         return ""
 
     def switch(self, use: FenceCall, action: str) -> str:
-        """Remove or register the target's key. Only a node whose own key is registered can remove another."""
+        """Remove or register the target's key. Only a node with a registered key can remove another node's key."""
         if action != "on" and use.sim.machines[use.node].storage_fenced:
             return f"Failed: the key of {use.node} is not registered"
         return super().switch(use, action)

@@ -24,7 +24,7 @@ HANDSHAKE_MS = 550
 """The measured duration of the connection handshake, in milliseconds."""
 RETRY_INTERVAL_MS = 1000
 RETRY_CUTOFF_MS = 3000
-"""A failed connection attempt is not retried if at most this many milliseconds remain until the start times out."""
+"""The remaining start timeout in milliseconds at or below which a failed connection attempt is not retried."""
 DEFAULT_START_TIMEOUT_MS = 60_000
 """The timeout in milliseconds for a start that has no configured timeout."""
 UNKNOWN_HOST = "Name or service not known"
@@ -45,7 +45,7 @@ class RemoteConnectionAgent(ResourceAgent):
         return False
 
     def _find_connection_error(self, call: AgentCall) -> str:
-        """Return why a connection cannot be established, or an empty string if it can."""
+        """Return the reason a connection cannot be established, or an empty string if there is no problem."""
         name = call.request.resource
         address = resolve(call.sim, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
         if address is None:

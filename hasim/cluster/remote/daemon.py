@@ -18,7 +18,7 @@ PROCESS_NAMES = ("pacemaker-remoted", "pacemaker_remoted")
 PORT = 3121
 AUTHKEY_PATH = "/etc/pacemaker/authkey"
 EXIT_DELAY_MS = 20
-"""The delay in milliseconds before the process exits, after the last disconnect or a signal while disconnected."""
+"""The exit delay in milliseconds after the last client disconnects, or after a signal if no client is connected."""
 
 
 def read_environment(sim: Simulation, node: str) -> dict[str, str]:

@@ -59,7 +59,7 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | Non
     """Return the guest node defined by a bundle container's options, or None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
-    # Without ip-range-start there is no host name, but the log directory is named after the replica too.
+    # Without ip-range-start, there is no host name, so take the replica's name from its log directory.
     name = name or re.search(r" -v /var/log/pacemaker/bundles/([^\s:]+):", options)
     if name is None or port is None:
         return None
@@ -108,7 +108,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
 
 
 def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
-    """Create the guest machine with the programs and files of its host, but Pacemaker Remote instead of a cluster."""
+    """Create the guest machine from its host's programs and files, replacing the cluster with Pacemaker Remote."""
     image = without_power(sim.machines[host])
     files = image.files
     for unit in ("corosync", "pacemaker"):
@@ -134,7 +134,7 @@ def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
 
 
 def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
-    """Return a loopback interface and a network interface with the same name as the host's."""
+    """Return a loopback interface and a network interface that is named like the host's interface."""
     loopback, card = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
     broadcast = f"{address.rpartition('.')[0]}.255"
@@ -143,7 +143,7 @@ def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface,
 
 
 def _attach_to_network(sim: Simulation, card: NetworkInterface, main_address: str) -> NetworkInterface:
-    """Return a guest's counterpart of an additional host interface, with unused addresses on the same networks."""
+    """Return a guest interface that mirrors an extra host interface, with unused addresses on the same networks."""
     taken = {address for machine in sim.machines.values() for address in machine.addresses} | sim.network.hosts
     addresses = []
     for own in card.addresses:
@@ -156,7 +156,7 @@ def _attach_to_network(sim: Simulation, card: NetworkInterface, main_address: st
 
 
 def _choose_address(sim: Simulation, host: str, inside: GuestMachineSpec) -> str:
-    """Return the guest's address: the configured one, the one in /etc/hosts, or the next free one."""
+    """Return the guest's configured address, falling back to /etc/hosts and then to the next free address."""
     if is_address(inside.address):
         return inside.address
     known = lookup_hosts_file(sim, host, inside.address or inside.name)

@@ -74,7 +74,7 @@ def exit_with_error(sim: Simulation, node: str, reason: str, severity: str = "er
 
 @on(events.SbdStartDue)
 def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
-    """Wait for the first readable disk, whose timeouts apply to all, and then for SBD_DELAY_START."""
+    """Wait for the first readable disk and then for SBD_DELAY_START. That disk's timeouts apply to all disks."""
     node, sbd = event.node, get_active_sbd(sim, event)
     if sbd is None:
         return
@@ -124,7 +124,7 @@ def get_slot_name(node: str, settings: SbdSettings) -> str:
 
 
 def find_usable_disk(sim: Simulation, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
-    """Return the disk at a path if it is readable and its timeouts match those of the first disk."""
+    """Return the disk at a path if it is readable and has the same timeouts as the first disk."""
     disk = find_initialized_disk(sim, node, path)
     return disk if disk is not None and disk.times == sbd.times else None
 

@@ -37,8 +37,8 @@ FENCING_MESSAGES: Final = frozenset({RESET, OFF, CRASHDUMP})
 class SbdTimeouts:
     """The timeouts in a disk's header, in seconds.
 
-    A node that cannot read its disks for ``watchdog`` seconds is reset, and a message counts as delivered after
-    ``msgwait``. ``allocate`` is the delay after allocating a slot, and ``loop`` the polling interval.
+    A node is reset if it cannot read its disks for ``watchdog`` seconds. A message counts as delivered after
+    ``msgwait``. ``allocate`` is the delay after allocating a slot, and ``loop`` is the polling interval.
     """
 
     watchdog: int = 5

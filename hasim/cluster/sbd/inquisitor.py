@@ -29,7 +29,7 @@ from hasim.linux.process import finish, spawn
 PACEMAKER, CLUSTER = "pcmk", "cluster"
 """The names of the Pacemaker and Corosync watchers. Disk watchers are named after their device paths."""
 SELF_FENCING_POLICIES: Final = frozenset({"suicide", "fence"})
-"""The values of no-quorum-policy with which a node without quorum has to be reset immediately."""
+"""The no-quorum-policy values that require a node without quorum to be reset immediately."""
 
 
 class HealthStatus(Enum):
@@ -201,7 +201,7 @@ def _stop_feeding(sim: Simulation, node: str, sbd: SbdDaemon, why: str) -> None:
 
 
 def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
-    """Return when (ms) and why the watchdog resets a node if nothing changes, or None if sbd keeps feeding it."""
+    """Return the time (ms) and reason of the watchdog reset if nothing changes, or None if no reset is expected."""
     machine, sbd, corosync = sim.machines[node], sim.stacks[node].sbd, sim.stacks[node].corosync
     for event in sim.list_pending(events.SbdWatchdogExpired):
         if event.node == node and machine.on and event.data.booted == machine.booted:

@@ -82,14 +82,25 @@ def read_sysconfig(files: FileSystem) -> dict[str, str]:
 class SbdDaemon:
     """The state of a running sbd daemon.
 
-    There is one watcher per disk, one for Pacemaker, and one for Corosync. ``seen`` holds the time (ms) of each
-    watcher's last healthy report. ``fed`` is when the watchdog was last fed, and ``armed`` is true once it is open.
-    ``cluster_seen`` is true once the cluster stack has been fully up since Pacemaker started, ``both_nodes_seen`` once
-    both nodes of a two-node cluster have been present, and ``quorate`` once the node has had quorum.
+    There is one watcher per disk, one for Pacemaker, and one for Corosync.
 
-    ``poll_event`` is the event number of the next poll, and ``dormant`` is true if nothing has changed since the last
-    poll. ``reset`` is the event number of the watchdog reset, or 0 while the watchdog is being fed. ``too_few_disks``
-    is true if too few disks are readable, so that the node stays up only while Pacemaker is healthy.
+    Attributes
+    ----------
+    seen : mapping
+        The time (ms) of each watcher's last healthy report.
+    fed : int
+        The time at which the watchdog was last fed.
+    armed : bool
+        Whether the watchdog is open.
+    cluster_seen, both_nodes_seen, quorate : bool
+        Whether the cluster stack has been fully up since Pacemaker started, whether both nodes of a two-node cluster
+        have been present, and whether the node has had quorum.
+    poll_event, reset : int
+        The event numbers of the next poll and the watchdog reset. ``reset`` is 0 while the watchdog is being fed.
+    dormant : bool
+        Whether nothing has changed since the last poll.
+    too_few_disks : bool
+        Whether so few disks are readable that the node stays up only while Pacemaker is healthy.
     """
 
     pid: int

@@ -203,7 +203,7 @@ def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
     """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
 
     Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
-    node, the first node with quorum is asked, or else the first node that has a copy.
+    node, the counts come from the first node with quorum, or else from the first node that has a copy.
     """
     copies = {name: copy for name in sorted(world.nodes) if (copy := get_node_cib(world, name)) is not None}
     fallback = max(copies.values(), key=lambda copy: copy.root.get("have-quorum") == "1", default=None)
@@ -217,7 +217,7 @@ def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
 
 
 def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
-    """Return the effective ``migration-threshold`` of each primitive that has a finite one."""
+    """Return the effective ``migration-threshold`` of each primitive, omitting infinite thresholds."""
     return {
         leaf.configured_id: leaf.migration_threshold
         for leaf in unpack_cached(copy, now, timezone).leaves()
@@ -226,7 +226,7 @@ def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int
 
 
 def get_current_cib(world: World | Simulation) -> Cib | None:
-    """Return the current configuration: the CIB of the first node that has one, else the newest saved one."""
+    """Return the CIB of the first node that has one in memory, or else the newest CIB saved on disk."""
     live = (get_node_cib(world, name) for name in sorted(world.nodes))
     current = next((candidate for candidate in live if candidate is not None), None)
     saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
@@ -238,7 +238,7 @@ _LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
 
 def find_running(world: World) -> dict[str, list[str]]:
     """Map each configured primitive to the nodes on which it is actually running, regardless of the CIB status."""
-    # An input's checksum and its first frame query the same world. Worlds are not hashable.
+    # The checksum and the first frame of an input query the same world. Search by identity, as worlds are unhashable.
     running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
     if running is None:
         running = _find_running(world)
@@ -261,7 +261,7 @@ def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[
     """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
     instances: dict[str, list[str]] = {}
     elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
-    # Unpacking is slow, and no clone is unique without one of these options.
+    # Unpacking is slow, so skip it if none of the options that make a clone unique is set.
     if any(
         element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
         for element in elements

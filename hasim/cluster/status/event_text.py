@@ -15,7 +15,7 @@ def describe_record(record: EventRecord, lang: str = "en") -> str:
 
 
 def translate_record(record: EventRecord, lang: str) -> str:
-    """Build the description of a record from its fields and the message catalog, even in English."""
+    """Build a record's description from the message catalog, which is used even for English."""
     key, values = _select_message(record, lang)
     return translate(f"event.{key}", lang, **{"node": record.node, **record.details, **values})
 

@@ -1,6 +1,6 @@
 """A simulated HTTP client that requests the web page from the cluster's floating address once a second.
 
-Requests are dormant events, so an idle cluster costs nothing. A `ClientRecord` is written whenever the response
+Requests are dormant events, so idle time is free to simulate. A `ClientRecord` is written whenever the response
 changes, and downtime is measured from these records. The client switches to another configured address only once
 that address serves the page and the old one does not.
 """

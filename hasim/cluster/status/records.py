@@ -30,7 +30,7 @@ class KillRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class PanicRecord(EventRecord):
-    """A node reset itself because ``process`` died, it received an SBD ``message``, or it was fenced."""
+    """A node reset itself because ``process`` died, an SBD ``message`` arrived, or the node was fenced."""
 
     kind = "panic"
     process: str | None = None
@@ -204,7 +204,7 @@ class FenceRequestRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class FenceAttemptFailureRecord(EventRecord):
-    """One attempt of the node ``peer`` to use a fence device failed."""
+    """An attempt by the node ``peer`` to use a fence device failed."""
 
     kind = "fence-failed"
     target: str

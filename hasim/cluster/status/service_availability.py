@@ -50,7 +50,7 @@ DATABASE_AGENT_PREFIXES: Final = (
 
 
 class ServicePartKind(StrEnum):
-    """What a part provides, which determines the harm of running it twice: data, an address or a program."""
+    """The kind of a service part (data, address or program), which determines the harm of running it twice."""
 
     DATA = "data"
     ADDRESS = "address"
@@ -59,7 +59,7 @@ class ServicePartKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ServicePart:
-    """A primitive in a service, with the parameters of each instance that its agent can distinguish."""
+    """A primitive that belongs to a service. `instances` holds one parameter set per distinct instance."""
 
     id: str
     agent: ResourceAgent
@@ -94,7 +94,7 @@ class ServicePart:
 class Service:
     """A service and its required parts.
 
-    A clone runs on up to `clone_max` machines, if that is set, and is promoted on `promoted` of them.
+    For a clone, `clone_max` is the maximum number of machines, if set, and `promoted` is the number to promote.
     """
 
     name: str
@@ -106,7 +106,7 @@ class Service:
 
 @dataclass(frozen=True, slots=True)
 class ServiceState:
-    """The machines that provide a service at one moment, and the parts that are active on too many of them."""
+    """A snapshot of a service: the machines that provide it, and any parts that are active on too many machines."""
 
     by: tuple[str, ...] = ()
     twice: ServicePartKind | None = None
@@ -128,7 +128,7 @@ def find_services(world: World) -> tuple[Service, ...]:
 
 
 def find_unserved(world: World) -> tuple[str, ...]:
-    """Return the names of configured services that are neither being served nor deliberately stopped."""
+    """Return the names of the configured services that are unavailable without having been stopped deliberately."""
     known, served = get_current_cib(world), {service.name for service in find_services(world)}
     if known is None:
         return ()
@@ -141,7 +141,10 @@ def find_unserved(world: World) -> tuple[str, ...]:
 
 
 def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str, ...]:
-    """Return the primitives of running services that neither run nor follow a deliberately stopped group member."""
+    """Return the inactive primitives of running services.
+
+    Group members that are inactive because they or an earlier member were deliberately stopped are omitted.
+    """
     known = get_current_cib(world)
     if known is None:
         return ()
@@ -231,7 +234,7 @@ class ServingPrimitives(NamedTuple):
 
 
 def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
-    """Inspect a machine, regardless of what the cluster believes about it."""
+    """Return the primitives that are actually serving on a machine, regardless of the status in the CIB."""
     if not machine.on:
         return ServingPrimitives()
     serving = [part for part in parts if part.is_serving(machine)]
@@ -279,7 +282,7 @@ def assess_service(
 
 
 def has_same_resources(old: Machine, new: Machine) -> bool:
-    """Return whether a machine's changes, such as new log lines, cannot have affected its running resources."""
+    """Return whether two states of a machine differ only in ways that cannot affect resources, such as log lines."""
     return old is new or (
         old.power is new.power
         and old.storage_fenced == new.storage_fenced
@@ -291,7 +294,7 @@ def has_same_resources(old: Machine, new: Machine) -> bool:
 
 
 class ServiceMonitor:
-    """Assess a fixed set of services repeatedly, inspecting only the machines that have changed."""
+    """A monitor that repeatedly assesses a fixed set of services, inspecting only the machines that have changed."""
 
     def __init__(self, known: Collection[Service]) -> None:
         self.services = tuple(known)

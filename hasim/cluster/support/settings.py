@@ -151,7 +151,7 @@ def _iter_uses(element: Element, scope: SettingScope, references: ElementIdIndex
 
 
 def find_unsimulated_settings(cib: Cib) -> dict[SettingUse, SettingSupport]:
-    """Return the settings in a CIB that the user must be warned about, each with one of `WARNED`.
+    """Map each setting in a CIB that requires a warning to its support level, which is one of `WARNED`.
 
     Examples
     --------

@@ -35,7 +35,7 @@ def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] 
 
 
 def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
-    """Return the features that the scheduler supports but the running cluster does not simulate."""
+    """Yield an error for each feature that the scheduler supports but the running cluster does not simulate."""
     yield from _check_instance_count(cib)
 
 

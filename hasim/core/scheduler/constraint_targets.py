@@ -42,7 +42,7 @@ def list_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
 
 
 def iter_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
-    """Return the resource sets of a constraint."""
+    """Yield the resource sets of a constraint."""
     for child in constraint.all("resource_set"):
         resolved = cluster.rules.references.resolve(child)
         if resolved is not None:

@@ -41,7 +41,7 @@ class FailureDiagnostic:
 
 @dataclass(frozen=True, slots=True)
 class FencingDiagnostic:
-    """A node needs fencing for ``reason``; ``is_possible`` is false if the cluster cannot fence it."""
+    """A diagnostic that a node needs fencing for ``reason``. ``is_possible`` is false if it cannot be fenced."""
 
     node: Node
     reason: Reason
@@ -50,7 +50,7 @@ class FencingDiagnostic:
 
 @dataclass(frozen=True, slots=True)
 class TieDiagnostic:
-    """``node`` was chosen for an active resource among ``count`` nodes that all have the score INFINITY."""
+    """A diagnostic that ``node`` was chosen for an active resource from ``count`` nodes tied at INFINITY."""
 
     resource: Primitive
     node: Node

@@ -65,7 +65,7 @@ class _GraphBuilder:
     seen: set[int] = field(default_factory=set)
 
     def add_resource(self, resource: Resource) -> None:
-        """Add a resource's actions. A clone's actions follow its instances', and a group's precede its members'."""
+        """Add a resource's actions. A clone is added after its instances, and a group is added before its members."""
         if isinstance(resource, Clone):
             send_notifications(self.plan, resource)
             for child in resource.children:
@@ -79,7 +79,10 @@ class _GraphBuilder:
                 self.add_resource(child)
 
     def _add_bundle(self, bundle: Bundle) -> None:
-        """Add the actions of a bundle's children, bundled resource first. `build_transition` adds the bundle's own."""
+        """Add the actions of a bundle's children, starting with the bundled resource.
+
+        `build_transition` adds the actions of the bundle itself.
+        """
         if bundle.inner is not None:
             self.add_resource(bundle.inner)
         for replica in bundle.replicas:
@@ -105,7 +108,7 @@ class _GraphBuilder:
         self.synapses.append(Synapse(len(self.synapses), (build_graph_action(self.plan, action),), inputs, priority))
 
     def list_absent(self) -> tuple[GraphAction, ...]:
-        """Return the actions that synapses wait for although the transition does not contain them."""
+        """Return the actions that synapses wait for but that are missing from the transition."""
         inputs = {number for synapse in self.synapses for number in synapse.inputs}
         missing = (self.plan.actions[number - 1] for number in sorted(inputs))
         return tuple(build_graph_action(self.plan, action) for action in missing if not action.flags & IN_GRAPH)

@@ -60,7 +60,7 @@ class ReasonKind(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Reason:
-    """A reason for an action, and the other resource and the operation that it mentions, if any."""
+    """The reason for an action, which may refer to another resource and operation."""
 
     kind: ReasonKind
     resource: str = ""

@@ -95,7 +95,7 @@ def _iter_children(resource: Resource) -> Iterator[Resource]:
 
 
 class _RowBuilder:
-    """Builds the summary rows for a primitive from its actions."""
+    """A builder that creates a primitive's summary rows from its actions."""
 
     def __init__(self, plan: ActionPlan, resource: Primitive) -> None:
         self.plan = plan

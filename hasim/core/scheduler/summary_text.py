@@ -12,7 +12,7 @@ from hasim.core.scheduler.summary import ResourceRow, TransitionSummary
 
 
 def compute_column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
-    """Return the widths of the resource and detail columns, which are at least the earlier widths in ``known``."""
+    """Return the widths of the resource and detail columns, using ``known`` as the minimum widths."""
     id_width, detail_width = known
     for row in summary.resources:
         if len(row.resource) > id_width:
@@ -22,7 +22,7 @@ def compute_column_widths(summary: TransitionSummary, known: tuple[int, int] = (
 
 
 def format_summary(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
-    """Return the lines of the transition summary, with aligned columns."""
+    """Yield the lines of the transition summary, with aligned columns."""
     for fence in summary.fencing:
         launcher = f" (resource: {fence.launcher})" if fence.launcher else ""
         yield f"Fence ({fence.operation}) {fence.node}{launcher} '{fence.reason}'"

@@ -103,7 +103,7 @@ class Transition:
         return {action.id: action for synapse in self.synapses for action in synapse.actions}
 
     def list_executable_actions(self) -> list[GraphAction]:
-        """Return the actions that run if none fails, which excludes those with circular or missing dependencies."""
+        """Return the actions that will run if nothing fails, omitting actions with circular or missing dependencies."""
         waiting, done = list(self.synapses), set[int]()
         started: list[GraphAction] = []
         while ready := [synapse for synapse in waiting if done.issuperset(synapse.inputs)]:

@@ -58,7 +58,7 @@ def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
 
 
 def _is_newly_unclean(node: Node) -> bool:
-    """Return whether this is the first reason to fence `node`, which is the only one that Pacemaker logs."""
+    """Return whether `node` has no earlier reason to be fenced. Pacemaker logs only the first reason."""
     if node.is_guest:
         return node.launcher is not None and not node.launcher.failed
     if node.is_remote:
@@ -74,7 +74,7 @@ def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
 
 
 def is_unstarted_guest(node: Node) -> bool:
-    """Return whether `node` is a guest node that needs no recovery, and is offline only if it has not started yet."""
+    """Return whether `node` is a guest node that needs no recovery. If it is offline, it has simply not started yet."""
     return node.is_guest and not node.needs_reset
 
 

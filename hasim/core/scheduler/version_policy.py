@@ -31,12 +31,12 @@ class VersionPolicy:
     scores_without_value: bool = False
     """Whether a score-attribute yields a score if it is missing (-INFINITY) or invalid (0)."""
     or_rules_add_to_node: bool = False
-    """Whether the score of an ``or`` rule is added to the node's base score, such as -INFINITY if it is offline."""
+    """Whether an ``or`` rule adds its score to the node's base score (for example, -INFINITY for an offline node)."""
 
     # Status section
 
     default_join: str = "down"
-    """The default for a node state without ``join``."""
+    """The ``join`` value to assume if a node state has none."""
     failures_name_operation: bool = True
     """Whether fail count names include the operation and interval (``fail-count-web#start_0``)."""
     takes_any_exit_status: bool = False

@@ -44,7 +44,7 @@ class RequestedActionKind(StrEnum):
 
 @dataclass(slots=True, eq=False)
 class RequestedAction:
-    """An action requested during unpacking. It is created in a later phase, in the same order as in Pacemaker."""
+    """A request, made during unpacking, for an action that a later phase creates in the same order as Pacemaker."""
 
     kind: RequestedActionKind
     resource: Primitive | None = None
@@ -165,7 +165,7 @@ class WorkingSet:
     """The diagnostics to log, in the order in which they were found."""
     requested_actions: list[RequestedAction] = field(default_factory=list)
     containers_to_stop: list[Primitive] = field(default_factory=list)
-    """Containers whose connection failed; they are stopped on their current node once all histories have been read."""
+    """Containers with a failed connection, which are stopped on their current node after all histories are read."""
     clearing: set[tuple[Resource, Node]] = field(default_factory=set)
     """The (resource, node) pairs whose fail count is about to be cleared."""
 
@@ -190,7 +190,7 @@ class WorkingSet:
         rule: str = "",
         detail: CauseDetail | None = None,
     ) -> ScoreCause | None:
-        """Create a score cause, or return None if `explain` is not set."""
+        """Create a score cause, or return None if `explain` is false."""
         return ScoreCause(kind, score, id, resource, rule, detail) if self.explain else None
 
     def node(self, name: str) -> Node | None:
@@ -215,7 +215,7 @@ class WorkingSet:
         return self.by_id.get(name) or self.by_history_name.get(name)
 
     def leaves(self) -> Iterator[Primitive]:
-        """Return all primitives, in list order."""
+        """Yield all primitives, in list order."""
         for resource in self.resources:
             yield from resource.leaves()
 
@@ -223,7 +223,7 @@ class WorkingSet:
     def recheck_by(self) -> int | None:
         """The next Unix time at which the decision can change without a change to the CIB, or None.
 
-        The reasons are dates in rules, the expiry of failures and shutdown locks, and node-pending-timeout.
+        Such changes come from dates in rules, expiring failures and shutdown locks, and node-pending-timeout.
         """
         return min((moment for moment in self.rules.boundaries if moment > self.now), default=None)
 

@@ -43,7 +43,7 @@ class ResourceHistoryBuilder:
 
 @dataclass(slots=True)
 class NodeStateBuilder:
-    """Builds one node state; its history is unpacked only when a result is recorded."""
+    """A builder for one node state. The history is unpacked only when a result is recorded."""
 
     attributes: dict[str, str]
     children: list[Element]
@@ -112,7 +112,7 @@ class NodeStateBuilder:
     def count_failure(
         self, spec: OperationSpec, name: str, now: int, *, fatal_starts: bool
     ) -> tuple[tuple[str, str, str], ...]:
-        """Increase a fail count as the attribute daemon would; return the changes as (attribute, value, node id)."""
+        """Increase a fail count as the attribute daemon does. Return the changes as (attribute, value, node id)."""
         if spec.rc == 0 or (spec.task == "monitor" and spec.interval_ms == 0 and spec.rc == 7):
             return ()
         count = format_name(name, spec.task, spec.interval_ms)
@@ -146,7 +146,7 @@ def _increment(count: str | None) -> str:
 
 @dataclass
 class StatusBuilder:
-    """Builds the status section of a CIB."""
+    """A builder for the status section of a CIB."""
 
     base: Cib
     nodes: list[NodeStateBuilder] = field(init=False)

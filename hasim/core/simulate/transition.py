@@ -1,7 +1,7 @@
 """Simulated execution of a transition: every action returns the expected result unless a failure is injected.
 
-This is what ``crm_simulate -S`` does. No time passes. The results are written to the status section as executor and
-controller would write them, so the resulting CIB shows the outcome.
+This is what ``crm_simulate -S`` does. No time passes. The results are written to the status section as the executor
+and controller would write them, so the resulting CIB shows the outcome.
 """
 
 from __future__ import annotations
@@ -182,10 +182,10 @@ def record_result(
     *,
     with_digest: bool = True,
 ) -> None:
-    """Write the result of an operation into a resource's history, as a controller does.
+    """Write an operation's result to a resource's history, as a controller does.
 
-    `exit_reason` is recorded if the result is not the expected one. Without `with_digest`, an entry that is overwritten
-    keeps its digest.
+    `exit_reason` is recorded only for an unexpected result. If `with_digest` is false, an overwritten entry keeps its
+    old digest.
     """
     ids = _list_entry_ids(action, name, rc)
     call = entry.get_last_call() + 1

@@ -1,6 +1,6 @@
 """The exam: four tasks whose details are derived from a number chosen by the instructor.
 
-Names, addresses, nodes and faults vary with the number. Each task also requires a value that only its text states, so
+Names, addresses, nodes and faults vary with the number. Each task also requires a value given only in its text, so
 no fixed script solves it for every number.
 """
 

@@ -18,7 +18,7 @@ RECOVERY_SECONDS = 16
 
 @dataclass(frozen=True, slots=True)
 class SiteSpecification:
-    """The site to configure. `crashes` is the required migration threshold."""
+    """The requirements for the website. `crashes` is the required migration threshold."""
 
     server: str
     address: str
@@ -34,7 +34,7 @@ class SiteSpecification:
         )
 
     def is_ordered(self, session: Session) -> bool:
-        """Return whether the server depends on the address, and not the reverse."""
+        """Return whether the server depends on the address and the address does not depend on the server."""
         without_address = simulate(session, {"at": "node1", "run": f"crm resource stop {self.address}"})
         without_server = simulate(session, {"at": "node1", "run": f"crm resource stop {self.server}"})
         return (

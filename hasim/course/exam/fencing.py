@@ -26,9 +26,10 @@ location home {name} 100: {home}
 
 @dataclass(frozen=True, slots=True)
 class FencingTaskParameters:
-    """The service, its stop duration in seconds, its preferred node, and the nodes in power outlet order.
+    """The parameters of the fencing task.
 
-    `delay` is the required fencing delay in seconds.
+    They specify the service, its stop duration in seconds, its preferred node, and the order of the nodes' power
+    outlets. `delay` is the required fencing delay in seconds.
     """
 
     name: str
@@ -38,7 +39,7 @@ class FencingTaskParameters:
     delay: int
 
     def is_never_multiple_active(self, session: Session) -> bool:
-        """Return whether isolating any node leaves exactly one instance, and never two."""
+        """Return whether exactly one instance survives the isolation of any node, without two ever running at once."""
         if not all(predicates.can_be_fenced(session, node) for node in session.nodes):
             return False
         outcomes = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]

@@ -18,9 +18,9 @@ MAX_DOWNTIME = 5.5
 
 @dataclass(frozen=True, slots=True)
 class RebootScenario:
-    """The initial and required (`home`) location of the site, and two problems that prevent a failover.
+    """The parameters of the reboot task, including two problems that prevent a failover.
 
-    `minutes` is the failure timeout to configure.
+    `home` is the node on which the site must finally run, and `minutes` is the failure timeout to configure.
     """
 
     active_node: str

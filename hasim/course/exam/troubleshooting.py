@@ -16,9 +16,10 @@ SITE_RESOURCES = ("vip", "httpd", "web")
 
 @dataclass(frozen=True, slots=True)
 class InjectedProblems:
-    """The injected problems: an httpd typo on `node`, a ban on its peer, a stopped resource and `wrong_ip`.
+    """The problems injected for the troubleshooting task.
 
-    The repaired site must answer at `ip` on `home`.
+    httpd has a configuration typo on `node`, the peer is banned, a resource is stopped, and the address is `wrong_ip`.
+    The repaired site must respond at `ip` on `home`.
     """
 
     node: str

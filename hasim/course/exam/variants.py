@@ -41,7 +41,7 @@ def move_site_to(node: str) -> Inputs:
 
 @dataclass(frozen=True, slots=True)
 class ConfigTypo:
-    """An invalid directive appended to an httpd configuration file, after a valid one that must be kept."""
+    """An invalid directive in an httpd configuration file. It follows a valid directive that the learner must keep."""
 
     file: str
     line: str
@@ -72,7 +72,7 @@ def choose_typo(number: int, key: str) -> ConfigTypo:
 
 
 def build_preservation_goal(typo: ConfigTypo, node: str) -> TaskGoal:
-    """Build the goal that rejects repairs by deleting or adding things indiscriminately."""
+    """Build the goal that the valid directive, the set of resources and the location rule are preserved."""
 
     def is_preserved(session: Session) -> bool:
         files, initial = session.world.machines[node].files, get_current_cib(session.initial_world)
@@ -98,7 +98,7 @@ def _list_resource_ids(cib: Cib) -> set[str]:
 
 @dataclass(frozen=True, slots=True)
 class NodeBan:
-    """The commands that exclude the site from a node and allow it again."""
+    """A ban of the site from a node, with the commands that create and remove it."""
 
     command: str
     undo_command: str

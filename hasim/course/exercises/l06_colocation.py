@@ -112,7 +112,7 @@ APART: Final = TaskExercise(
 
 
 def get_location_score(session: Session, name: str) -> str:
-    """Return the node1 score of the location constraint with the given id, or ""."""
+    """Return the score that the named location constraint gives node1, or ""."""
     constraints = [
         constraint
         for constraint in list_constraints(session, "rsc_location", name)

@@ -1,4 +1,4 @@
-"""SAPInstance and SAPStartSrv: central services (ASCS), their enqueue replication (ERS), other SAP instances."""
+"""The SAPInstance and SAPStartSrv agents, for central services (ASCS), enqueue replication (ERS) and more."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ class SapInstance(SapAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 180, "stop": 240, "monitor": 60}
 
     def _publish_ers(self, call: AgentCall, value: str) -> None:
-        """Publish where enqueue replication runs, for rules that move the central services there (ENSA1)."""
+        """Publish the location of enqueue replication, so that rules can move the central services there (ENSA1)."""
         if is_true(call.parameters.get("IS_ERS")):
             name = f"runs_ers_{call.parameters.get('InstanceName', '')[:3]}"
             attributes.update(call.sim, call.node, call.node, name, value)

@@ -18,7 +18,7 @@ CHECK_MS, START_MS, STOP_MS = 120, 450, 300
 
 
 def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
-    """Return why ``volume_list`` in lvm.conf does not reserve a group for activation by tag, or "" if it does."""
+    """Return an error message unless ``volume_list`` in lvm.conf restricts the group to activation by tag."""
     listed = lvm.read_setting(machine, "volume_list")
     if not listed:
         return "The volume_list filter must be initialized in lvm.conf for exclusive activation without clvmd"

@@ -114,7 +114,7 @@ class Exportfs(StateFileAgent):
         return bool(known) and all((entry, client) in known for entry in self._directories(parameters))
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Run the checks that precede any action; a directory may be missing where it is not exported."""
+        """Validate the parameters. The directories must exist, except for a stop or monitor."""
         if missing := [name for name in ("directory", "fsid", "clientspec") if name not in call.parameters]:
             return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", CHECK_MS)
         missing = [

@@ -86,7 +86,7 @@ class Action:
 
 
 def connect(first: Action | None, then: Action | None, flags: int) -> bool:
-    """Add an ordering edge. Return False if an action is None or an edge with any of these flags exists."""
+    """Add an ordering edge. Return False if either action is None or an edge with any of these flags already exists."""
     if not flags or first is None or then is None:
         return False
     present = first.successors.get(then.id, 0)

@@ -26,7 +26,7 @@ def get_member_task(member: Resource, task: str) -> str:
 
 
 def get_instance_task(action: Action) -> str:
-    """Return the instance task for a clone action. For a notification, return the task being notified."""
+    """Return the instance task that corresponds to a clone action. For a notification, return the task it announces."""
     task = action.task
     if task in ("notify", "notified"):
         task = action.key.rpartition("_notify_")[2].rpartition("_")[0]

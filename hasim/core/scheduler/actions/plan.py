@@ -54,7 +54,10 @@ class ActionPlan:
     # Action lookup
 
     def find(self, resource: Resource | None, key: str, node: Node | None = None) -> list[Action]:
-        """Return the actions with a key, oldest first. `node` filters them and is set on those that have no node."""
+        """Return the actions with the given key, oldest first.
+
+        If `node` is given, actions on other nodes are omitted, and actions without a node are assigned to it.
+        """
         actions = self._index.get((resource, key))
         if not actions:
             return []
@@ -69,7 +72,7 @@ class ActionPlan:
         return matches
 
     def find_exact(self, resource: Resource | None, key: str, node: Node | None) -> list[Action]:
-        """Return the actions with a key that are already on `node`, oldest first. None matches no action."""
+        """Return the actions with the given key on `node`, oldest first. The result is empty if `node` is None."""
         return [action for action in self._index.get((resource, key), ()) if node is not None and action.node is node]
 
     def find_newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:

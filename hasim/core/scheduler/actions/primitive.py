@@ -45,7 +45,7 @@ _NEXT_ROLE = {
 
 
 def find_main_node(resource: Primitive) -> tuple[Node | None, int, int]:
-    """Return a resource's main active node, its number of active nodes, and how many of those are clean."""
+    """Return a resource's main active node, the number of its active nodes, and the number of those that are clean."""
     current: Node | None = None
     clean = 0
     source = resource.partial_source if resource.partial_source in resource.active_on else None

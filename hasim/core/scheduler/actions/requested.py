@@ -53,7 +53,7 @@ def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None
 
 
 def _clear_after_fencing(plan: ActionPlan, resource: Resource, cleared: Action) -> None:
-    """Order the clearing of a connection's fail count after the fencing of its node, if it has a reconnect_interval."""
+    """Clear a connection's fail count only after its node is fenced, if the connection has a reconnect_interval."""
     if not isinstance(resource, Primitive) or not resource.reconnect_interval:
         return
     remote = plan.cluster.node(resource.id)

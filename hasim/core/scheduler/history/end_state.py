@@ -101,7 +101,7 @@ def _apply_on_fail(state: HistoryState, response: OnFail) -> None:
 
 
 def _reset_remote(state: HistoryState) -> None:
-    """Handle a lost connection by fencing its node and keeping it stopped for its reconnect_interval."""
+    """Handle a lost connection by fencing its node and keeping the connection stopped for its reconnect_interval."""
     resource, cluster = state.resource, state.cluster
     resource.failed = resource.stop_if_failed = True
     remote = cluster.node(resource.id)

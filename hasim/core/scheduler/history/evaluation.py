@@ -129,7 +129,7 @@ def _is_past_failure_timeout(resource: Primitive, operation: HistoryEntry) -> bo
 
 
 def _is_exempt_from_expiry(resource: Primitive, operation: HistoryEntry) -> bool:
-    """Return whether an entry must not expire because it is a connection monitor whose node is not fenced yet."""
+    """Return whether an entry is a connection monitor that must not expire until its node has been fenced."""
     if not resource.reconnect_interval or not resource.cluster.options.fencing_enabled:
         return False
     node = resource.cluster.node(resource.id)
@@ -387,7 +387,7 @@ def _fail_demote(resource: Primitive, result: RecordedResult, response: OnFail) 
 
 
 def record_failure(state: HistoryState, operation: HistoryEntry, response: OnFail = OnFail.IGNORE) -> None:
-    """Add a failure to those shown to the user, unless the node is offline or the operation is listed already."""
+    """Add a failure to the list shown to the user, unless the node is offline or the operation is already listed."""
     key = operation.operation_key or operation.id
     failures = state.cluster.failures
     if state.node.online and not any(

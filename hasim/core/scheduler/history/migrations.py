@@ -109,7 +109,7 @@ def _list_operations(cluster: WorkingSet, resource: Primitive, node: str) -> lis
 def _find(
     cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
 ) -> HistoryEntry | None:
-    """Return the history entry for `task` on `node` with the migration peer `other_end`, or None if ambiguous."""
+    """Return the entry for `task` on `node` whose migration peer is `other_end`, or None unless it is unique."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
     operations = _list_operations(cluster, resource, node)
     matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]

@@ -85,7 +85,7 @@ class DeviceDigests:
 
     everything: str
     public: str
-    """The digests without the private user and password and, in older feature sets, the ``pcmk_`` parameters."""
+    """The digests excluding the user and password parameters. Older feature sets also exclude ``pcmk_`` parameters."""
     changed: bool
     """Whether the node was unfenced with different parameters."""
 

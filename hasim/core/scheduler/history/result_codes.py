@@ -64,11 +64,11 @@ class RecordedResult:
     expected: int
     is_probe: bool
     masked: bool
-    """Whether this is a probe that failed due to missing software or invalid parameters, which counts as stopped."""
+    """Whether this probe failed due to missing software or invalid parameters. The resource then counts as stopped."""
 
 
 def read_result(operation: HistoryEntry) -> RecordedResult:
-    """Return the entry with its result as recorded."""
+    """Wrap a history entry in a `RecordedResult`, without remapping its result."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     hopeless = (
         operation.rc in (ExitStatus.NOT_INSTALLED, ExitStatus.INVALID_PARAM)

@@ -29,7 +29,7 @@ def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[
     """Sort items in ascending order with merge sort.
 
     `compare_age` is not transitive, because a pending operation may appear older than one entry but newer than an
-    older entry. The result therefore depends on the algorithm, which matches that of Pacemaker's list library.
+    older entry. The result therefore depends on the algorithm, so this uses the same algorithm as Pacemaker.
     """
     if len(items) < 2:
         return items
@@ -42,10 +42,10 @@ def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[
 
 
 def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> int:
-    """Return a negative number if `left` is older than `right`, a positive number if newer, or 0 if unknown.
+    """Return a negative number if `left` is older than `right`, a positive number if it is newer, or 0 if unknown.
 
-    Call IDs are comparable only for operations on the same node. `same_node` is used unless both entries record their
-    node.
+    Call IDs are comparable only for operations on the same node. If both entries name their node, `same_node` is
+    ignored and the names are compared.
     """
     if left.node and right.node:
         same_node = left.node.lower() == right.node.lower()
@@ -67,7 +67,7 @@ def _compare_by_time(left: HistoryEntry, right: HistoryEntry) -> int:
 
 
 def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
-    """Compare by transition number for the same controller. Otherwise, treat the pending operation as newer."""
+    """Compare two entries by transition number. If their controllers differ, treat the pending entry as newer."""
     first, second = _parse_transition(left), _parse_transition(right)
     if first is None or second is None:
         return 0
@@ -113,6 +113,6 @@ def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
 
 
 def find_active_recurring(operations: Sequence[HistoryEntry], start: int, stop: int) -> list[HistoryEntry]:
-    """Return the recurring operations that are active, given the indexes of `find_active_range`."""
+    """Return the active recurring operations. `start` and `stop` are the indexes from `find_active_range`."""
     first = stop + 1 if start < stop else max(start, 0)
     return [entry for entry in operations[first:] if entry.interval_ms > 0 and entry.status != PENDING]

@@ -102,7 +102,7 @@ def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
 
 
 def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
-    """Unpack the histories that are ready, which may make others ready. Return whether any were unpacked."""
+    """Unpack the histories that are ready, and return whether there were any. This may make more histories ready."""
     progress = False
     for state in cluster.node_states:
         node = find_state_node(cluster, state)
@@ -131,7 +131,7 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
 
 
 def _find_launcher(cluster: WorkingSet, element: Element) -> None:
-    """Link a removed resource to the resource that launched it, if that is still configured."""
+    """Link a removed resource to its launcher, if the launcher is still configured."""
     resource, launcher = cluster.resource(element.id), cluster.by_id.get(element.get("container") or "")
     if resource is None or not resource.removed or resource.launcher is not None or resource is launcher:
         return

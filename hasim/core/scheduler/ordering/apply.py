@@ -122,7 +122,7 @@ def _list_probes(plan: ActionPlan, resource: Resource) -> list[Action]:
 
 
 def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
-    """Order a resource's probes before the stops of the resources that its start would restart."""
+    """Order a resource's probes before the stop of any resource that would restart when this resource starts."""
     for probe in _list_probes(plan, resource):
         visited: set[int] = set()
         for edge in reversed(probe.after):
@@ -181,7 +181,7 @@ def _leads_to_child(probe: Action, after: Action, then: Action) -> bool:
 
 
 def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None:
-    """Order the probes of a resource before everything that its stop is ordered before."""
+    """Order a resource's probes before every action that is ordered after its stop."""
     first, then = relation.first_resource, relation.then_resource
     if first is None or first is then or not _is_stop(relation):
         return
@@ -200,7 +200,10 @@ def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None
 
 
 def _may_wait_for(probe: Action, then: Action) -> bool:
-    """Return whether `then` may follow a probe. Unfencing the probe's node and shutting down another node may not."""
+    """Return whether `then` may be ordered after a probe.
+
+    This is not allowed if `then` unfences the probe's node or shuts down another node.
+    """
     if then.task == "stonith":
         same = then.node is probe.node
         return not (same and then.meta.get("stonith_action") == "on")

@@ -44,7 +44,7 @@ class OrderKind(StrEnum):
 
 
 class OrderSymmetry(StrEnum):
-    """The direction in which an ordering is applied. INVERSE means the opposite tasks in reverse order."""
+    """The direction in which an ordering is applied. INVERSE orders the opposite tasks in reverse."""
 
     ASYMMETRIC = "asymmetric"
     SYMMETRIC = "symmetric"
@@ -296,7 +296,7 @@ def _order_set_pair(
 
 
 def _get_boundary_members(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
-    """Return the last (or first) member of a set that is explicitly sequential, else all members."""
+    """Return the first or last member of an explicitly sequential set, or all members of any other set."""
     if not resource_set.sequential:
         return resource_set.members
     return resource_set.members[-1:] if last else resource_set.members[:1]

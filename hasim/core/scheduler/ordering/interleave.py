@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 
 
 def get_single_node(resource: Resource, *, current: bool) -> Node | None:
-    """Return a resource's active node (if `current`) or assigned node, or None unless there is exactly one."""
+    """Return a resource's assigned node, or its active node if `current`. Return None unless there is exactly one."""
     nodes = resource.current_nodes if current else resource.assigned_nodes
     return nodes[0] if len(nodes) == 1 else None
 
 
 def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
-    """Return the first instance of `clone` on the node of `resource`, falling back to its best allowed node."""
+    """Return the first instance of `clone` on the same node as `resource`, or else on its best allowed node."""
     node = get_single_node(resource, current=current)
     if node is not None:
         return next((instance for place, instance in _list_placed(clone, current=current) if place is node), None)
@@ -39,7 +39,7 @@ def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, curren
 
 
 def _list_placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
-    """Return the instances that are on exactly one node and not blocked, in list order."""
+    """Yield (node, instance) for each unblocked instance that is on exactly one node, in list order."""
     for instance in clone.instances:
         node = get_single_node(instance, current=current)
         if node is not None and not instance.is_blocked:

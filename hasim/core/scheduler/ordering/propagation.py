@@ -208,7 +208,10 @@ def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags:
 
 
 def _apply_asymmetric(first: Action, then: Action) -> None:
-    """Apply an asymmetric ordering. If `first` is unrunnable, so is `then`, unless its result is already in effect."""
+    """Apply an asymmetric ordering.
+
+    If `first` is unrunnable, `then` becomes unrunnable too, unless its result is already in effect.
+    """
     resource = then.resource
     if resource is None or first.flags & RUNNABLE:
         return
@@ -241,9 +244,10 @@ def _require_first_if_promoted(first: Action, then: Action, wanted: int) -> None
 
 
 def _apply_restart(first: Action, then: Action, wanted: int) -> None:
-    """Link a stop (`first`) to the action after it.
+    """Apply the ordering between a stop (`first`) and the action that follows it in a restart.
 
-    If `then` is required or cannot run, the stop is required. If a required stop cannot run, `then` cannot either.
+    The stop becomes required if `then` is required or unrunnable. If a required stop is unrunnable, `then` becomes
+    unrunnable too.
     """
     resource = then.resource
     pulled = wanted & OPTIONAL and not then.flags & OPTIONAL
@@ -340,7 +344,7 @@ def _apply_interleaved(
 def _find_instance_action(
     updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
 ) -> Action | None:
-    """Return an instance's latest action for `task`. With `inside`, use a container's bundled resource instead."""
+    """Return an instance's latest action for `task`. If `inside` is true, search the container's bundled resource."""
     if inside and isinstance(instance, Primitive) and instance.bundled_or_self is not instance:
         return updater.plan.find_newest(instance.bundled_or_self, task)
     return updater.plan.find_newest(instance, task, node)

@@ -28,7 +28,7 @@ _COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
 
 @dataclass(slots=True, eq=False)
 class ActionUpdater:
-    """Propagates action flags along ordering edges until nothing changes."""
+    """An updater that propagates action flags along ordering edges until nothing changes."""
 
     plan: ActionPlan
 
@@ -91,7 +91,7 @@ class ActionUpdater:
             return action
         done = COMPLETION.get(action.task, action.task)
         key = make_key(resource.id, done)
-        if isinstance(resource, (Clone, Bundle)) and resource.notify:  # A bundle has no such action.
+        if isinstance(resource, (Clone, Bundle)) and resource.notify:  # For a bundle, no action with this key exists.
             key = make_notify_key(resource.id, "confirmed-post", done)
         actions = self.plan.find(resource, key)
         return actions[0] if actions else action

@@ -43,7 +43,7 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
 
 
 class InstanceAssigner:
-    """Assigns clone instances to nodes, starting with those that can stay on their current node.
+    """An assigner of clone instances to nodes. Instances that can stay on their current node are assigned first.
 
     At most `maximum` instances are assigned in total, and at most `per_node` to each node. The score table of
     `collective` (the clone or bundle) determines the allowed nodes.

@@ -51,7 +51,7 @@ def _is_compatible(resource: Resource, instance: Resource, node: Node, role: Rol
 
 
 class ColocationEffect(Enum):
-    """What a colocation currently affects: nothing, the dependent's location, or the dependent's role."""
+    """The effect of a colocation on its dependent: none, its location, or its role."""
 
     NOTHING = "nothing"
     LOCATION = "location"
@@ -61,7 +61,7 @@ class ColocationEffect(Enum):
 def get_colocation_effect(
     dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False
 ) -> ColocationEffect:
-    """Return what `colocation` affects. With `preview`, ignore whether the resources have been assigned."""
+    """Return the effect of `colocation`. If `preview` is true, ignore whether the resources have been assigned."""
     if not preview and not primary.assignment_final:
         return ColocationEffect.NOTHING
     dependent_with_role, primary_with_role = _get_role_resource(dependent), _get_role_resource(primary)
@@ -131,7 +131,7 @@ def _colocate_with_group(dependent: Resource, group: Group, colocation: Colocati
 
 
 def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
-    """Add the colocation's score where `primary` is assigned; a score of INFINITY bans all other nodes instead."""
+    """Add the colocation score on the primary's node. If the score is INFINITY, ban all other nodes instead."""
     score, attribute = colocation.score, colocation.node_attribute
     table = dependent.scores.copy()
     node = primary.assigned
@@ -254,7 +254,7 @@ def get_single_node(instance: Resource) -> Node | None:
 
 
 def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
-    """Add the colocation score on the nodes of the instances whose next role matches the primary role."""
+    """Add the colocation score on each node whose instance will have the role required of the primary."""
     score, attribute = colocation.score, colocation.node_attribute
     scores_there: dict[Node, int] = {}
     for instance in clone.children:

@@ -24,7 +24,7 @@ from hasim.core.scheduler.unpack.location import apply_to_table
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
 
 _FLOOR_SENTINEL = -100 * INFINITY
-"""A sentinel for a clone's score that a dependent would make negative. It is later replaced with 1."""
+"""A placeholder for a clone score that would become negative because of a dependent. It is later replaced with 1."""
 
 _MAX_COLOCATION_CHAINS = 20_000
 """The maximum number of colocation chains leading to one resource. The number can grow factorially."""
@@ -32,7 +32,7 @@ _MAX_COLOCATION_CHAINS = 20_000
 
 @dataclass(frozen=True, slots=True)
 class ScoreMergeOptions:
-    """Options that control how `add_colocated_scores` merges scores into those of `target`."""
+    """Options that control how `add_colocated_scores` merges scores into the score table of `target`."""
 
     target: Resource
     active: bool = False
@@ -46,7 +46,7 @@ class ScoreMergeOptions:
 
 
 def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
-    """Add the scores of the dependent of `colocation` to those of `primary`, if the dependent has influence."""
+    """Add the dependent's scores to the scores of `primary`, if the dependent has influence in `colocation`."""
     if has_influence(colocation):
         options = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
         factor = colocation.score / INFINITY
@@ -112,7 +112,7 @@ def _merge_scores(
 def _add_matching(
     table: ScoreTable, source: Resource, colocation: Colocation, factor: float, options: ScoreMergeOptions
 ) -> None:
-    """Add to each entry the best score of `source` on a node with the same value of the colocation's node attribute."""
+    """Add to each entry the best score of `source` among the nodes that share its value of the colocation attribute."""
     scores = _get_scores(source, colocation)
     attribute = colocation.node_attribute
     cluster = source.cluster
@@ -152,7 +152,7 @@ def _build_cause(
 
 
 def _get_scores(source: Resource, colocation: Colocation) -> ScoreTable:
-    """Return the score table of `source`. For a non-first group member, apply the group's location constraints."""
+    """Return the score table of `source`. For a group member other than the first, apply the group's locations."""
     group = source.parent
     if not colocation.explicit or source is not colocation.dependent or not isinstance(group, Group):
         return source.scores
@@ -184,7 +184,7 @@ def get_colocation_value(node: Node, attribute: str, resource: Resource) -> str 
 
 
 def _uses_host_attributes(node: Node, resource: Resource) -> bool:
-    """Return whether a resource uses the attributes of a guest node's host instead of those of the guest node.
+    """Return whether a resource on a guest node uses the node attributes of the guest's host.
 
     This is always true for a bundled resource, because no other resource can run in its container.
     """
@@ -196,7 +196,7 @@ def _uses_host_attributes(node: Node, resource: Resource) -> bool:
 
 
 def get_host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
-    """Return an attribute of a guest node's host, using the assigned host if `assigned` and else the current host."""
+    """Return an attribute of a guest node's assigned host, or of its current host if `assigned` is false."""
     launcher = guest.launcher
     if launcher is None:
         return None

@@ -14,7 +14,7 @@ from hasim.core.scores import ScoreEntry, ScoreTable
 
 
 class InstanceOrder:
-    """Compares clone instances. Scores are cached, so the score tables must not change during sorting."""
+    """A comparator for clone instances. Scores are cached, so the score tables must not change during sorting."""
 
     def __init__(self) -> None:
         self._colocation_scores: dict[Resource, int] = {}
@@ -62,7 +62,7 @@ def _get_number(instance: Resource) -> int:
 
 
 def _get_allowed_node(instance: Resource) -> tuple[Node | None, bool]:
-    """Return the instance's current node if it is allowed (else None), and False if the instance must leave it."""
+    """Return the instance's current node (None if it is not allowed) and whether the instance may stay there."""
     node = instance.current_node
     if node is None:
         return None, True

@@ -15,14 +15,14 @@ from hasim.core.scores import CauseDetail, CauseKind
 LAUNCHER_COLOCATION_ID = "#resource-with-container"
 """The ID of the implicit colocations between resources and their launchers."""
 _CONNECTION_COLOCATION_SCORE = 10_000
-"""The score that colocates a connection with its container. It is finite, as the container may be on a remote node."""
+"""The score that colocates a connection with its container. It is finite because the host may be a remote node."""
 
 
 def find_machine(resource: Primitive) -> Primitive | None:
-    """Return the connection to the node that a resource's ``container`` meta-attribute restricts it to, or None.
+    """Return the connection of the node named by a resource's ``container`` meta-attribute, or None.
 
-    ``container`` names a remote node or the launcher of a guest node. The result is None for a connection, which runs
-    on the same node as its launcher.
+    ``container`` names a remote node or the launcher of a guest node. If the resource is itself a connection, the
+    result is None, because it runs on the same node as its launcher.
     """
     launcher = resource.launcher
     if launcher is None or resource.is_remote_connection:

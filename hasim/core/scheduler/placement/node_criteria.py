@@ -26,7 +26,7 @@ def add_stickiness(cluster: WorkingSet) -> None:
 
 
 def check_thresholds(cluster: WorkingSet) -> None:
-    """Ban resources from nodes where they reached migration-threshold, or that exclusive discovery does not include."""
+    """Ban resources from nodes where they have reached migration-threshold or are excluded by exclusive discovery."""
     exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
     for node in cluster.nodes:
         failures = any(is_fail_count(name) for name in node.attributes)
@@ -62,7 +62,7 @@ def is_threshold_reached(leaf: Primitive, node: Node) -> bool:
 
 
 def count_failures(leaf: Primitive, node: Node) -> int:
-    """Return the fail count of `leaf` on `node`, plus those of the resources that it launches."""
+    """Return the total fail count on `node` of `leaf` and the resources that it launches."""
     if not leaf.launched or leaf.bundle is not None:
         return get_fail_count(leaf, node).count
     launched = (child for child in leaf.launched if isinstance(child, Primitive))

@@ -70,7 +70,7 @@ def _compare_balanced(left: ScoreEntry, right: ScoreEntry, current: Node | None)
 
 
 def compare_capacity(left: Mapping[str, int], right: Mapping[str, int]) -> int:
-    """Return a negative number if `left` has more free capacity than `right` in most attributes that differ."""
+    """Compare free capacities attribute by attribute. Return a negative number if `left` wins more comparisons."""
     names = left.keys() | right.keys()
     differences = (right.get(name, 0) - left.get(name, 0) for name in names)
     return sum((difference > 0) - (difference < 0) for difference in differences)

@@ -57,7 +57,7 @@ def _get_attribute(resource: Primitive, node: Node, name: str) -> str | None:
 
 
 def _applies(resource: Primitive, node: Node) -> bool:
-    """Return whether the promotion score on `node` applies to this instance rather than to another one of its clone."""
+    """Return whether the promotion score on `node` applies to this instance rather than to a sibling instance."""
     entry = resource.scores.get(node)
     if entry is None or entry.score < 0:
         return False
@@ -84,7 +84,7 @@ def choose_promoted(clone: Clone) -> None:
 
 
 class _PromotionChooser:
-    """Chooses the instances of a clone to promote. `scores` holds each instance's promotion score."""
+    """A selector for the clone instances to promote. `scores` holds each instance's promotion score."""
 
     def __init__(self, clone: Clone) -> None:
         self.clone = clone
@@ -221,7 +221,7 @@ class _PromotionChooser:
         self.cluster.records.append(record)
 
     def _find_promotion_entry(self, resource: Resource) -> ScoreEntry | None:
-        """Return the clone's entry for the node where `resource` can be promoted, or None."""
+        """Return the clone's score entry for the node on which `resource` can be promoted, or None."""
         if not all(self._find_promotion_entry(child) for child in resource.children):
             return None
         node = get_single_node(resource)

@@ -123,7 +123,7 @@ def read_bundle(element: Element) -> BundleConfig | None:
 
 
 def _read_number(element: Element, default: int, *names: str) -> int:
-    """Return the first of the named attributes that is set, as a nonnegative integer."""
+    """Parse the first of the named attributes that is set as a nonnegative integer, or return `default`."""
     for name in names:
         text = element.get(name)
         if text is not None:

@@ -212,7 +212,7 @@ def _collect(resource: Resource, origin: Resource, collected: list[Colocation], 
 
 
 def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
-    """Return whether a bundle's colocations apply to `origin`, as they do for containers and during promotion."""
+    """Return whether a bundle's colocations apply to `origin`. They apply to containers, and during promotion."""
     if origin is bundle or (isinstance(origin, Primitive) and origin.is_container):
         return True
     clone = bundle.inner
@@ -262,7 +262,7 @@ def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary:
 
 
 def has_influence(colocation: Colocation, primary: Resource | None = None) -> bool:
-    """Return whether the dependent's scores influence the placement of `primary` (default: the colocation's)."""
+    """Return whether the dependent's scores influence where `primary` (by default, the colocation's primary) runs."""
     primary = primary or colocation.primary
     dependent = colocation.dependent
     if isinstance(dependent, Primitive) and dependent.may_nest and not primary.failed and len(primary.active_on) == 1:

@@ -70,7 +70,7 @@ def _iter_targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
 
 
 def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
-    """Return the top-level resources whose IDs match a pattern. A leading "!" inverts the match."""
+    """Yield the top-level resources whose IDs match a pattern. A leading "!" inverts the match."""
     inverted = pattern.startswith("!")
     try:
         compiled = compile_pattern(pattern[1:] if inverted else pattern)
@@ -144,7 +144,10 @@ def _add_parameters(context: RuleContext, resource: Resource, node_name: str) ->
 
 
 def _read_attribute_score(text: str | None, *, always: bool) -> int | None:
-    """Parse a score attribute, or return None. With `always`, use -INFINITY if it is missing and 0 if it is invalid."""
+    """Parse a score attribute.
+
+    A missing or invalid value gives None. If `always` is true, they give -INFINITY and 0, respectively.
+    """
     if always:
         return -INFINITY if text is None else parse_score(text)
     if not text:
@@ -176,7 +179,10 @@ def apply_location(resource: Resource, location: Location, *, factor: int = 1) -
 
 
 def _apply_to_bundle(bundle: Bundle, location: Location, factor: int) -> None:
-    """Apply `location` to containers and addresses and, if it is for the promoted role, to the bundled resource."""
+    """Apply `location` to a bundle's containers and addresses.
+
+    A constraint for the promoted role is also applied to the bundled resource.
+    """
     for replica in bundle.replicas:
         for part in (replica.container, replica.ip):
             if part is not None:

@@ -47,7 +47,7 @@ class _Membership:
         self.member = _parse_since(state.get("in_ccm"), cluster.now)
         """The Unix time at which the node became a member, 0 if it is not a member, or -1 if it was never seen."""
         self.peer = _parse_peer_state(state.get("crmd"))
-        """Like `member`, but for the controller's process group."""
+        """The equivalent of `member` for the controller's process group."""
         self.join = state.get("join") or cluster.policy.default_join
         self.expected = state.get("expected") or "down"
 

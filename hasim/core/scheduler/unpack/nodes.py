@@ -35,7 +35,7 @@ def unpack_nodes(cluster: WorkingSet) -> None:
 
 
 def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, *, transient: bool = False) -> None:
-    """Read the attribute sets of `parent` into the node's attributes; transient ones overwrite permanent ones.
+    """Read the attribute sets of `parent` into the node's attributes. Transient values override permanent values.
 
     Rules in these sets are evaluated with the node attributes that were read before.
     """

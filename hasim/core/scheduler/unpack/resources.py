@@ -28,8 +28,9 @@ from hasim.core.scores import ResourceDiscovery
 def expand_template(element: Element, template: Element) -> Element:
     """Return `element` merged with the `template` that it references.
 
-    The result is a copy of the template with the resource's id, and with the resource's own children after those of the
-    template, which gives them precedence. An operation of the resource replaces one with the same name and role.
+    The result is a copy of the template with the resource's id. The resource's children follow the template's children
+    and therefore take precedence. An operation of the resource replaces a template operation with the same name and
+    role.
     """
     kept = [child for child in template.children if child.tag != "operations"]
     theirs, own = template.first("operations"), element.first("operations")
@@ -105,7 +106,7 @@ def link_launcher(cluster: WorkingSet, resource: Resource) -> None:
 
 @dataclass(slots=True)
 class ResourceBuilder:
-    """Creates resources from their XML elements."""
+    """A builder that creates resources from their XML elements."""
 
     cluster: WorkingSet
     templates: dict[str, Element] = field(default_factory=dict)
@@ -342,7 +343,7 @@ def _read_management(resource: Resource) -> None:
 
 
 def _read_target_role(resource: Resource) -> Role:
-    """Return the target-role if it is Stopped, or Unpromoted in a promotable clone. Otherwise, return UNKNOWN."""
+    """Return the target-role if it is Stopped or, in a promotable clone, Unpromoted. Otherwise, return UNKNOWN."""
     role = Role.parse(resource.meta.get("target-role"))
     if role is Role.UNPROMOTED:
         top = resource.top

@@ -45,7 +45,7 @@ def upgrade_location(element: Element) -> Iterator[Element]:
 
 
 def _apply_lifetime(element: Element, lifetime: Element) -> Element:
-    """Return `element` with its rule or node condition combined with the lifetime rule, so that both must match."""
+    """Return `element` with the lifetime rule added to its rule or node condition, so that both must match."""
     bounds = lifetime.all("rule")
     if not bounds:
         return element
