@@ -131,7 +131,7 @@ class TraceSearch:
     ) -> tuple[ServiceOutcome, ...]:
         """Return the outcomes that count as outages.
 
-            A stopped service counts only if some node could still run it, other than a node on which it keeps
+        A stopped service counts only if some node could still run it. This excludes a node on which the resource keeps
         failing or from which it is being moved.
         """
         event, outages = result.event, []
