@@ -176,7 +176,7 @@ def _replace_file(target: Path, data: bytes, allowed_mode: int) -> None:
     try:
         with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, initial_mode)) as file:
             if previous:
-                with suppress(OSError, AttributeError):  # Only root may set the owner, and Windows has none.
+                with suppress(OSError, AttributeError):  # This requires root, and Windows has no os.chown.
                     os.chown(temporary, -1, previous.st_gid)
                     os.chown(temporary, previous.st_uid, -1)
                 temporary.chmod(previous.st_mode & allowed_mode)

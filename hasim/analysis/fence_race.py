@@ -64,7 +64,7 @@ def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
 
 
 def _select_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
-    """Return the devices of the first usable topology level, or the first device, that can take part in a race."""
+    """Return the first usable topology level with a device prone to a race. Without levels, each device is one."""
     capable = {device.id: device for device in list_capable_devices(sim, node, target)}
     levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
     usable = ([capable[name] for name in level] for level in levels if capable.keys() >= set(level))

@@ -153,7 +153,7 @@ class Cluster(RuleBasedStateMachine):
             # if the attribute daemon holds a fail count that the CIB has lost.
             fenced = [record for record in self.last.records if record.kind == "fenced"]
             starts = [record for record in self.last.records if re.fullmatch("start of .*: error", record.text)]
-            assert len(fenced) > 1 or len(starts) > 10, "settling came to its end"
+            assert len(fenced) > 1 or len(starts) > 10, "the cluster did not settle"
             return
         for dc in list_idle_dcs(self.session.world):
             cib = self.session.cib(dc)

@@ -93,7 +93,7 @@ def test_write_fails_when_disk_is_full() -> None:
     assert run_shell(sim, "rm 1 2; cat f > 5").exit == 0
 
 
-def test_session_is_usable_after_endless_event_loop() -> None:
+def test_session_is_usable_after_infinite_kill_loop() -> None:
     session = Session("tutorial")
     session.run("node1", "while true; do kill -9 $(pidof pacemaker-controld); sleep 5; done")
     assert session.run("node1", "echo on").stdout == "on\n"

@@ -76,7 +76,7 @@ class StubAgent(ResourceAgent):
             set_promotion_score(call, score)
 
     def _publish_attribute(self, call: AgentCall, *, running: bool) -> None:
-        """Update the node attribute of a monitoring agent. A recorded measurement overrides the healthy value."""
+        """Update the node attribute of a monitoring agent. A value from an imported status takes precedence."""
         attribute = find_published_attribute(call.request.type, call.request.resource, call.parameters)
         if attribute is None or (attribute.survives_stop and not running):
             return

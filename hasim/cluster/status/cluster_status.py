@@ -238,7 +238,7 @@ _LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
 
 def find_running(world: World) -> dict[str, list[str]]:
     """Map each configured primitive to the nodes on which it is actually running, regardless of the CIB status."""
-    # The checksum and the first frame of an input query the same world. Search by identity, as worlds are unhashable.
+    # The checksum and the first animation frame both need this result. Worlds are unhashable, so compare by identity.
     running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
     if running is None:
         running = _find_running(world)
