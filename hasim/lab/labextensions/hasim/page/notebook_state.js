@@ -8,7 +8,7 @@ const usesHasim = (model) => [...model.cells].some((cell) => /hasim|^%%(on|write
 const getScroller = (notebook) => notebook.outerNode ?? notebook.node;
 const getOffset = (notebook, cell) => cell.node.getBoundingClientRect().top - getScroller(notebook).getBoundingClientRect().top;
 
-/** Save soon after a cell changes, unless the user has turned autosave off. */
+/** Save soon after a cell or the record of the learner's work changes, unless the user has turned autosave off. */
 function saveOnChange(app, panel, context) {
   // Overlapping saves would be reported as a conflict with another program, so queue them, including manual ones.
   const save = context.save.bind(context);
@@ -24,6 +24,7 @@ function saveOnChange(app, panel, context) {
   const watchCells = () => { for (const cell of context.model.cells) cell.contentChanged.connect(schedule); };
   watchCells();
   context.model.cells.changed.connect(() => { watchCells(); schedule(); });
+  context.model.metadataChanged.connect((_, { key }) => key === "hasim_record" && schedule());
   panel.disposed.connect(() => clearTimeout(timer));
 }
 

@@ -14,7 +14,7 @@
     async get() {
       const loadSibling = (name) => import(new URL(`${name}${new URL(scriptUrl).search}`, scriptUrl));
       const [lumino, dock, ...others] = await Promise.all(
-        [loadShared("@lumino/widgets"), ...["dock.js", "autorun.js", "notebook_state.js", "predict_cells.js"].map(loadSibling)]);
+        [loadShared("@lumino/widgets"), ...["dock.js", "autorun.js", "notebook_state.js", "predict_cells.js", "record.js"].map(loadSibling)]);
       return () => ({ __esModule: true, default: [dock.default(lumino), ...others.map((module) => module.default)] });
     },
   };
