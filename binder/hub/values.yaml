@@ -28,13 +28,14 @@ singleuser:
 
         c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
-        # Copy the lessons to HASIM_LESSONS or ~/hasim-lessons. Existing files are not overwritten.
-        copy_lessons(get_learner_folder())
-
         # Cull the kernels of closed notebooks to free memory. The Board can resume the session from its autosave file.
         c.MappingKernelManager.cull_idle_timeout = 1200
         c.MappingKernelManager.cull_interval = 120
         c.MappingKernelManager.cull_connected = False
+
+        # Copy the lessons to HASIM_LESSONS or ~/hasim-lessons, keeping the learner's work.
+        # This comes last, so that the settings above also apply if the disk is full.
+        copy_lessons(get_learner_folder())
 
 cull:
   enabled: true

@@ -47,11 +47,15 @@ def add_arguments(parser: CommandParser) -> None:
 
 
 def run(args: Namespace) -> ExitStatus:
-    """Copy missing lessons to the learner's folder and run JupyterLab there."""
+    """Copy or refresh the lessons in the learner's folder and run JupyterLab there."""
     lang = args.lang or detect_system_language()
     lesson = resolve_lesson(args.lesson, lang)
     folder = get_learner_folder()
-    copied = notebooks.copy_lessons(folder)
+    try:
+        report = notebooks.copy_lessons(folder)
+    except OSError as error:
+        message = translate("launch.cannot_copy", lang, file=error.filename or folder, reason=error.strerror or error)
+        raise CommandError(message, ExitStatus.CANNOT_WRITE) from error
     notebook = Path(lang if args.tools == CRM else f"{lang}-{args.tools}") / f"{lesson}.ipynb"
     if source := args.cib or args.configure:
         try:
@@ -62,7 +66,13 @@ def run(args: Namespace) -> ExitStatus:
             raise CommandError(message, ExitStatus.NO_INPUT) from error
         except ConfigImportError as error:
             raise CommandError(f"{source}: {error.describe(lang)}", ExitStatus.INVALID_DATA) from error
-    print(translate("launch.copied" if copied else "launch.existing", lang, folder=folder))
+    print(translate("launch.copied" if report.is_new else "launch.existing", lang, folder=folder))
+    if report.refreshed:
+        print(translate("launch.refreshed", lang, count=len(report.refreshed)))
+    for name, backup in report.damaged.items():
+        print(translate("launch.damaged", lang, file=name, backup=backup))
+    if report.outdated:
+        print(translate("launch.outdated", lang, files=", ".join(map(str, report.outdated))))
     open_lab(folder, notebook)
     return ExitStatus.OK
 

@@ -1,15 +1,24 @@
 """Locate and copy the lesson notebooks, and detect the language of the open notebook."""
 
+import json
 import locale
 import os
 import re
-import shutil
+from dataclasses import dataclass, field
+from hashlib import blake2b
 from pathlib import Path
+from typing import Any
 
 import hasim
 from hasim.course.lessons import LESSONS
+from hasim.course.record import METADATA_KEY
+from hasim.host_files import write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.tools.equivalents.verbs import CRM, PCS
+
+COPY_KEY = "hasim_lesson"
+"""The metadata key for the hash that a lesson's cells had when it was copied."""
+BACKUP_FOLDER = Path(".hasim", "replaced")
 
 
 def find_lessons_folder() -> Path:
@@ -54,20 +63,83 @@ def get_learner_folder() -> Path:
     return Path(os.environ.get("HASIM_LESSONS") or Path.home() / "hasim-lessons").expanduser().resolve()
 
 
-def copy_lessons(folder: Path) -> bool:
-    """Copy missing lessons to `folder` and return whether the folder was created."""
-    is_new = not folder.exists()
+@dataclass(slots=True)
+class LessonCopyReport:
+    """What `copy_lessons` did. The paths are relative to the learner's folder."""
+
+    is_new: bool
+    refreshed: list[Path] = field(default_factory=list)
+    outdated: list[Path] = field(default_factory=list)
+    """Lessons that have a newer version but were kept, because the learner has worked on them."""
+    damaged: dict[Path, Path] = field(default_factory=dict)
+    """The backup of each damaged lesson that was replaced."""
+
+
+def copy_lessons(folder: Path) -> LessonCopyReport:
+    """Copy missing lessons to `folder`, and refresh those that the learner has neither run nor edited.
+
+    Each file is replaced atomically. Raises OSError if one cannot be written, which leaves it as it was.
+    """
+    report = LessonCopyReport(is_new=not folder.exists())
     root = find_lessons_folder()
     sources = {path.relative_to(root): path for path in root.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts}
     # The folder name selects the interface language, so a language without lessons gets a copy of the English ones.
     for lang in LANGUAGES:
         if resolve_lesson_language(lang) != lang:
             sources |= {Path(lang + path.parent.name[2:], path.name): path for path in root.glob("en*/*.ipynb")}
-    for name, source in sources.items():
-        if not (target := folder / name).exists():
-            target.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(source, target)
-    return is_new
+    for name, source in sorted(sources.items()):
+        lesson, target = json.loads(source.read_bytes()), folder / name
+        if os.path.lexists(target):
+            if not _prepare_refresh(folder, name, lesson, report):
+                continue
+            report.refreshed.append(name)
+        lesson["metadata"][COPY_KEY] = _hash_cells(lesson)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        write_text(str(target), json.dumps(lesson, ensure_ascii=False, indent=1) + "\n")
+    return report
+
+
+def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyReport) -> bool:
+    """Return whether the learner's copy should be replaced, after backing it up if it might contain any work."""
+    target = folder / name
+    # Jupyter keeps the previous content in ".~NAME" while it saves, and uses that to recover from a failed save.
+    if target.is_symlink() or not target.is_file() or target.with_name(f".~{target.name}").exists():
+        return False
+    data = target.read_bytes()
+    try:
+        copy = json.loads(data)
+        current, original = _hash_cells(copy), copy["metadata"].get(COPY_KEY)
+        was_run = METADATA_KEY in copy["metadata"] or any(
+            cell.get("outputs") or cell.get("execution_count") or cell.get("attachments") for cell in copy["cells"]
+        )
+    except (ValueError, RecursionError):
+        is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
+        if is_truncated and data:
+            report.damaged[name] = _back_up(folder, name, data)
+        return is_truncated
+    except (AttributeError, KeyError, TypeError):
+        return False
+    if _hash_cells(lesson) in (current, original):
+        return False
+    # A copy without a hash is from an earlier release. Jupyter changes its metadata as soon as it has a kernel.
+    if was_run or (current != original if original else copy["metadata"] != lesson["metadata"]):
+        report.outdated += [name] if original else []
+        return False
+    if not original:  # It may have been edited with another program.
+        _back_up(folder, name, data)
+    return True
+
+
+def _hash_cells(notebook: Any) -> str:
+    cells = [(cell["cell_type"], "".join(cell["source"])) for cell in notebook["cells"]]
+    return blake2b(json.dumps(cells).encode(), digest_size=8).hexdigest()
+
+
+def _back_up(folder: Path, name: Path, data: bytes) -> Path:
+    backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}.ipynb.bak")
+    (folder / backup).parent.mkdir(parents=True, exist_ok=True)
+    write_bytes(str(folder / backup), data)
+    return backup
 
 
 def language() -> str:

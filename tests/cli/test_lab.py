@@ -1,5 +1,6 @@
 """Tests for ``hasim lab``."""
 
+import errno
 import json
 import os
 import subprocess
@@ -7,6 +8,7 @@ import sys
 import time
 import urllib.request
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -56,6 +58,89 @@ def test_existing_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_pa
     assert main(["lab"]) == 0
     assert edited.read_text(encoding="utf-8") == "my own notes"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # Missing lessons are restored.
+
+
+LESSON = Path("en", "01-failover.ipynb")
+
+
+def dump_lesson(source: str) -> str:
+    return json.dumps({"cells": [{"cell_type": "code", "source": [source], "outputs": []}], "metadata": {}})
+
+
+@pytest.fixture
+def copy(opened: list[tuple[Path, str]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The learner's copy of the only lesson, after an upgrade that changed the lesson."""
+    source = tmp_path / "package" / LESSON
+    source.parent.mkdir(parents=True)
+    monkeypatch.setattr(notebooks, "find_lessons_folder", lambda: tmp_path / "package")
+    source.write_text(dump_lesson("old"))
+    main(["lab"])
+    source.write_text(dump_lesson("new"))
+    return tmp_path / "mine" / LESSON
+
+
+def edit_notebook(path: Path, cell: dict[str, Any], metadata: dict[str, Any]) -> bytes:
+    notebook = json.loads(path.read_bytes())
+    notebook["cells"][0].update(cell)
+    notebook["metadata"].update(metadata)
+    path.write_text(json.dumps(notebook))
+    return path.read_bytes()
+
+
+def read_backups(copy: Path) -> list[str]:
+    return [path.read_text() for path in copy.parents[1].rglob("*.bak")]
+
+
+def test_lesson_that_was_only_opened_is_refreshed_once(copy: Path) -> None:
+    edit_notebook(copy, {}, {"language_info": {"version": "3.11"}})
+    assert LESSON in notebooks.copy_lessons(copy.parents[1]).refreshed
+    assert '"new"' in copy.read_text()
+    assert notebooks.copy_lessons(copy.parents[1]).refreshed == []
+
+
+@pytest.mark.parametrize(
+    ("cell", "metadata"), [({"source": "mine"}, {}), ({"outputs": [{}]}, {}), ({}, {"hasim_record": {}})]
+)
+def test_lesson_with_work_is_kept_and_reported(
+    copy: Path, capsys: pytest.CaptureFixture[str], cell: dict[str, Any], metadata: dict[str, Any]
+) -> None:
+    work = edit_notebook(copy, cell, metadata)
+    assert main(["lab"]) == 0
+    assert copy.read_bytes() == work
+    assert f"were not updated: {LESSON}." in capsys.readouterr().out
+
+
+def test_copy_from_earlier_release_is_refreshed_unless_jupyter_saved_it(copy: Path) -> None:
+    copy.write_text(dump_lesson("old"))
+    main(["lab"])
+    assert '"new"' in copy.read_text()
+    assert read_backups(copy) == [dump_lesson("old")]
+    copy.write_text(dump_lesson("old"))
+    work = edit_notebook(copy, {"source": "mine"}, {"language_info": {"version": "3.11"}})
+    main(["lab"])
+    assert copy.read_bytes() == work
+
+
+@pytest.mark.parametrize("length", [0, 30])
+def test_truncated_copy_is_replaced_and_backed_up(copy: Path, length: int) -> None:
+    truncated = copy.read_text()[:length]
+    copy.write_text(truncated)
+    assert main(["lab"]) == 0
+    assert '"new"' in copy.read_text()
+    assert read_backups(copy) == ([truncated] if truncated else [])
+
+
+def test_full_disk_is_reported_and_changes_nothing(
+    copy: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def fail(_: int) -> None:
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    before = copy.read_bytes()
+    monkeypatch.setattr(os, "fsync", fail)
+    assert main(["lab"]) == 73
+    assert f"cannot update {copy}: No space left on device. Your work is unchanged." in capsys.readouterr().err
+    assert [path.read_bytes() for path in copy.parent.iterdir()] == [before]
 
 
 def test_packaged_lessons_are_not_modified(opened: list[tuple[Path, str]]) -> None:
