@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
+from hasim.course.exercise import Exercise
 from hasim.course.lessons import LESSONS, Lesson, get_lesson
+from hasim.course.quiz import QuizExercise
 from hasim.course.spaced_repetition import PracticeAttempt
 from hasim.i18n import translate
 
@@ -55,21 +57,25 @@ def format_lesson_table(is_core: bool, lang: str) -> str:
     return _format_table(("lesson", "duration", "prerequisite"), rows, lang)
 
 
-def format_progress(exercises: Iterable[str], attempts: Sequence[PracticeAttempt], lang: str) -> str:
-    """Summarize the learner's attempts at the exercises with the given ids, and suggest the next lesson.
+def format_progress(exercises: Mapping[str, Exercise], attempts: Sequence[PracticeAttempt], lang: str) -> str:
+    """Summarize the learner's attempts at the exercises, which are given by id, and suggest the next lesson.
 
-    A lesson is complete when each of its exercises has been solved at least once.
+    A lesson is complete when each of its exercises has been solved at least once. Quizzes are graded by their first
+    answer, which has its own column.
     """
     names = set(exercises)
     attempted = {attempt.exercise for attempt in attempts}
     solved = {attempt.exercise for attempt in attempts if attempt.solved}
+    first_results = {attempt.exercise: attempt.solved for attempt in reversed(attempts)}
     rows, complete = [], []
     for lesson in LESSONS:
         own = {name for name in names if name.startswith(f"{lesson.topic}/")}
         if own <= solved:
             complete.append(lesson)
         if own & attempted:
-            rows.append((_link(lesson, lang), f"{len(own & solved)} / {len(own)}{' ✔' if own <= solved else ''}"))
+            quizzes = [first_results[name] for name in own & attempted if isinstance(exercises[name], QuizExercise)]
+            tally = f"{len(own & solved)} / {len(own)}{' ✔' if own <= solved else ''}"
+            rows.append((_link(lesson, lang), tally, f"{sum(quizzes)} / {len(quizzes)}" if quizzes else ""))
     if not rows:
         return translate("course.progress.none", lang, lesson=_link(LESSONS[0], lang))
     core_total, core = (sum(lesson.is_core for lesson in group) for group in (LESSONS, complete))
@@ -82,7 +88,7 @@ def format_progress(exercises: Iterable[str], attempts: Sequence[PracticeAttempt
             optional=len(complete) - core,
             optional_total=len(LESSONS) - core_total,
         ),
-        _format_table(("lesson", "solved"), rows, lang),
+        _format_table(("lesson", "solved", "first_answers"), rows, lang),
     ]
     if remaining := [lesson for lesson in LESSONS if lesson not in complete]:
         suggestion = min(remaining, key=lambda lesson: not lesson.is_core)

@@ -23,7 +23,7 @@ class NotebookRecord:
     sessions : dict of str to str
         The latest session file of each Board.
     attempts : dict of str to str
-        For each exercise, the session file that first passed Check or that holds the first answer to a quiz.
+        The session files that passed Check or that hold the first answer to a quiz.
     answers : dict of str to object
         The first answer to each question that is not graded, such as a prediction, as JSON data.
     """

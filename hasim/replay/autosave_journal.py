@@ -22,7 +22,9 @@ from hasim.replay.inputs import (
     parse_session_file,
 )
 
-LEARNER_KEYS = ("answer", "asked", "verdict")
+FIRST_ANSWER_KEY = "first_answer"
+"""The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
+LEARNER_KEYS = ("answer", FIRST_ANSWER_KEY, "asked", "verdict")
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

@@ -80,6 +80,13 @@ def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
     assert "Continue" not in format_progress(load_exercises(), solve(""), "en")
 
 
+def test_progress_shows_first_answers_to_quizzes() -> None:
+    wrong = PracticeAttempt("failover/one-more", date(2026, 3, 2), False)
+    solved = solve("failover/")
+    assert "✔ | 0 / 1 |" in format_progress(load_exercises(), [wrong, *solved], "en")
+    assert "✔ | 1 / 1 |" in format_progress(load_exercises(), [*solved, wrong], "en")
+
+
 def test_progress_counts_only_solved_exercises(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -11,7 +11,7 @@ from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult, TaskExercise
 from hasim.course.registry import add_exercises
 from hasim.i18n import translate
-from hasim.replay.autosave_journal import drop_partial_line
+from hasim.replay.autosave_journal import FIRST_ANSWER_KEY, drop_partial_line
 from hasim.replay.inputs import SessionInput, SettleAction, WaitAction, format_session_file, parse_session_file
 from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
@@ -53,6 +53,8 @@ class SessionGrade:
         Whether the file is the automatic backup of a session that the learner replaced.
     has_exercise_error : bool
         Whether ``hasim grade`` could not grade the session because the exercise is defined incorrectly.
+    is_first_answer : bool
+        Whether the session holds the first answer that the learner checked. Later answers are then ignored.
     """
 
     learner: str
@@ -69,6 +71,7 @@ class SessionGrade:
     is_quiz: bool = False
     is_backup: bool = False
     has_exercise_error: bool = False
+    is_first_answer: bool = False
 
 
 def grade_session(
@@ -142,7 +145,8 @@ def grade_session(
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
-    result = exercise.evaluate(session, str(session.header.get("answer", "")), lang)
+    first_answer = session.header.get(FIRST_ANSWER_KEY)
+    result = exercise.evaluate(session, str(first_answer or session.header.get("answer", "")), lang)
     return replace(
         grade,
         done=bool(result.done),
@@ -155,6 +159,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session,
         fingerprint=_hash_actions(session.history) if isinstance(exercise, TaskExercise) else "",
         remark=translate("grade.no-answer", lang) if result.done is None else "",
         is_quiz=not isinstance(exercise, TaskExercise),
+        is_first_answer=bool(first_answer),
     )
 
 

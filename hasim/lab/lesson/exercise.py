@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from datetime import date
@@ -20,11 +21,13 @@ from hasim.course.notebooks import language
 from hasim.course.registry import add_exercises
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.i18n import translate
-from hasim.lab.autosave_folder import get_autosave_folder
+from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
-from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.autosave_journal import FIRST_ANSWER_KEY, has_same_start
+from hasim.replay.inputs import SessionError, format_session_file, parse_session_file
 from hasim.session import Session
 from hasim.views.palette import THEME
 
@@ -51,7 +54,8 @@ def exercise(
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
-    answer, and the result from the autosave.
+    answer, and the result from the autosave. Each attempt that passes Check, and the first answer to a quiz, is
+    saved in the notebook for ``hasim grade``. Nothing that the learner does later changes it.
 
     Parameters
     ----------
@@ -95,18 +99,40 @@ def exercise(
     return create_panel(exercises[name], panel_lang, FeedbackLevel.ALL if hints else FeedbackLevel.GOALS)
 
 
-def create_panel(exercise: Exercise, lang: str, feedback: FeedbackLevel) -> ExercisePanel:
-    """Create the type of panel that suits the exercise."""
-    if exercise.name in TASK_GENERATORS:
-        return GeneratedExercisePanel(exercise, lang, feedback=feedback)
-    return ExercisePanel(exercise, lang, feedback=feedback)
+def create_panel(exercise: Exercise, lang: str, feedback: FeedbackLevel, *, is_graded: bool = True) -> ExercisePanel:
+    """Create the type of panel that suits the exercise. Unless `is_graded`, it freezes no attempts."""
+    panel_class = GeneratedExercisePanel if exercise.name in TASK_GENERATORS else ExercisePanel
+    return panel_class(exercise, lang, feedback=feedback, is_graded=is_graded)
+
+
+def identify_attempt(exercise: Exercise) -> str:
+    """Return the key of an exercise in the notebook's record. Each initial state, as in an exam, has its own."""
+    setup = exercise.setup
+    start = json.dumps([setup.scenario, setup.inputs, setup.settings, setup.metadata], sort_keys=True, default=dict)
+    return f"{exercise.name}#{hash_text(start)}"
+
+
+def get_first_answer(quiz: Exercise) -> str:
+    """Return the answer to a quiz that counts, or "" if there is none yet."""
+    try:
+        header, _ = parse_session_file(RECORD.get_attempt(identify_attempt(quiz)))
+    except SessionError:
+        return ""
+    return str(header.get(FIRST_ANSWER_KEY, ""))
+
+
+def keep_first_answer(quiz: Exercise, header: Mapping[str, Any], answer: str) -> None:
+    """Freeze an answer unless the quiz already has one. `header` is that of a session of the quiz."""
+    RECORD.keep_attempt(identify_attempt(quiz), format_session_file({**header, FIRST_ANSWER_KEY: answer}, ()))
 
 
 class ExercisePanel:
     """A panel with an exercise's description, answer choices (for a quiz), buttons, result and Board."""
 
-    def __init__(self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL) -> None:
-        self.exercise, self.lang, self.feedback = exercise, lang, feedback
+    def __init__(
+        self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL, is_graded: bool = True
+    ) -> None:
+        self.exercise, self.lang, self.feedback, self.is_graded = exercise, lang, feedback, is_graded
         name = exercise.title.render(lang).partition(":")[0]
         self.board = Board(exercise.setup.create_session(lang, exercise.name), lang=lang, title=name)
         self.board.view.outage_search.disable()
@@ -120,7 +146,7 @@ class ExercisePanel:
         self._page = widgets.HTML()
         buttons = [self._create_button("check", self.check, "check")]
         if isinstance(exercise, QuizExercise):
-            buttons.append(self._create_button("play", self.play, "play"))
+            buttons.append(self._create_button("play", self._check_and_play, "play"))
         buttons.append(self._create_button("restart", self.restart, "refresh"))
         self.buttons = widgets.HBox(buttons)
         """The row of action buttons."""
@@ -177,6 +203,7 @@ class ExercisePanel:
     def _on_answer(self, answer: str) -> None:
         # Store the answer in the session header for grading.
         self.session.set_metadata("answer", answer)
+        self._copy_first_answer()
         self._clear_result()
 
     def _clear_result(self) -> None:
@@ -194,12 +221,39 @@ class ExercisePanel:
         """Evaluate the cluster or the selected answer, then show, log and return the result."""
         self.result = self.exercise.evaluate(self.session, self.answer, self.lang)
         self.session.set_metadata(RESULT_KEY, serialize_result(self.result) if self.result.done is not None else None)
+        self._freeze_attempt(self.result)
         folder = get_autosave_folder()
         if folder is not None and self.result.done is not None:
             with suppress(OSError):  # Show the result even if the log cannot be written.
                 record_attempt(folder, PracticeAttempt(self.exercise.name, date.today(), self.result.done))
         self._show()
         return self.result
+
+    def _freeze_attempt(self, result: ExerciseResult) -> None:
+        """Keep a passed task or the first answer to a quiz in the notebook's record."""
+        if not self.is_graded or result.done is None:
+            return
+        if isinstance(self.exercise, QuizExercise):
+            keep_first_answer(self.exercise, self.session.header, self.answer)
+            self._copy_first_answer()
+        elif result.done:
+            key, text = identify_attempt(self.exercise), self.session.dumps()
+            # Later passes are kept too, because the instructor may have corrected a goal.
+            RECORD.keep_attempt(key if RECORD.get_attempt(key) in ("", text) else f"{key}/{hash_text(text)}", text)
+
+    def _copy_first_answer(self) -> None:
+        """Store the first answer in the session, so that it also counts if only the session file is submitted."""
+        if self.is_graded and (first := get_first_answer(self.exercise)):
+            self.session.set_metadata(FIRST_ANSWER_KEY, first)
+
+    def _check_and_play(self) -> None:
+        """Simulate a quiz. This reveals the answer, so a graded quiz must be answered first."""
+        if self.is_graded and not get_first_answer(self.exercise):
+            if not self.answer:
+                self._show(translate("exercise.answer_first", self.lang))
+                return
+            self.check()
+        self.play()
 
     def play(self) -> None:
         """Rewind and apply a quiz's inputs to show what happens."""
@@ -233,7 +287,21 @@ class ExercisePanel:
         result = self.result or ExerciseResult(None)
         is_question = isinstance(self.exercise, QuizExercise)
         html = render_result(result, is_question=is_question, lang=self.lang, feedback=self.feedback)
-        self._set_html(html + (render_line(remark, HINT) if remark else ""))
+        self._set_html(html + self._render_frozen_attempt() + (render_line(remark, HINT) if remark else ""))
+
+    def _render_frozen_attempt(self) -> str:
+        """Render a line that says which attempt counts."""
+        exercise, lang = self.exercise, self.lang
+        if not self.is_graded:
+            return ""
+        if not isinstance(exercise, QuizExercise):
+            has_passed = RECORD.get_attempt(identify_attempt(exercise))
+            return render_line(translate("exercise.passed", lang), DONE) if has_passed else ""
+        if first := get_first_answer(exercise):
+            return render_line(
+                translate("exercise.first_answer", lang, answer=exercise.format_choice(first, lang)), HINT
+            )
+        return render_line(translate("exercise.first_counts", lang), HINT)
 
     def _set_html(self, html: str) -> None:
         page = f'<div class="hasim-verdict" role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>'
@@ -244,6 +312,8 @@ class ExercisePanel:
         _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang)}"))
         _ipython.display(self.widget)
         self.board._ipython_display_()
+        autosave = self.board.controller.autosave
+        RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
         DOCK.focus_terminal(self.board.view)
 
 
@@ -255,8 +325,10 @@ def serialize_result(result: ExerciseResult) -> dict[str, Any]:
 class GeneratedExercisePanel(ExercisePanel):
     """An exercise panel that records injected faults and can advance to the next generated cluster."""
 
-    def __init__(self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL) -> None:
-        super().__init__(exercise, lang, feedback=feedback)
+    def __init__(
+        self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL, is_graded: bool = True
+    ) -> None:
+        super().__init__(exercise, lang, feedback=feedback, is_graded=is_graded)
         self._watched: Session | None = None
         self._observe_session()
         self.buttons.children = (

@@ -57,7 +57,9 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         heading = translate("practice.due", panel_lang, count=len(due))
         heading += " " + translate("practice.last_attempt", panel_lang, days=(now - first.last_attempt).days)
         exercise = load_exercises(now.toordinal())[first.exercise]  # Generated exercises get a new cluster each day.
-        panel = create_panel(exercise, panel_lang, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)])
+        panel = create_panel(
+            exercise, panel_lang, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)], is_graded=False
+        )
         if panel.result is not None:  # Left over from an earlier review.
             panel.open_new_session()
         if not panel.session.history:
@@ -70,6 +72,6 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         )
         number = now.toordinal()
         tasks = (*build_exam(number), *(generate(number) for generate in TASK_GENERATORS.values()))
-        panel = create_panel(tasks[number % len(tasks)], panel_lang, FeedbackLevel.ALL)
+        panel = create_panel(tasks[number % len(tasks)], panel_lang, FeedbackLevel.ALL, is_graded=False)
     display_output(widgets.HTML(f"<b>{heading}</b>"))
     return panel

@@ -3,31 +3,26 @@
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 from functools import partial
 from html import escape
-from pathlib import Path
+from itertools import takewhile
 
 import ipywidgets as widgets
 
-from hasim.course.grading.autograde import grade_session
 from hasim.course.notebooks import language
 from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
-from hasim.course.quiz import QuizExercise
-from hasim.host_files import read_text
 from hasim.i18n import translate
-from hasim.lab.autosave_folder import get_autosave_folder
-from hasim.lab.lesson.exercise import DONE, OPEN, render_line
-from hasim.lab.model.autosave import AUTOSAVE_SUFFIX
+from hasim.lab.lesson.exercise import DONE, OPEN, get_first_answer, keep_first_answer, render_line
 from hasim.lab.notebook import display_output
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
 
 
 def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
     """Show the test taken before or after the course.
 
-    The eight questions are asked one at a time, and the results are shown at the end. Each answer is saved as a
-    session file next to the notebook, for ``hasim grade``.
+    The eight questions are asked one at a time, and the results are shown at the end. The answers are saved in the
+    notebook for ``hasim grade`` and cannot be changed. Running the cell again continues the test.
 
     Parameters
     ----------
@@ -63,13 +58,13 @@ class PrePostTestPanel:
 
     def __init__(self, phase: str, lang: str) -> None:
         self.phase, self.lang = phase, lang
-        self.answers: list[str] = []
+        self.answers = _list_first_answers(phase)
         self._questions = build_test(phase)
         self._page = widgets.HTML()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
         self.widget.add_class("hasim-pre-post-test")
-        self._ask()
+        self._advance()
 
     def _ask(self) -> None:
         number = len(self.answers)
@@ -88,24 +83,17 @@ class PrePostTestPanel:
     def answer(self, answer: str) -> None:
         """Record an answer, then show the next question or the results."""
         quiz = self._questions[len(self.answers)]
-        self.answers.append(answer)
-        self._save_answer(quiz, answer)
+        keep_first_answer(quiz, quiz.setup.create_session(self.lang, quiz.name).header, answer)
+        self.answers.append(get_first_answer(quiz) or answer)
+        self._advance()
+
+    def _advance(self) -> None:
         if len(self.answers) < len(self._questions):
             self._ask()
             return
         self.widget.children = (self._page,)
         self._set_html(translate("quiz.running", self.lang))
         self._set_html(self._render_result())
-
-    def _save_answer(self, quiz: QuizExercise, answer: str) -> None:
-        """Save the answer as a session file, unless autosave is off or writing fails."""
-        path = _get_answer_path(quiz.name)
-        if path is not None:
-            session = quiz.setup.create_session(self.lang, quiz.name)
-            session.set_metadata("answer", answer)
-            with suppress(OSError):
-                path.parent.mkdir(exist_ok=True)
-                session.save(str(path))
 
     def _render_result(self) -> str:
         rows, score = [], 0
@@ -136,20 +124,17 @@ class PrePostTestPanel:
 
     def _ipython_display_(self) -> None:
         display_output(self.widget)
+        RECORD.attach(f"{self.phase}/")
 
 
-def _get_answer_path(name: str) -> Path | None:
-    """Return the file for an answer, or None if autosave is off."""
-    folder = get_autosave_folder()
-    return folder / f"short-test.{name.replace('/', '-')}{AUTOSAVE_SUFFIX}" if folder else None
+def _list_first_answers(phase: str) -> list[str]:
+    """Return the saved answers to a test, up to the first unanswered question."""
+    return list(takewhile(bool, map(get_first_answer, build_test(phase))))
 
 
 def _score_pre_test() -> int | None:
     """Count the correct pre-test answers, or return None if that test is incomplete."""
-    score = 0
-    for quiz in build_test(BEFORE):
-        path = _get_answer_path(quiz.name)
-        if path is None or not path.exists():
-            return None
-        score += grade_session("", read_text(str(path))).done
-    return score
+    questions, answers = build_test(BEFORE), _list_first_answers(BEFORE)
+    if len(answers) < len(questions):
+        return None
+    return sum(answer == quiz.solve() for quiz, answer in zip(questions, answers, strict=True))

@@ -4,13 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import grade_session
+from hasim.course import get_exercise, grade_session
 from hasim.export.report import render_report
-from hasim.lab.lesson.exercise import ExercisePanel, exercise, parse_result
+from hasim.lab.lesson.exercise import ExercisePanel, exercise, get_first_answer, identify_attempt, parse_result
 from hasim.lab.model import autosave
 from hasim.lab.panels.events import iter_event_rows
 from hasim.lab.panels.history import render_history
 from hasim.lab.panels.terminal import TerminalPanel
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import cases
 
@@ -164,6 +165,53 @@ def test_rerun_restores_quiz_answer_and_result(folder: Path) -> None:
     assert checked._answers is not None
     checked._answers.value = "nowhere"
     assert cell("failover/one-more").result is None
+
+
+def test_passed_attempt_survives_undo_start_over_and_new_kernel(folder: Path) -> None:
+    name, passed = "failover/bring-back", "You have passed this exercise"
+    panel = cell(name)
+    panel.check()
+    assert passed not in get_result_html(panel)
+    for entry in cases()[name].right:
+        panel.session.apply(entry)
+    panel.check()
+    panel.board.controller.seek(1)
+    assert not panel.check().done
+    panel.restart()
+    assert passed in get_result_html(panel)
+    RECORD.reset()
+    assert passed in get_result_html(cell(name))
+    assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).points == 100
+
+
+def test_each_exam_number_has_its_own_attempt() -> None:
+    assert identify_attempt(get_exercise("exam/build", 1)) != identify_attempt(get_exercise("exam/build", 2))
+
+
+def test_first_checked_answer_counts_in_record_and_session_file(folder: Path) -> None:
+    for answer in ("node2", "nowhere"):
+        RECORD.reset()
+        panel = cell("failover/one-more")
+        panel.restart()
+        assert panel._answers is not None
+        panel._answers.value = answer
+        panel.check()
+    assert "Correct." in get_result_html(panel)
+    assert "Your first answer (node2)" in get_result_html(panel)
+    for text in (panel.session.dumps(), RECORD.get_attempt(identify_attempt(panel.exercise))):
+        assert grade_session("", text).misconception == "restarted-in-place"
+
+
+def test_simulate_requires_and_freezes_an_answer() -> None:
+    panel = exercise("failover/one-more", lang="en")
+    _, simulate, _ = panel.buttons.children
+    simulate.click()
+    assert "select an answer first" in get_result_html(panel)
+    assert panel.session.history == ()
+    assert panel._answers is not None
+    panel._answers.value = "node1"
+    simulate.click()
+    assert (get_first_answer(panel.exercise), panel.session.running()["httpd"]) == ("node1", [])
 
 
 def test_incomplete_replay_clears_result(folder: Path) -> None:

@@ -17,10 +17,11 @@ from hasim.course.spaced_repetition import (
     record_attempt,
     schedule_reviews,
 )
-from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
+from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, get_first_answer, identify_attempt
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test
 from hasim.lab.model import autosave
+from hasim.lab.record import RECORD
 
 MONDAY = date(2026, 3, 2)
 NAME = "failover/one-more"
@@ -80,6 +81,7 @@ def test_later_review_starts_new_session(folder: Path) -> None:
     begun.check()
     later = run_again(today + timedelta(60))
     assert (later.exercise.name, later.result, later.answer) == (NAME, None, "")
+    assert get_first_answer(later.exercise) == ""
     assert (later.session.history, later.session.redo_stack) == ((), ())
 
 
@@ -105,7 +107,9 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
         page = test.widget.children[0].value
         assert page.count("✔") == (8 if phase == AFTER else 3)
     assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
-    grades = [grade_session("", path.read_text(encoding="utf-8")) for path in sorted(folder.glob("short-test.*"))]
+    grades = [
+        grade_session("", RECORD.get_attempt(identify_attempt(quiz))) for phase in PHASES for quiz in questions(phase)
+    ]
     assert sum(item.done for item in grades) == 11
     assert {item.exercise.partition("/")[0] for item in grades} == {BEFORE, AFTER}
     learners = [LearnerGrades("hanako", tuple(grades)), LearnerGrades("taro", tuple(grades[:5]))]
@@ -113,6 +117,12 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
     assert {"en": "38% correct before the course and 100% after it", "ja": "受講前が 38%、受講後が 100%"}[
         lang
     ] in summary
+
+
+def test_short_test_continues_after_restart() -> None:
+    short_test(BEFORE, lang="en").answer("node2")
+    RECORD.reset()
+    assert short_test(BEFORE, lang="en").answers == ["node2"]
 
 
 def test_invalid_phase_raises() -> None:
