@@ -28,7 +28,7 @@ COMMANDS = {
     "check": ("check", "Find the faults that cause an outage."),
     "play": ("play", "Replay a saved session and print its output."),
     "report": ("report", "Write an HTML report of a saved session."),
-    "grade": ("grade", "Grade the saved sessions of a class and write a CSV gradebook."),
+    "grade": ("grade", "Grade the notebooks of a class and write a CSV gradebook."),
     "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
     "link": ("link", "Print links that open a lesson without installing hasim."),
 }

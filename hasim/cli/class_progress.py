@@ -7,7 +7,6 @@ from argparse import Namespace
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
-from pathlib import Path
 
 from rich.console import Console
 
@@ -24,8 +23,9 @@ from hasim.course.grading.class_progress import (
     format_progress_table,
     summarize_progress,
 )
-from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader, read_session_file
-from hasim.course.grading.submissions import LearnerSubmission, find_submissions
+from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader
+from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
 from hasim.i18n import translate
 
 WATCH_INTERVAL_SECONDS = 15
@@ -64,7 +64,7 @@ def run(args: Namespace) -> ExitStatus:
     grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds, args.exercises))
     with suppress(KeyboardInterrupt):
         while True:
-            submissions = find_submissions([args.folder], args.lang)
+            submissions = find_submissions([args.folder], args.lang, exclude=args.exercises)
             rows = [
                 _summarize_submission(submission, grades, args.lang)
                 for submission, grades in zip(submissions, grader.grade_all(submissions), strict=True)
@@ -79,22 +79,20 @@ def run(args: Namespace) -> ExitStatus:
 
 
 def _summarize_submission(
-    submission: LearnerSubmission, grades: Mapping[Path, SessionGrade], lang: str
+    submission: LearnerSubmission, grades: Mapping[SubmittedSession, SessionGrade], lang: str
 ) -> LearnerProgress:
-    """Build a learner's row from the newest file and the grades that subprocesses computed."""
-    files: dict[Path, SavedSessionFile] = {}
-    for path in submission.files:
-        with suppress(OSError):  # The file's grade already reports the error.
-            age = max(0, time.time() - path.stat().st_mtime)
-            files[path] = SavedSessionFile(path.name, age, grades.get(path, SessionGrade("")))
-    text = ""
-    if files:
-        with suppress(OSError):
-            text = read_session_file(min(files, key=lambda path: files[path].age))
+    """Build a learner's row from the sessions and their grades."""
+    now = time.time()
+    sessions = submission.sessions
+    # Only autosave files show which of a notebook's sessions was used last.
+    newest = max(sessions, key=lambda item: (item.name.endswith(SESSION_SUFFIX), item.modified), default=None)
+    files = [
+        SavedSessionFile(item.name, max(0, now - item.modified), grades.get(item, SessionGrade("")))
+        for item in sessions
+    ]
+    text = newest.text if newest else ""
     unanswered = translate("grade.no-answer", lang)
     problems = [
-        f"{path.name}: {grade.remark}" for path, grade in grades.items() if grade.remark not in ("", unanswered)
+        f"{item.name}: {grade.remark}" for item, grade in grades.items() if grade.remark not in ("", unanswered)
     ]
-    return replace(
-        summarize_progress(submission.learner, files.values(), text), problems=(*submission.remarks, *problems)
-    )
+    return replace(summarize_progress(submission.learner, files, text), problems=(*submission.remarks, *problems))

@@ -1,4 +1,4 @@
-"""``hasim grade``: grade the saved sessions of a class."""
+"""``hasim grade``: grade the notebooks and session files of a class."""
 
 from __future__ import annotations
 
@@ -18,12 +18,14 @@ from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course import load_exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
+from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from hasim.host_files import write_text
+from hasim.host_files import read_text, write_text
 
 EXAMPLES = (
     "hasim grade submissions -o grades.csv",
+    "hasim grade submissions.zip --roster roster.csv",
     "hasim grade submissions --exam 7",
     "hasim grade submissions --exercises exercises.py",
 )
@@ -32,8 +34,9 @@ EXAMPLES = (
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument(
-        "folders", metavar="FOLDER", nargs="+", help="a folder with one session file or subfolder per learner"
+        "paths", metavar="PATH", nargs="+", help="a folder or zip archive with one file or subfolder per learner"
     )
+    parser.add_argument("--roster", metavar="FILE", help="a list or CSV file of the learners, each of whom gets a row")
     parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number")
     parser.add_argument(
         "--seconds",
@@ -50,12 +53,18 @@ def run(args: Namespace) -> ExitStatus:
     """Write the gradebook as CSV. If the output file cannot be written, print it instead."""
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
     own = validate_exercise_file(args.exercises, args.lang)
-    submissions = find_submissions(args.folders, args.lang)
+    try:
+        roster = parse_roster(read_text(args.roster)) if args.roster else []
+    except ValueError as error:
+        raise CommandError(f"{args.roster}: {error}", ExitStatus.INVALID_DATA) from error
+    submissions = find_submissions(args.paths, args.lang, exclude=args.exercises)
     if not submissions:
-        problem = "no session files (*.jsonl) or learner folders found"
-        raise CommandError(f"{args.folders[0]}: {problem}", ExitStatus.NO_INPUT)
-    sources = [str(path) for submission in submissions for path in submission.files]
-    sources += [args.exercises] if args.exercises else []
+        problem = "no notebooks, session files, or learner folders found"
+        raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
+    if roster:
+        submissions = apply_roster(submissions, roster, args.lang)
+    sources = list({str(path) for submission in submissions for path in submission.files})
+    sources += filter(None, (args.exercises, args.roster))
     if args.output:
         check_output(args.output, sources)
     exam_tasks = [*(task.name for task in build_exam(options.exam)), *own] if args.exam is not None else []

@@ -45,12 +45,15 @@ class LearnerProgress:
 
 
 def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_text: str) -> LearnerProgress:
-    """Summarize a learner's progress from the newest session file of each exercise."""
+    """Summarize a learner's progress. `newest_text` is the content of the newest session file.
+
+    Each exercise counts by its newest file, unless another one holds a passed task or the first answer to a quiz.
+    """
     newest = sorted(files, key=lambda file: file.age)
     if not newest:
         return LearnerProgress(learner)
     by_exercise: dict[str, SessionGrade] = {}
-    for file in newest:
+    for file in sorted(newest, key=lambda file: not _is_final(file.grade)):
         if file.grade.exercise:
             by_exercise.setdefault(file.grade.exercise, file.grade)
     grades = by_exercise.values()
@@ -64,6 +67,10 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
     return LearnerProgress(
         learner, newest[0].age / 60, notebook, done, len(grades), tuple(unsolved), _find_last_action(newest_text)
     )
+
+
+def _is_final(grade: SessionGrade) -> bool:
+    return grade.is_first_answer if grade.is_quiz else grade.done
 
 
 def _find_last_action(text: str) -> str:

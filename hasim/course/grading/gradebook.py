@@ -46,7 +46,7 @@ def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], la
         conflicts = [
             translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, sorted(scores))))
             for name in names
-            if len(scores := {grade.points for grade in _list_attempts(learner, name)}) > 1
+            if len(scores := {grade.points for grade in _list_quiz_answers(learner, name)}) > 1
         ]
         texts = ["; ".join(items) for items in (misconceptions, duplicates, [*learner.remarks, *conflicts])]
         total = sum(grade.points for grade in counted.values())
@@ -72,16 +72,18 @@ def _score_test(learner: LearnerGrades, phase: str) -> float | None:
 
 
 def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
-    """Return the learner's lowest-scoring attempt at a task, so that submitting every possible answer gains nothing."""
-    return min(_list_attempts(learner, task), key=lambda grade: grade.points, default=None)
+    """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing."""
+    if answers := _list_quiz_answers(learner, task):
+        return min(answers, key=lambda grade: grade.points)
+    grades = (grade for grade in learner.grades if grade.exercise == task and not grade.remark)
+    return max(grades, key=lambda grade: (grade.points, bool(grade.fingerprint), not grade.is_backup), default=None)
 
 
-def _list_attempts(learner: LearnerGrades, task: str) -> list[SessionGrade]:
-    """Return the valid sessions of a task. Backups and untouched sessions count only if there are no others."""
-    grades = [grade for grade in learner.grades if grade.exercise == task and not grade.remark]
-    grades = [grade for grade in grades if not grade.is_backup] or grades
-    # A quiz has no fingerprint, but it has an answer.
-    return [grade for grade in grades if grade.fingerprint or grade.is_quiz] or grades
+def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:
+    """Return the first answers to a quiz or, if there are none, the unchecked ones. Backups come last."""
+    grades = [grade for grade in learner.grades if grade.exercise == task and grade.is_quiz and not grade.remark]
+    first_answers = [grade for grade in grades if grade.is_first_answer]
+    return first_answers or [grade for grade in grades if not grade.is_backup] or grades
 
 
 def _find_identical_work(learners: Iterable[LearnerGrades]) -> dict[tuple[str, str], list[str]]:

@@ -5,7 +5,6 @@ Submitted sessions are untrusted. CPU and memory limits keep a runaway session f
 
 from __future__ import annotations
 
-import errno
 import json
 import os
 import re
@@ -17,6 +16,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import redirect_stdout, suppress
 from dataclasses import asdict, dataclass, replace
+from hashlib import sha256
 from pathlib import Path
 from threading import Event
 
@@ -24,8 +24,7 @@ from hasim.course.exercise import Exercise, ExerciseError
 from hasim.course.grading.autograde import SessionGrade, grade_session
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades
-from hasim.course.grading.submissions import LearnerSubmission, read_exercise_name
-from hasim.host_files import read_text
+from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
 from hasim.i18n import translate
 
 try:
@@ -40,7 +39,7 @@ MEMORY_LIMIT_MB = 384
 TIMEOUT_FACTOR = 20 if resource else 2
 """The wall-clock timeout as a multiple of the CPU time limit, which allows for a busy machine."""
 MAX_WORKERS = 8
-MAX_SESSION_MB = 8
+MAX_LISTED_FILES = 3
 MAX_TIMEOUTS = 3
 """How many of a learner's sessions may exceed the time limit before the rest are skipped."""
 BACKUP_NAME = re.compile(r"\.earlier-\d+\.")
@@ -61,47 +60,48 @@ class GradingOptions:
 
 
 class SessionGrader:
-    """A grader that runs each session file in a subprocess and caches the grade until the file changes."""
+    """A grader that replays each session in a subprocess and caches the grade."""
 
     def __init__(self, options: GradingOptions) -> None:
         self._options = options
-        self._cache: dict[Path, tuple[tuple[int, int], SessionGrade]] = {}
+        self._cache: dict[bytes, SessionGrade] = {}
 
     def grade_all(
         self, submissions: Sequence[LearnerSubmission], tasks: Collection[str] = ()
-    ) -> Iterator[dict[Path, SessionGrade]]:
-        """Yield each learner's grades by file, for the given exercises (all if `tasks` is empty)."""
+    ) -> Iterator[dict[SubmittedSession, SessionGrade]]:
+        """Yield each learner's grades by session, for the given exercises (all if `tasks` is empty)."""
         pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
         canceled = Event()
         try:
-            yield from pool.map(lambda submission: self._grade_files(submission.files, tasks, canceled), submissions)
+            yield from pool.map(lambda item: self._grade_sessions(item.sessions, tasks, canceled), submissions)
         finally:
             canceled.set()
             pool.shutdown(cancel_futures=True)
 
-    def _grade_files(self, paths: Sequence[Path], tasks: Collection[str], canceled: Event) -> dict[Path, SessionGrade]:
-        """Grade one learner's files, skipping the rest after `MAX_TIMEOUTS` timeouts."""
-        grades: dict[Path, SessionGrade] = {}
+    def _grade_sessions(
+        self, sessions: Sequence[SubmittedSession], tasks: Collection[str], canceled: Event
+    ) -> dict[SubmittedSession, SessionGrade]:
+        """Grade one learner's sessions, skipping the rest after `MAX_TIMEOUTS` timeouts."""
+        grades: dict[SubmittedSession, SessionGrade] = {}
         timed_out = _create_timeout_grade(self._options).remark
-        for path in paths:
-            if canceled.is_set() or not _should_grade(read_exercise_name(path), tasks):
+        for session in sessions:
+            name = read_exercise_name(session.text)
+            has_passed = any(grade.exercise == name and grade.done and not grade.is_quiz for grade in grades.values())
+            if canceled.is_set() or has_passed or not _should_grade(name, tasks):
                 continue
             if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
-                grades[path] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))
+                grades[session] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))
             else:
-                grades[path] = self._grade_file(path)
+                is_backup = bool(BACKUP_NAME.search(session.name))
+                grades[session] = replace(self._grade_text(session.text), is_backup=is_backup)
         return grades
 
-    def _grade_file(self, path: Path) -> SessionGrade:
-        try:
-            status = path.stat()
-        except OSError as error:
-            return _create_unreadable_grade(error, self._options.lang)
-        version = status.st_mtime_ns, status.st_size
-        if path not in self._cache or self._cache[path][0] != version:
-            grade = replace(_grade_in_subprocess(path, self._options), is_backup=bool(BACKUP_NAME.search(path.name)))
-            self._cache[path] = version, grade
-        return self._cache[path][1]
+    def _grade_text(self, text: str) -> SessionGrade:
+        data = text.encode(errors="surrogatepass")
+        key = sha256(data).digest()
+        if key not in self._cache:
+            self._cache[key] = _grade_in_subprocess(data, self._options)
+        return self._cache[key]
 
 
 def grade_class(
@@ -111,36 +111,27 @@ def grade_class(
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
     """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
-    learners = []
-    for submission, by_path in zip(submissions, SessionGrader(options).grade_all(submissions, tasks), strict=True):
-        grades = tuple(replace(grade, learner=submission.learner) for grade in by_path.values())
-        remarks = (
+    learners, lang = [], options.lang
+    for submission, graded in zip(submissions, SessionGrader(options).grade_all(submissions, tasks), strict=True):
+        grades = tuple(replace(grade, learner=submission.learner) for grade in graded.values())
+        remarks = [
             *submission.remarks,
-            *(f"{path.name}: {grade.remark}" for path, grade in by_path.items() if grade.remark),
-        )
-        nothing = () if grades else (translate("grade.nothing", options.lang),)
-        learners.append(LearnerGrades(submission.learner, grades, remarks or nothing))
+            *(f"{item.name}: {grade.remark}" for item, grade in graded.items() if grade.remark),
+        ]
+        if not grades and submission.unused:
+            names = ", ".join(submission.unused[:MAX_LISTED_FILES]) + (
+                ", …" if submission.unused[MAX_LISTED_FILES:] else ""
+            )
+            remarks.append(translate("grade.no-work", lang, files=names))
+        elif not grades and not remarks:
+            remarks.append(translate("grade.nothing", lang))
+        learners.append(LearnerGrades(submission.learner, grades, tuple(dict.fromkeys(remarks))))
         progress(len(learners), len(submissions))
     return learners
 
 
-def read_session_file(path: Path) -> str:
-    """Read an untrusted session file. Raise OSError unless it is a regular text file of a plausible size."""
-    too_large = OSError(errno.EFBIG, f"larger than {MAX_SESSION_MB} MiB", str(path))
-    if path.stat().st_size > MAX_SESSION_MB * 2**20:
-        raise too_large
-    text = read_text(str(path), cut=True, regular_only=True)
-    if len(text) > MAX_SESSION_MB * 2**20:  # The size limit also applies after decompression.
-        raise too_large
-    return text
-
-
 def _create_timeout_grade(options: GradingOptions) -> SessionGrade:
     return SessionGrade("", remark=translate("grade.time-limit", options.lang, count=options.seconds))
-
-
-def _create_unreadable_grade(error: OSError, lang: str) -> SessionGrade:
-    return SessionGrade("", remark=translate("grade.unreadable", lang, reason=error.strerror or error))
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
@@ -152,16 +143,16 @@ def _count_cpus() -> int:
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
-def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
+def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
     """Grade a session file in a subprocess. Failures are reported in the remark."""
     # -P: do not import modules from the current folder.
     root = str(Path(__file__).parents[3])
-    command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(options))]
+    command = [sys.executable, "-P", "-c", CHILD, root, json.dumps(asdict(options))]
     timed_out = _create_timeout_grade(options)
     try:
         process = subprocess.run(
             command,
-            stdin=subprocess.DEVNULL,
+            input=data,
             capture_output=True,
             timeout=options.seconds * TIMEOUT_FACTOR,
             check=False,
@@ -179,19 +170,17 @@ def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
         )
 
 
-def main(path: str, options_json: str) -> None:
-    """Print the grade of one session as JSON. This is the subprocess entry point."""
+def main(options_json: str) -> None:
+    """Print the grade of the session on standard input as JSON. This is the subprocess entry point."""
+    text = sys.stdin.buffer.read().decode(errors="surrogatepass")
     options = GradingOptions(**json.loads(options_json))
     try:
         with redirect_stdout(sys.stderr):  # An instructor's goals may print.
-            exercises = _load_own_exercises(options, read_exercise_name(Path(path)))
+            exercises = _load_own_exercises(options, read_exercise_name(text))
             _set_resource_limits(options.seconds, exclude_current_usage=bool(options.exercise_file))
-            text = read_session_file(Path(path))
             grade = grade_session("", text, exercises=exercises, exam=options.exam, lang=options.lang)
     except ExerciseError as error:
         grade = SessionGrade("", remark=str(error), has_exercise_error=True)
-    except OSError as error:
-        grade = _create_unreadable_grade(error, options.lang)
     except MemoryError:
         grade = SessionGrade("", remark=translate("grade.memory-limit", options.lang, megabytes=MEMORY_LIMIT_MB))
     print(json.dumps(asdict(grade)))

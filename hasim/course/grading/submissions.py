@@ -1,62 +1,135 @@
-"""Find each learner's session files in the folders passed to ``hasim grade``."""
+"""Assign the files, folders and archives that are passed to ``hasim grade`` to learners."""
 
 from __future__ import annotations
 
 import errno
-import json
 import os
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass
+import re
+from collections import Counter
+from collections.abc import Collection, Sequence
+from contextlib import suppress
 from glob import glob
 from itertools import takewhile
 from pathlib import Path
 
-from hasim.course.spaced_repetition import LOG_FILE
+from hasim.course.grading.submitted_files import (
+    ARCHIVE_SUFFIX,
+    IGNORED,
+    LearnerSubmission,
+    SubmissionReader,
+    escapes_archive,
+    get_file_kind,
+    open_archive,
+    split_entry_name,
+)
 from hasim.i18n import translate
 
-SESSION_SUFFIX = ".jsonl"
 LESSONS_FOLDER = "hasim-lessons"
 """The lesson folder in a learner's home directory."""
-MAX_FILES = 500
-"""The file limit per learner. The full course produces about 100 files."""
-MAX_FOLDERS, MAX_DEPTH = 20_000, 20
-"""The maximum number and depth of the folders that are searched per learner."""
-MAX_HEADER_BYTES = 1_000_000
-"""The read limit for a session file's header line."""
-IGNORED = (".ipynb_checkpoints", "lost+found")
+LMS_NAMES = (
+    re.compile(r"(?P<name>[^_/]*)_(?:LATE_|late_)?(?P<id>[1-9]\d*)_(?:\d+_|text\.html|link\.html)"),  # Canvas
+    re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_"),  # Moodle
+)
+"""How learning management systems name the files and folders in a download of all submissions."""
 
 
-@dataclass(frozen=True, slots=True)
-class LearnerSubmission:
-    """A learner's session files, and any problems in collecting them."""
+class _ClassReader:
+    """A reader for each learner of one class folder or archive."""
 
-    learner: str
-    files: tuple[Path, ...] = ()
-    remarks: tuple[str, ...] = ()
+    def __init__(self, lang: str) -> None:
+        self._lang = lang
+        self._readers: dict[tuple[str, str], SubmissionReader] = {}
+
+    def get_reader(self, name: str) -> SubmissionReader:
+        """Return the reader for the learner who owns the top-level file or folder with this name."""
+        if match := _match_lms_name(name):
+            key = match["name"] or match["id"], match["id"]
+        else:
+            key = name[: len(name) - len(get_file_kind(name))].removesuffix(".hasim"), ""
+        return self._readers.setdefault(key, SubmissionReader(LearnerSubmission(*key), self._lang))
+
+    def list_submissions(self) -> list[LearnerSubmission]:
+        """Return the submissions. Learners who have the same name are told apart by their numbers."""
+        counts = Counter(name for name, _ in self._readers)
+        for (name, lms_id), reader in self._readers.items():
+            reader.submission.learner = f"{name} ({lms_id})" if lms_id and counts[name] > 1 else name
+        return [reader.submission for reader in self._readers.values()]
 
 
-def find_submissions(patterns: Sequence[str], lang: str = "en") -> list[LearnerSubmission]:
+def find_submissions(patterns: Sequence[str], lang: str = "en", *, exclude: str = "") -> list[LearnerSubmission]:
     """Return one submission per learner, sorted by name, including learners without files.
 
-    A single folder is a class folder with one entry per learner. With several paths, such as
-    ``/home/*/hasim-lessons``, each belongs to one learner. Raises OSError for a missing path.
+    A single folder or zip archive holds a class, with one entry per learner. With several paths, such as
+    ``/home/*/hasim-lessons``, each belongs to one learner, unless all are downloads from Moodle or Canvas. `exclude`
+    is an instructor's file in the class folder. Raises OSError for a missing path or an unreadable class archive.
     """
     paths = list(dict.fromkeys(path for item in patterns for path in _expand_pattern(item)))
-    if len(paths) == 1 and paths[0].is_dir() and paths[0].name != LESSONS_FOLDER:
-        by_learner: dict[str, list[Path]] = {}
-        for path in paths[0].iterdir():
-            if (
-                not path.name.startswith(".")
-                and path.name not in IGNORED
-                and (os.path.isdir(path) or path.suffix == SESSION_SUFFIX)
-            ):
-                by_learner.setdefault(_strip_suffix(path.name), []).append(path)
-        return [_collect_files(name, by_learner[name], lang) for name in sorted(by_learner)]
-    prefix, suffix = _split_common_parts(paths)
-    lengths = len(prefix.parts), len(suffix.parts)
-    names = {_strip_suffix("/".join(path.parts[lengths[0] : len(path.parts) - lengths[1]])): path for path in paths}
-    learners = [_collect_files(name, [path], lang) for name, path in names.items()]
-    return sorted((*learners, *_find_missing_learners(prefix, suffix, names, lang)), key=lambda item: item.learner)
+    found: list[LearnerSubmission] = []
+    learners = _ClassReader(lang)
+    if all(_is_class_archive(path, is_only=len(paths) == 1) for path in paths):
+        found = [submission for path in paths for submission in _read_class_archive(path, lang)]
+    elif len(paths) == 1 and paths[0].is_dir() and paths[0].name != LESSONS_FOLDER:
+        for path in sorted(paths[0].iterdir()):
+            is_folder = os.path.isdir(path) or os.path.islink(path)
+            if _is_learner_entry(path.name, is_folder) and str(path) != os.path.abspath(exclude):
+                learners.get_reader(path.name).read_path(path)
+    elif len(paths) == 1 and not paths[0].is_dir():
+        learners.get_reader(paths[0].name).read_path(paths[0])
+    else:
+        prefix, suffix = _split_common_parts(paths)
+        names = {"/".join(path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)]): path for path in paths}
+        for name, path in names.items():
+            link = next((part for part in path.parents[: len(suffix.parts[1:])] if os.path.islink(part)), None)
+            learners.get_reader(name).read_path(link or path)
+        found += _find_missing_learners(prefix, suffix, names, lang)
+    by_name: dict[str, LearnerSubmission] = {}
+    for submission in (*found, *learners.list_submissions()):
+        if (first := by_name.setdefault(submission.learner, submission)) is not submission:
+            first.extend(submission)
+    return [by_name[name] for name in sorted(by_name)]
+
+
+def _match_lms_name(name: str) -> re.Match[str] | None:
+    return next(filter(None, (pattern.match(name) for pattern in LMS_NAMES)), None)
+
+
+def _is_learner_entry(name: str, is_folder: bool) -> bool:
+    """Return whether an entry at the top of a class folder or archive is a learner's."""
+    is_hidden = name.startswith(".") or name in IGNORED
+    return not is_hidden and bool(is_folder or get_file_kind(name) or _match_lms_name(name))
+
+
+def _is_class_archive(path: Path, *, is_only: bool) -> bool:
+    if get_file_kind(path.name) != ARCHIVE_SUFFIX or not path.is_file() or _match_lms_name(path.name):
+        return False
+    if not is_only and not path.is_symlink():
+        with suppress(OSError), open_archive(path, "en") as archive:
+            return any(_match_lms_name(name.partition("/")[0]) for name in archive.namelist())
+    return is_only
+
+
+def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
+    learners = _ClassReader(lang)
+    with open_archive(path, lang) as archive:
+        entries = [(split_entry_name(entry), entry) for entry in archive.infolist()]
+        entries = [(parts, entry) for parts, entry in entries if parts and parts[0] not in IGNORED]
+        tops = {
+            "/" if len(parts) == 1 and not entry.is_dir() else parts[0]
+            for parts, entry in entries
+            if not escapes_archive(entry)
+        }
+        # Compressing a class folder puts everything into one folder.
+        start = int(len(tops) == 1 and "/" not in tops and not _match_lms_name(*tops))
+        for parts, entry in entries:
+            name = "".join(parts[start : start + 1])
+            if escapes_archive(entry) and not entry.filename[0].isalnum():  # No learner's name comes first.
+                learners.get_reader(path.name).read_entries(archive, [entry])
+            elif name and (escapes_archive(entry) or _is_learner_entry(name, len(parts) > start + 1 or entry.is_dir())):
+                learners.get_reader(name).read_entries(archive, [entry])
+    submissions = learners.list_submissions()
+    for submission in submissions:
+        submission.files.append(path)
+    return submissions
 
 
 def _expand_pattern(pattern: str) -> list[Path]:
@@ -65,10 +138,6 @@ def _expand_pattern(pattern: str) -> list[Path]:
     if not matches:
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), pattern)
     return [Path(os.path.abspath(path)) for path in matches]
-
-
-def _strip_suffix(name: str) -> str:
-    return name.removesuffix(SESSION_SUFFIX).removesuffix(".hasim")
 
 
 def _split_common_parts(paths: Sequence[Path]) -> tuple[Path, Path]:
@@ -101,49 +170,6 @@ def _find_missing_learners(prefix: Path, suffix: Path, names: Collection[str], l
         except FileNotFoundError:
             missing.append(LearnerSubmission(path.name))
         except OSError as error:
-            missing.append(
-                LearnerSubmission(path.name, (), (translate("grade.unreadable", lang, reason=error.strerror),))
-            )
+            remark = translate("grade.unreadable", lang, reason=error.strerror)
+            missing.append(LearnerSubmission(path.name, remarks=[remark]))
     return missing
-
-
-def _collect_files(learner: str, paths: Iterable[Path], lang: str) -> LearnerSubmission:
-    """Collect the session files under `paths`, adding a remark for each unreadable folder."""
-    files: list[Path] = []
-    remarks: list[str] = []
-
-    def closed(error: OSError) -> None:
-        reason = f"{error.strerror} ({Path(str(error.filename)).name})"
-        remarks.append(translate("grade.unreadable", lang, reason=reason))
-
-    for path in paths:
-        if not os.path.isdir(path):
-            files.append(path)
-            continue
-        is_truncated = False
-        for count, (folder, subfolders, names) in enumerate(os.walk(path, onerror=closed), 1):
-            subfolders[:] = sorted(name for name in subfolders if name not in IGNORED)
-            files += [
-                Path(folder, name) for name in sorted(names) if name.endswith(SESSION_SUFFIX) and name != LOG_FILE
-            ]
-            if subfolders and (count >= MAX_FOLDERS or len(Path(folder).parts) - len(path.parts) >= MAX_DEPTH):
-                subfolders.clear()
-                remarks += [] if is_truncated else [translate("grade.too-many-folders", lang)]
-                is_truncated = True
-            if len(files) > MAX_FILES:
-                remarks.append(translate("grade.too-many-files", lang, count=MAX_FILES))
-                break
-    return LearnerSubmission(learner, tuple(files[:MAX_FILES]), tuple(remarks))
-
-
-def read_exercise_name(path: Path) -> str | None:
-    """Return the exercise id from a session header: "" if absent, None if the header is invalid."""
-    try:
-        if not path.is_file():
-            return None
-        with path.open("rb") as file:
-            header = json.loads(file.readline(MAX_HEADER_BYTES))
-    except (OSError, ValueError, RecursionError):
-        return None
-    name = header.get("exercise", "") if isinstance(header, dict) and "hasim" in header else None
-    return name if isinstance(name, str) else None

@@ -27,11 +27,12 @@ def dump_session(*lines: str) -> str:
     return session.dumps()
 
 
-def test_progress_uses_newest_file() -> None:
+def test_progress_uses_newest_file_unless_a_task_was_passed() -> None:
     files = [
         SavedSessionFile("01-failover.ab12.hasim.jsonl", 3000, SessionGrade("", "l01/a", done=True)),
         SavedSessionFile("02-quorum.cd34.hasim.jsonl", 420, SessionGrade("", "l02/b", misconception="waits")),
-        SavedSessionFile("02-quorum.copy.hasim.jsonl", 900, SessionGrade("", "l02/b", done=True)),
+        SavedSessionFile("02-quorum.copy.hasim.jsonl", 900, SessionGrade("", "l02/b", misconception="earlier")),
+        SavedSessionFile("01-failover.restarted.hasim.jsonl", 2000, SessionGrade("", "l01/a")),
     ]
     progress = summarize_progress("hanako", files, dump_session("ls", "crm_mon -1"))
     assert progress == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
@@ -72,8 +73,8 @@ def test_unusable_files_are_reported_per_learner(
 ) -> None:
     reasons = {
         "fifo": "not a regular file",
-        "zero": "not a regular file",
-        "dangling": "No such file",
+        "zero": "symbolic link",
+        "dangling": "symbolic link",
         "huge": "larger than 8 MiB",
         "binary": "cannot be read",
         "deep": "too deeply nested folders",

@@ -20,19 +20,20 @@ def create_grade(points: int, *, work: str = "", misconception: str = "") -> Ses
     return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
-def test_lowest_score_of_multiple_sessions_is_used() -> None:
+def test_best_attempt_at_a_task_counts() -> None:
     sessions = (create_grade(50, work="1"), create_grade(100, work="2"), SessionGrade("", "exam/find", points=33))
     heading, row = format_rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
-    assert row == [
-        "hanako",
-        "50",
-        "33",
-        "83",
-        "",
-        "",
-        "exam/build: several sessions earned different points (50, 100); the lowest result counts",
-    ]
+    assert row == ["hanako", "100", "33", "133", "", "", ""]
+
+
+def test_first_answer_to_a_quiz_counts_and_conflicts_are_reported() -> None:
+    wrong, right = (replace(create_grade(points), is_quiz=True) for points in (0, 100))
+    first_wrong, first_right = (replace(grade, is_first_answer=True) for grade in (wrong, right))
+    assert format_rows(LearnerGrades("hanako", (wrong, first_right)))[1][1] == "100"
+    row = format_rows(LearnerGrades("hanako", (first_right, first_wrong)))[1]
+    assert row[1] == "0"
+    assert row[6] == "exam/build: several sessions earned different points (0, 100); the lowest result counts"
 
 
 def test_backups_and_untouched_sessions_do_not_lower_score() -> None:

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course.grading.submissions import LearnerSubmission, find_submissions, read_exercise_name
+from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submitted_files import LearnerSubmission, read_exercise_name
 
 
 def put(path: Path, text: str = "") -> Path:
@@ -48,14 +49,13 @@ def test_unreadable_folder_is_reported(tmp_path: Path) -> None:
         [submission] = find_submissions([str(tmp_path)])
     finally:
         (tmp_path / "hanako").chmod(0o700)
-    assert submission == LearnerSubmission("hanako", (), ("cannot be read: Permission denied (hanako)",))
+    assert submission == LearnerSubmission("hanako", remarks=["cannot be read: Permission denied (hanako)"])
 
 
 def test_learner_folders_can_be_listed_explicitly(tmp_path: Path) -> None:
     paths = [put(tmp_path / name / "a.jsonl") for name in ("hanako", "taro")]
-    assert find_submissions([str(path.parent) for path in paths]) == [
-        LearnerSubmission(path.parent.name, (path,)) for path in paths
-    ]
+    submissions = find_submissions([str(path.parent) for path in paths])
+    assert [(item.learner, item.files) for item in submissions] == [(path.parent.name, [path]) for path in paths]
 
 
 def test_missing_path_raises(tmp_path: Path) -> None:
@@ -63,7 +63,7 @@ def test_missing_path_raises(tmp_path: Path) -> None:
         find_submissions([str(tmp_path / "nowhere")])
 
 
-def test_read_exercise_name_returns_none_for_invalid_header(tmp_path: Path) -> None:
+def test_read_exercise_name_returns_none_for_invalid_header() -> None:
     texts = {'{"hasim": 1, "exercise": "a/b"}\n{': "a/b", '{"hasim": 1}': "", "[" * 100_000: None, "": None, "[]": None}
     texts['{"hasim": 1, "exercise": {}}'] = None
-    assert {text: read_exercise_name(put(tmp_path / "a", text)) for text in texts} == texts
+    assert {text: read_exercise_name(text) for text in texts} == texts

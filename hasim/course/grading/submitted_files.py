@@ -1,0 +1,241 @@
+"""Read the sessions in a learner's folders, notebooks and zip archives.
+
+Everything here is untrusted. Notebooks are only parsed as JSON, links are not followed, and archives are read in
+memory, so nothing is extracted.
+"""
+
+from __future__ import annotations
+
+import errno
+import json
+import os
+import stat
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from io import BytesIO
+from pathlib import Path, PureWindowsPath
+from typing import IO
+from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
+
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.course.record import RECORD_SUFFIX, NotebookRecord
+from hasim.course.spaced_repetition import LOG_FILE
+from hasim.host_files import read_bytes
+from hasim.i18n import translate
+
+SESSION_SUFFIX, NOTEBOOK_SUFFIX, ARCHIVE_SUFFIX = ".jsonl", ".ipynb", ".zip"
+SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
+"""The size limit of each kind of file that is read."""
+MAX_LEARNER_MB = 128
+"""The limit on the total size of a learner's files, after decompression."""
+MAX_FILES = 1_000
+"""The limit on a learner's files, and on the sessions in them. The full course has about 250 files."""
+MAX_FOLDERS, MAX_DEPTH = 20_000, 20
+"""The limits on the folders that are searched per learner."""
+MAX_COMPRESSION_RATIO, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_ENTRIES = 100, 2, 50_000
+"""The limits beyond which an archive is rejected as a bomb. The ratio applies to entries over 1 MiB."""
+IGNORED = (".ipynb_checkpoints", "lost+found", "__MACOSX")
+_UTF8_FLAG = 0x800
+
+
+@dataclass(frozen=True, slots=True)
+class SubmittedSession:
+    """The text of a session file, with the name and modification time (Unix seconds) of the file that holds it."""
+
+    name: str
+    text: str
+    modified: float = 0.0
+
+
+@dataclass(slots=True)
+class LearnerSubmission:
+    """A learner's sessions, and any problems in collecting them.
+
+    `lms_id` is the learner's number in a learning management system. `files` are the real files that were read, and
+    `unused` names the submitted files that hold no sessions.
+    """
+
+    learner: str
+    lms_id: str = ""
+    files: list[Path] = field(default_factory=list)
+    sessions: list[SubmittedSession] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+    unused: list[str] = field(default_factory=list)
+
+    def extend(self, other: LearnerSubmission) -> None:
+        """Add another submission of the same learner."""
+        self.files += other.files
+        self.sessions += other.sessions
+        self.remarks += other.remarks
+        self.unused += other.unused
+
+
+def get_file_kind(name: str) -> str:
+    """Return the key of `SIZE_LIMITS_MB` for a file name, or "" if such a file is not read."""
+    is_ignored = name == LOG_FILE or name.startswith(("._", ".~"))  # Left by macOS and Jupyter.
+    return "" if is_ignored else next((suffix for suffix in SIZE_LIMITS_MB if name.lower().endswith(suffix)), "")
+
+
+def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
+    """Open a zip archive. Raise OSError if it is damaged, or if it has too many or overlapping entries."""
+    size = file.stat().st_size if isinstance(file, Path) else file.seek(0, os.SEEK_END)
+    try:
+        archive = ZipFile(file)
+    except Exception as error:  # zipfile raises many types for damaged data.
+        reason = getattr(error, "strerror", None) or translate("grade.damaged-archive", lang)
+        raise OSError(errno.EINVAL, reason, str(file)) from None
+    entries = archive.infolist()
+    if len(entries) > MAX_ARCHIVE_ENTRIES or sum(entry.compress_size for entry in entries) > size:
+        archive.close()
+        raise OSError(errno.EFBIG, translate("grade.bomb", lang), str(file))
+    return archive
+
+
+def split_entry_name(entry: ZipInfo) -> list[str]:
+    """Return the parts of an entry's path. Windows and macOS do not declare the encoding of names."""
+    name = entry.filename
+    if not entry.flag_bits & _UTF8_FLAG:
+        with suppress(UnicodeError, UnknownEncodingError):
+            name = decode_bytes(name.encode("cp437"))
+    return [part for part in name.replace("\\", "/").split("/") if part not in ("", ".")]
+
+
+def escapes_archive(entry: ZipInfo) -> bool:
+    """Return whether extracting an entry would write outside the target folder."""
+    path = PureWindowsPath(entry.filename)
+    return bool(path.anchor) or ".." in path.parts
+
+
+class SubmissionReader:
+    """A reader that collects one learner's sessions in `submission`, with a remark for each unusable file."""
+
+    def __init__(self, submission: LearnerSubmission, lang: str) -> None:
+        self.submission, self._lang = submission, lang
+        self._file_count = self._byte_count = 0
+
+    def read_path(self, path: Path) -> None:
+        """Read a file, or all files in a folder."""
+        if os.path.islink(path) or not os.path.isdir(path):
+            self._read_file(path)
+            return
+        for count, (folder, subfolders, names) in enumerate(os.walk(path, onerror=self._report_folder), 1):
+            links = [name for name in subfolders if os.path.islink(Path(folder, name))]
+            subfolders[:] = sorted(name for name in subfolders if name not in (*IGNORED, *links))
+            for name in sorted((*names, *links)):
+                if name in links or get_file_kind(name):
+                    self._read_file(Path(folder, name))
+                elif not name.startswith("."):
+                    self.submission.unused.append(name)
+            if subfolders and (count >= MAX_FOLDERS or len(Path(folder).parts) - len(path.parts) >= MAX_DEPTH):
+                subfolders.clear()
+                self._report("", "grade.too-many-folders")
+
+    def read_entries(self, archive: ZipFile, entries: Iterable[ZipInfo], depth: int = 0) -> None:
+        """Read entries of an archive. `depth` counts the archives that the learner has put around them."""
+        for entry in entries:
+            parts = split_entry_name(entry)
+            if escapes_archive(entry):
+                self._report(entry.filename, "grade.outside-archive")
+            elif not parts or any(part in IGNORED for part in parts):
+                continue
+            elif stat.S_ISLNK(entry.external_attr >> 16):
+                self._report(parts[-1], "grade.link")
+            elif not entry.is_dir():
+                self._read_entry(archive, entry, parts[-1], depth)
+
+    def _read_file(self, path: Path) -> None:
+        try:
+            status = path.lstat()
+            if stat.S_ISLNK(status.st_mode):
+                self._report(path.name, "grade.link")
+            elif self._admit(path.name, status.st_size):
+                self.submission.files.append(path)
+                data = read_bytes(str(path), regular_only=True)
+                # A compressed file has grown.
+                if len(data) <= status.st_size or self._admit(path.name, len(data)):
+                    self._parse(path.name, data, status.st_mtime, depth=0)
+        except OSError as error:
+            self._report(path.name, "grade.unreadable", reason=error.strerror or error)
+
+    def _read_entry(self, archive: ZipFile, entry: ZipInfo, name: str, depth: int) -> None:
+        if get_file_kind(name) and entry.file_size > max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size):
+            self._report(name, "grade.bomb")
+        elif self._admit(name, entry.file_size):
+            try:
+                if entry.compress_type not in (ZIP_STORED, ZIP_DEFLATED):  # zipfile does not limit the other methods.
+                    raise NotImplementedError("unsupported compression method")
+                with archive.open(entry) as file:
+                    data = file.read(entry.file_size)  # The declared size may be false.
+            except Exception as error:  # zipfile raises many types for damaged or encrypted data.
+                self._report(name, "grade.unreadable", reason=error)
+            else:
+                self._parse(name, data, 0.0, depth)
+
+    def _admit(self, name: str, size: int) -> bool:
+        """Return whether to read a file of `size` bytes, and count it toward the learner's limits."""
+        kind = get_file_kind(name)
+        if not kind:
+            self.submission.unused.append(name)
+        elif size > SIZE_LIMITS_MB[kind] * 2**20:
+            self._report(name, "grade.too-large", megabytes=SIZE_LIMITS_MB[kind])
+        elif self._byte_count + size > MAX_LEARNER_MB * 2**20:
+            self._report("", "grade.too-large-in-total", megabytes=MAX_LEARNER_MB)
+        elif self._file_count >= MAX_FILES:
+            self._report("", "grade.too-many-files", count=MAX_FILES)
+        else:
+            self._file_count += 1
+            self._byte_count += size
+            return True
+        return False
+
+    def _parse(self, name: str, data: bytes, modified: float, depth: int) -> None:
+        kind = get_file_kind(name)
+        try:
+            if kind != ARCHIVE_SUFFIX:
+                self._add_sessions(name, _extract_sessions(kind, data), modified)
+            elif depth >= MAX_ARCHIVE_DEPTH:
+                self._report(name, "grade.bomb")
+            else:
+                with open_archive(BytesIO(data), self._lang) as archive:
+                    self.read_entries(archive, archive.infolist(), depth + 1)
+        except (json.JSONDecodeError, RecursionError):
+            self._report(name, "grade.unreadable", reason=translate("grade.damaged-notebook", self._lang))
+        except (OSError, ValueError) as error:
+            self._report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
+
+    def _add_sessions(self, name: str, texts: list[str], modified: float) -> None:
+        room = MAX_FILES - len(self.submission.sessions)
+        self.submission.sessions += [SubmittedSession(name, text, modified) for text in texts[:room]]
+        if len(texts) > room:
+            self._report("", "grade.too-many-files", count=MAX_FILES)
+        if get_file_kind(name) == NOTEBOOK_SUFFIX and not any(map(read_exercise_name, texts[:room])):
+            self.submission.unused.append(name)
+
+    def _report_folder(self, error: OSError) -> None:
+        self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
+
+    def _report(self, name: str, key: str, **fields: object) -> None:
+        remark = (f"{name}: " if name else "") + translate(key, self._lang, **fields)
+        if len(self.submission.remarks) < MAX_FILES and remark not in self.submission.remarks:
+            self.submission.remarks.append(remark)
+
+
+def _extract_sessions(kind: str, data: bytes) -> list[str]:
+    """Return the session files in a session file, record or notebook, frozen attempts first."""
+    text = decode_bytes(data, cut=True)
+    if kind == SESSION_SUFFIX:
+        return [text.replace("\r\n", "\n").replace("\r", "\n")]
+    parse = NotebookRecord.from_notebook if kind == NOTEBOOK_SUFFIX else NotebookRecord.from_json
+    record = parse(json.loads(text))
+    return [*record.attempts.values(), *record.sessions.values()]
+
+
+def read_exercise_name(text: str) -> str | None:
+    """Return the exercise id from a session file's header: "" if absent, None if the header is invalid."""
+    try:
+        header = json.loads(text.lstrip().partition("\n")[0])
+    except (ValueError, RecursionError):
+        return None
+    name = header.get("exercise", "") if isinstance(header, dict) and "hasim" in header else None
+    return name if isinstance(name, str) else None
