@@ -39,7 +39,7 @@ class FencingTaskParameters:
     delay: int
 
     def is_never_multiple_active(self, session: Session) -> bool:
-        """Return whether exactly one instance survives the isolation of any node, without two ever running at once."""
+        """Return whether exactly one instance survives when any node is unplugged, and two never run at once."""
         if not all(predicates.can_be_fenced(session, node) for node in session.nodes):
             return False
         outcomes = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
