@@ -6,7 +6,6 @@ each question is included, and a note at the top of the page explains how to run
 
 from __future__ import annotations
 
-import html
 import os
 import re
 import tempfile
@@ -33,6 +32,8 @@ LIVE = {
     "ja": "このページは閲覧専用です。ボードを操作したり、予想や演習に取り組んだりするには、"
     "`hasim lab {name} --lang ja` を実行してください。",
 }
+FOLD = re.compile(r'\A<details class="hasim-explanation">.*\n\n|\n\n</details>\Z')
+"""The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
 PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
 
 
@@ -100,27 +101,26 @@ class Lesson:
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
                 head, line, rest = cell.source.partition("\n")
-                yield cell.source if index else f"{head}\n\n{live}{line}{rest}"
+                yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
                 yield _format_code(cell.source)
-                yield from self._render_outputs(cell.outputs, notebook.metadata.get("widgets", {}))
+                yield from self._render_outputs(cell.outputs)
 
-    def _render_outputs(self, outputs: Iterable[Any], widgets: Any) -> Iterator[str]:
-        states = widgets.get("application/vnd.jupyter.widget-state+json", {}).get("state", {})
+    def _render_outputs(self, outputs: Iterable[Any]) -> Iterator[str]:
         for output in outputs:
             data = output.get("data", {})
             if output.output_type == "stream":
                 yield _format_fenced(output.text, "text")
-            elif view := data.get("application/vnd.jupyter.widget-view+json"):
-                yield _format_question(states, view["model_id"])
+            elif "application/vnd.jupyter.widget-view+json" in data:
+                continue
             elif "text/markdown" in data:
                 yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
-            elif "<table" in data.get("text/html", "") or "hasim-result" in data.get("text/html", ""):
+            elif re.search("<table|hasim-result|hasim-static-copy.*<b>", data.get("text/html", "")):
                 yield _format_raw_html(data["text/html"])
             elif "image/png" in data:
                 source = f"data:image/png;base64,{data['image/png'].strip()}"
                 yield _format_raw_html(f'<p><img src="{source}" alt="{PLOT[self.lang]}"></p>')
-            elif "text/plain" in data:
+            elif data.get("text/plain"):
                 yield _format_fenced(data["text/plain"], "text")
 
 
@@ -136,14 +136,3 @@ def _format_fenced(text: str, language: str) -> str:
 
 def _format_raw_html(text: str) -> str:
     return f"```{{raw}} html\n{text}\n```"
-
-
-def _format_question(states: Any, model: str) -> str:
-    """Return the text and choices of a multiple-choice widget, or "" for any other widget."""
-    children = states.get(model, {}).get("state", {}).get("children", ())
-    inner = [states.get(child.removeprefix("IPY_MODEL_"), {}).get("state", {}) for child in children]
-    question = next((str(each["value"]) for each in inner if str(each.get("value", "")).startswith("<b>")), "")
-    options = next((each["_options_labels"] for each in inner if each.get("_options_labels")), ())
-    if not question:
-        return ""
-    return f"> **{html.unescape(re.sub('<[^>]+>', '', question))}** {' / '.join(options)}"

@@ -21,6 +21,8 @@ was translated. When that text changes, the translation is stale until it has be
 
 The duration and prerequisite below the title, and the links at the end, come from `hasim.course.lessons`.
 
+The first text cell after a ``%%predict`` cell explains the result, so it is folded until the question is answered.
+
 Sources use crmsh. The ``en-pcs`` and ``ja-pcs`` editions are derived with ``notebooks/source/pcs.toml``. Its
 ``[commands]`` table maps crm commands to pcs commands in all lessons. A table such as
 ``["01-failover".about-ban]``
@@ -47,6 +49,7 @@ import nbformat
 
 from hasim.course.lessons import LESSONS
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
+from hasim.i18n import translate
 
 HERE = Path(__file__).resolve().parent
 SOURCE_LANGUAGE = "en"
@@ -200,11 +203,23 @@ def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
         else nbformat.v4.new_code_cell(cell.code, id=cell.id)
         for cell in cells
     ]
+    is_explanation_due = False
+    for cell in notebook_cells:
+        if cell.cell_type == "code":
+            is_explanation_due |= cell.source.startswith("%%predict")
+        elif is_explanation_due:
+            cell.source, is_explanation_due = fold_explanation(cell.source, lang), False
     if lesson := next((lesson for lesson in LESSONS if lesson.name == name), None):
         title, _, introduction = notebook_cells[0].source.partition("\n\n")
         notebook_cells[0].source = "\n\n".join([title, format_header(lesson, lang), introduction])
         notebook_cells.append(nbformat.v4.new_markdown_cell(format_next_steps(lesson, lang), id="next-steps"))
     return nbformat.v4.new_notebook(cells=notebook_cells, metadata=METADATA)
+
+
+def fold_explanation(text: str, lang: str) -> str:
+    """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds."""
+    summary = translate("predict.folded", lang)
+    return f'<details class="hasim-explanation"><summary>{summary}</summary>\n\n{text}\n\n</details>'
 
 
 def expand_tables(text: str, lang: str) -> str:

@@ -14,6 +14,7 @@ from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows
 from hasim.lab.notebook import display_output, find_variable_name, rebind_variables
+from hasim.lab.widgets.static_copy import WIDGET_MIME_TYPE
 from hasim.session import Session
 
 if TYPE_CHECKING:
@@ -223,6 +224,5 @@ class Board:
         text = translate("board.side_panel", self.lang)
         model = {"version_major": 2, "version_minor": 0, "model_id": view.widget.model_id}
         placeholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
-        display_output(
-            {PLACEHOLDER_MIME_TYPE: placeholder, "application/vnd.jupyter.widget-view+json": model, "text/plain": text}
-        )
+        static = translate("board.static", self.lang)
+        display_output({PLACEHOLDER_MIME_TYPE: placeholder, WIDGET_MIME_TYPE: model, "text/plain": static})

@@ -5,7 +5,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import ipywidgets
 from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
@@ -24,9 +23,9 @@ class CellState:
 CELL = CellState()
 
 
-def display_output(content: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
-    """Display a widget or a MIME bundle in the running cell."""
-    _ipython.display(content, raw=isinstance(content, Mapping), **options)
+def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
+    """Display a MIME bundle in the running cell. To display a widget, use `StaticCopy`."""
+    _ipython.display(bundle, raw=True, **options)
 
 
 def get_parent_message() -> Mapping[str, Any]:

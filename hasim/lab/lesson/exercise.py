@@ -24,6 +24,7 @@ from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
+from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session
 from hasim.views.palette import THEME
@@ -117,7 +118,7 @@ class ExercisePanel:
         if self._answers is not None:
             self._answers.value = self.answer if self.answer in dict(self._answers.options).values() else None
             self._answers.observe(lambda event: self._on_answer(str(event["new"] or "")), "value")
-        self._page = widgets.HTML()
+        self._page, self._copy = widgets.HTML(), StaticCopy()
         buttons = [self._create_button("check", self.check, "check")]
         if isinstance(exercise, QuizExercise):
             buttons.append(self._create_button("play", self.play, "play"))
@@ -238,11 +239,12 @@ class ExercisePanel:
     def _set_html(self, html: str) -> None:
         page = f'<div class="hasim-verdict" role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>'
         update_traits(self._page, value=page if html else "")
+        self._copy.update(page if self.result is not None else f"<em>{translate('exercise.unchecked', self.lang)}</em>")
 
     def _ipython_display_(self) -> None:
         heading = f"**{self.exercise.title.render(self.lang)}**"
         _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang)}"))
-        _ipython.display(self.widget)
+        self._copy.display(self.widget)
         self.board._ipython_display_()
         DOCK.focus_terminal(self.board.view)
 

@@ -8,8 +8,8 @@ from hasim.course.notebooks import language
 from hasim.host_files import read_bytes
 from hasim.importers import ImportedConfig
 from hasim.lab.board import Board
-from hasim.lab.notebook import display_output
 from hasim.lab.widgets.config_upload import ConfigUpload
+from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.session import Session
 
 
@@ -33,7 +33,7 @@ class ClusterImportPanel:
         self.widget.children = (self.box.widget, self.board.view.widget)
 
     def _ipython_display_(self) -> None:
-        display_output(self.widget)
+        StaticCopy().display(self.widget)
 
 
 def import_cluster(source: str | Path | None = None, *, lang: str | None = None) -> ClusterImportPanel:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from datetime import date
 
-import ipywidgets as widgets
-
 from hasim.course import load_exercises
 from hasim.course.exam import build_exam
 from hasim.course.generated import TASK_GENERATORS
@@ -71,5 +69,5 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         number = now.toordinal()
         tasks = (*build_exam(number), *(generate(number) for generate in TASK_GENERATORS.values()))
         panel = create_panel(tasks[number % len(tasks)], panel_lang, FeedbackLevel.ALL)
-    display_output(widgets.HTML(f"<b>{heading}</b>"))
+    display_output({"text/html": f"<b>{heading}</b>", "text/plain": heading})
     return panel

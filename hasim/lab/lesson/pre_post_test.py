@@ -19,8 +19,8 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.exercise import DONE, OPEN, render_line
 from hasim.lab.model.autosave import AUTOSAVE_SUFFIX
-from hasim.lab.notebook import display_output
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
+from hasim.lab.widgets.static_copy import StaticCopy
 
 
 def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
@@ -65,7 +65,7 @@ class PrePostTestPanel:
         self.phase, self.lang = phase, lang
         self.answers: list[str] = []
         self._questions = build_test(phase)
-        self._page = widgets.HTML()
+        self._page, self._copy = widgets.HTML(), StaticCopy()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
         self.widget.add_class("hasim-pre-post-test")
@@ -133,9 +133,10 @@ class PrePostTestPanel:
 
     def _set_html(self, html: str) -> None:
         update_traits(self._page, value=f'<div role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>')
+        self._copy.update(self._page.value)
 
     def _ipython_display_(self) -> None:
-        display_output(self.widget)
+        self._copy.display(self.widget)
 
 
 def _get_answer_path(name: str) -> Path | None:

@@ -10,8 +10,8 @@ import ipywidgets as widgets
 from hasim.course.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
-from hasim.lab.notebook import display_output
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
+from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.linux.os_profile import PROFILES
 from hasim.session import Session
 
@@ -97,7 +97,7 @@ class SandboxPanel:
         )
 
     def _ipython_display_(self) -> None:
-        display_output(self.widget)
+        StaticCopy().display(self.widget)
         self.board._ipython_display_()
 
 

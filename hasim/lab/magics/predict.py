@@ -25,6 +25,7 @@ from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.errors import UnknownNameError, check_name
 from hasim.session import Session
 from hasim.views.palette import THEME
@@ -34,6 +35,11 @@ PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
 UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
+_EXPLANATION = ":is(.jp-Cell:has(.hasim-answered), .jp-Cell:has(.hasim-answered) + .jp-CodeCell) + .jp-MarkdownCell"
+SHOW_EXPLANATION = f"""<style class="hasim-answered">@supports selector(::details-content) {{
+{_EXPLANATION} .hasim-explanation::details-content {{ content-visibility: visible; }}
+{_EXPLANATION} .hasim-explanation > summary {{ display: none; }} }}</style>"""
+"""HTML that unfolds the explanation below its cell. It needs no script, so it also works in an exported notebook."""
 RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
 
 
@@ -91,11 +97,10 @@ def predict(line: str, cell: str) -> None:
         session = kernel.get_session()
         truth = question.solve(session, before)
         print(format_question(question, session.lang), describe_truth(question, truth, session.lang))
+        display_output({"text/plain": "", "text/html": SHOW_EXPLANATION})
         return
     _pending.append(PredictionPrompt(question, cell))
-    display_output(_pending[-1].widget)
-    _pending[-1].display_record(update=False)
-    display_output({"text/plain": ""}, display_id=_pending[-1].result_id)
+    _pending[-1].display()
 
 
 _pending: list[PredictionPrompt] = []
@@ -170,28 +175,33 @@ class PredictionPrompt:
         self._view, self._controller, self._lang = view, controller, controller.lang
         text = format_question(question, self._lang)
         choices = list_choices(question, controller.session, self._lang)
-        self.result_id, self._record_id = uuid4().hex, uuid4().hex
-        self._answer_html = ""
+        self._result_id, self._copy = uuid4().hex, StaticCopy()
+        self._answer_html = f'<div class="hasim-prediction-open"><em>{translate("predict.open", self._lang)}</em></div>'
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
         self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
         self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
         self._verdict.add_class("hasim-predict-verdict")
         self._out = widgets.Output()
-        self._out.observe(lambda _: self.display_record(update=True), "outputs")
+        self._out.observe(lambda _: self._update_copy(), "outputs")
         row = widgets.HBox([*self._buttons.values(), self._verdict], layout=widgets.Layout(flex_flow="row wrap"))
         self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, AdvanceCellWidget()])
         self.widget.add_class("hasim-predict")
         self.widget.add_class(UNANSWERED_CLASS)
 
-    def display_record(self, *, update: bool) -> None:
-        """Display a static copy of the widget. It is saved with the notebook and shown once the kernel has ended."""
+    def display(self) -> None:
+        """Display the prompt, its static copy, and an output for the figure that the cell will produce."""
+        self._update_copy()
+        self._copy.display(self.widget)
+        display_output({"text/plain": ""}, display_id=self._result_id)
+
+    def _update_copy(self) -> None:
         question = escape(format_question(self._question, self._lang))
         printed = escape("".join(output.get("text", "") for output in self._out.outputs))
-        classes = "hasim-prediction-record" + ("" if self._answer_html else " hasim-prediction-open")
-        body = f"<b>{question}</b>{self._answer_html}" + (f"<pre>{printed}</pre>" if printed else "")
-        html = f'<div class="{classes}" lang="{self._lang}" style="display:none">{body}</div>'
-        display_output({"text/plain": "", "text/html": html}, display_id=self._record_id, update=update)
+        body = f"<b>{question}</b>{self._answer_html}" + (
+            f'<pre style="margin:4px 0">{printed}</pre>' if printed else ""
+        )
+        self._copy.update(f'<div class="hasim-prediction-record" lang="{self._lang}">{body}</div>')
 
     def _create_button(self, label: str, answer: str) -> widgets.Button:
         choice = create_button(label, lambda: self.submit(answer))
@@ -212,7 +222,7 @@ class PredictionPrompt:
         if answer:
             update_traits(self._buttons[answer], button_style="primary")
             log.add(prediction)
-        with self._out, mirror_results(self.result_id):
+        with self._out, mirror_results(self._result_id):
             _run(self._cell)
         if answer:
             log.reveal(controller.session)
@@ -220,10 +230,10 @@ class PredictionPrompt:
         style = f'style="border-left:4px solid {edge};padding:4px 10px"'
         animation = self._view.cluster_widget.view_data.get("animation_id", "")
         attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
-        update_traits(self._verdict, value=f"<div {attributes} {style}>{escape(text)}</div>")
+        update_traits(self._verdict, value=f"<div {attributes} {style}>{escape(text)}</div>{SHOW_EXPLANATION}")
         chosen = translate("predict.answer", self._lang, answer=self._buttons[answer].description) if answer else ""
-        self._answer_html = f" {escape(chosen)}<div {style}>{escape(text)}</div>"
-        self.display_record(update=True)
+        self._answer_html = f" {escape(chosen)}<div {style}>{escape(text)}</div>{SHOW_EXPLANATION}"
+        self._update_copy()
 
     def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:
         """Return the text of the verdict and its color."""
