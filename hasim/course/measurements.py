@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from math import inf
 from typing import Final
 
 from hasim.cib import INFINITY
@@ -82,18 +83,21 @@ def measure_outage(session: Session, before: Session | None, resource: str = "")
     Without `resource`, measure the downtime seen by the web client. If no page is served, consider all services
     instead.
     """
-    outages = _list_outages(session, resource)
-    if any(end is None for _, end in outages):
-        future = session.fork("")
-        future.wait(RECOVERY_WAIT_SECONDS)
-        outages = _list_outages(future, resource)
-    total, counted_until = 0.0, before.time if before else 0.0
-    for start, end in outages:
-        if end is None:
-            return None
-        total += max(0.0, end - max(start, counted_until))
-        counted_until = max(counted_until, end)
-    return total
+    total = sum(end - start for start, end in find_outages(session, before, resource)[1])
+    return total if total < inf else None
+
+
+def find_outages(session: Session, before: Session | None, resource: str) -> tuple[Session, list[tuple[float, float]]]:
+    """Return the session, advanced if necessary, and the disjoint outages after `before`, as seconds from and to."""
+    if any(end is None for _, end in _list_outages(session, resource)):
+        session = session.fork("")
+        session.wait(RECOVERY_WAIT_SECONDS)
+    outages, counted_until = [], before.time if before else 0.0
+    for start, end in _list_outages(session, resource):
+        if (until := inf if end is None else end) > counted_until:
+            outages.append((max(start, counted_until), until))
+            counted_until = until
+    return session, outages
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:

@@ -18,7 +18,7 @@ from hasim.course.exercise import (
 )
 from hasim.course.name_checks import ValidNames
 from hasim.course.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
-from hasim.i18n import Message, translate
+from hasim.i18n import Message, join_sentences, translate
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 
@@ -189,7 +189,7 @@ class QuizExercise:
         Returns
         -------
         ExerciseResult
-            Its `done` is None if `answer` is empty.
+            Its `done` is None if `answer` is empty. The `hint` for a wrong answer says why the result differs.
         """
         if not answer:
             return ExerciseResult(None)
@@ -199,9 +199,12 @@ class QuizExercise:
         feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
             return ExerciseResult(True, ((feedback, True),))
-        for distractor in self.distractors:
-            if distractor.answer(before, after) == answer:
-                return ExerciseResult(False, ((feedback, False),), distractor.name, distractor.hint.render(lang))
-        if self.question.is_tied(answer, after, before.time):
+        known = next((each for each in self.distractors if each.answer(before, after) == answer), None)
+        if known is None and self.question.is_tied(answer, after, before.time):
             return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
-        return ExerciseResult(False, ((feedback, False),))
+        from hasim.course.feedback import explain_answer  # Not needed for the first cluster view.
+
+        is_choice = answer in self.list_choices(before)
+        reason = explain_answer(self.question, answer, before, after, lang) if is_choice else ""
+        hint = join_sentences([reason, known.hint.render(lang) if known else ""], lang)
+        return ExerciseResult(False, ((feedback, False),), known.name if known else "", hint)

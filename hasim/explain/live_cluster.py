@@ -90,11 +90,11 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
                 continue
             if leaf.current_node is None or leaf.current_node.name != node:
-                return frozenset(node.name for node in _find_colocation_root(leaf).tied_nodes)
+                return frozenset(node.name for node in find_colocation_root(leaf).tied_nodes)
     return frozenset()
 
 
-def _find_colocation_root(leaf: Primitive) -> Primitive:
+def find_colocation_root(leaf: Primitive) -> Primitive:
     """Follow mandatory colocations to the primitive that was placed first, such as a group's first member."""
     chain = [leaf]
     while True:
@@ -116,7 +116,7 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
     now, facts, timezone = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
         explanation = explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone)
-        notes = (*explanation.notes, *_describe_firewalls(world, name, lang))
+        notes = (*explanation.notes, *describe_firewalls(world, name, lang))
         return _add_fencing(replace(explanation, notes=notes), world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
     if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
@@ -138,7 +138,7 @@ def explain_problems(world: World, records: Sequence[EventRecord], lang: str) ->
     return [explain_subject(world, records, name, lang) for name in names]
 
 
-def _describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
+def describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
     """Yield a sentence for each firewall that blocks Corosync or pcsd between a node and a running peer."""
     addresses = world.network.addresses
     running = [name for name in world.nodes if world.machines[name].on and name in addresses]

@@ -63,9 +63,9 @@ class RuntimeFacts:
 NO_FACTS = RuntimeFacts()
 
 
-def collect_runtime_facts(world: World) -> RuntimeFacts:
-    """Collect the facts as seen from the first node that has a CIB."""
-    node = next(iter(read_statuses(world)), None)
+def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
+    """Collect the facts as seen from a node, by default the first one that has a CIB."""
+    node = seen_from or next(iter(read_statuses(world)), None)
     status = read_status(world, node) if node is not None else None
     if node is None or status is None:
         return RuntimeFacts()
