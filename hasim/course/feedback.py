@@ -133,7 +133,7 @@ class _Explainer:
             yield ban
         elif state.situation == "stopped" and node not in self.actual:
             yield self._say("banned", node=node, causes=self._join(state.causes[:1]))
-        elif state.is_problem and state.situation != "unpromoted" or not self.actual:
+        elif (state.is_problem and state.situation != "unpromoted") or not self.actual:
             yield self._describe_problem(search, self.resource)
         elif isinstance(leaf.in_clone, Clone):
             yield self._say("clone", count=leaf.in_clone.clone_max, nodes=self.actual)

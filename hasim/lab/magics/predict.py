@@ -18,12 +18,15 @@ import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
+from hasim.course.feedback import explain_answer
 from hasim.course.predictions import GradedPrediction, Prediction
 from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
+from hasim.lab.autosave_folder import hash_text
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import create_button, update_traits
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.errors import UnknownNameError, check_name
@@ -46,9 +49,9 @@ RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
 def predict(line: str, cell: str) -> None:
     """Ask for a prediction, then run the cell and show whether it was correct (``%%predict``).
 
-    The cell runs as soon as an answer is selected, and the answer cannot be changed. If another cell is run
-    first, this one runs just before it. With the environment variable ``HASIM_PREDICT=off``, the cell runs immediately
-    and the correct answer is printed.
+    The cell runs as soon as an answer is selected. A wrong answer is followed by the reason for the result, and the
+    first answer is saved with the notebook. If another cell is run first, this one runs just before it. With the
+    environment variable ``HASIM_PREDICT=off``, the cell runs immediately and the correct answer is printed.
 
     Parameters
     ----------
@@ -179,6 +182,8 @@ class PredictionPrompt:
         self._answer_html = f'<div class="hasim-prediction-open"><em>{translate("predict.open", self._lang)}</em></div>'
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
+        self._key = f"predict:{self.cell_id}:{hash_text(f'{question}{cell}')}"
+        self._first_answer = RECORD.get_answer(self._key)
         self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
         self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
         self._verdict.add_class("hasim-predict-verdict")
@@ -194,14 +199,22 @@ class PredictionPrompt:
         self._update_copy()
         self._copy.display(self.widget)
         display_output({"text/plain": ""}, display_id=self._result_id)
+        RECORD.attach(self._key)
 
     def _update_copy(self) -> None:
         question = escape(format_question(self._question, self._lang))
         printed = escape("".join(output.get("text", "") for output in self._out.outputs))
-        body = f"<b>{question}</b>{self._answer_html}" + (
-            f'<pre style="margin:4px 0">{printed}</pre>' if printed else ""
-        )
+        body = f"<b>{question}</b> {self._answer_html}{self._render_first_answer()}"
+        body += f'<pre style="margin:4px 0">{printed}</pre>' if printed else ""
         self._copy.update(f'<div class="hasim-prediction-record" lang="{self._lang}">{body}</div>')
+
+    def _render_first_answer(self) -> str:
+        """Render the answer from an earlier run of the cell, or return "" if there is none."""
+        match self._first_answer:
+            case {"answer": str(answer), "correct": bool(is_correct)} if answer in self._buttons:
+                text = translate("predict.first_answer", self._lang, answer=self._buttons[answer].description)
+                return f"<div>{escape(text)} {'✔' if is_correct else '✘'}</div>"
+        return ""
 
     def _create_button(self, label: str, answer: str) -> widgets.Button:
         choice = create_button(label, lambda: self.submit(answer))
@@ -227,12 +240,16 @@ class PredictionPrompt:
         if answer:
             log.reveal(controller.session)
         text, edge = self._describe_verdict(prediction.grade(controller.session))
-        style = f'style="border-left:4px solid {edge};padding:4px 10px"'
+        if answer:
+            question = format_question(self._question, self._lang)
+            RECORD.keep_answer(self._key, {"question": question, "answer": answer, "correct": edge == RIGHT})
+        style = f'style="border-left:4px solid {edge};padding:4px 10px;line-height:1.45"'
         animation = self._view.cluster_widget.view_data.get("animation_id", "")
         attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
-        update_traits(self._verdict, value=f"<div {attributes} {style}>{escape(text)}</div>{SHOW_EXPLANATION}")
+        verdict = f"<div {attributes} {style}>{escape(text)}{self._render_first_answer()}</div>"
+        update_traits(self._verdict, value=verdict + SHOW_EXPLANATION)
         chosen = translate("predict.answer", self._lang, answer=self._buttons[answer].description) if answer else ""
-        self._answer_html = f" {escape(chosen)}<div {style}>{escape(text)}</div>{SHOW_EXPLANATION}"
+        self._answer_html = f"{escape(chosen)}<div {style}>{escape(text)}</div>{SHOW_EXPLANATION}"
         self._update_copy()
 
     def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:
@@ -247,4 +264,7 @@ class PredictionPrompt:
         else:
             key, edge = "predict.incorrect", WRONG
         text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
+        if edge == WRONG and (before := result.prediction.before) is not None:
+            reason = explain_answer(self._question, answer, before, self._controller.session, self._lang)
+            text = join_sentences([text, reason], self._lang)
         return text, edge
