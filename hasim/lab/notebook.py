@@ -25,6 +25,8 @@ CELL = CellState()
 
 def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
     """Display a MIME bundle in the running cell. To display a widget, use `StaticCopy`."""
+    if "display_id" in options:  # Jupyter does not save the ID, which the extension needs after a page reload.
+        options["metadata"] = {**options.get("metadata", {}), "hasim_display_id": options["display_id"]}
     _ipython.display(bundle, raw=True, **options)
 
 

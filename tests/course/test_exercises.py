@@ -151,9 +151,9 @@ def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:
     assert len(set(answers.values())) == len(answers) >= 2
     assert set(answers.values()) <= set(quiz.list_choices(before)) - {quiz.solve()}
     seen = {name: quiz.evaluate(before, answer, lang) for name, answer in answers.items()}
-    assert {distractor.name: (distractor.name, distractor.hint.render(lang)) for distractor in quiz.distractors} == {
-        name: (result.misconception, result.hint) for name, result in seen.items()
-    }
+    for distractor in quiz.distractors:
+        assert seen[distractor.name].misconception == distractor.name
+        assert seen[distractor.name].hint.endswith(distractor.hint.render(lang))
 
 
 def test_every_task_has_test_case() -> None:

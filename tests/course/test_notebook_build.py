@@ -91,3 +91,12 @@ def test_source_round_trip() -> None:
     for source in build.list_sources():
         cells = build.parse_source(source.read_text(encoding="utf-8"))
         assert build.parse_source(build.format_source(cells)) == cells
+
+
+def test_first_text_after_a_prediction_is_folded() -> None:
+    codes = {"ask": "%%predict quorum\nsession.wait(1)", "look": "print(1)"}
+    names = ["intro", "ask", "look", "why", "later"]
+    cells = [build.SourceCell(name, codes.get(name), {"en": f"About {name}."}) for name in names]
+    sources = {cell.id: cell.source for cell in build.build_notebook("01-x", cells, "en").cells}
+    assert [name for name, source in sources.items() if "<details" in source] == ["why"]
+    assert "\n\nAbout why.\n\n" in sources["why"]

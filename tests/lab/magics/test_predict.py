@@ -43,7 +43,7 @@ def test_non_interactive_mode_prints_answer(
     Board(Session("tutorial", lang=lang))
     predict.predict(line, "the cell")
     assert ran == ["the cell"]
-    assert capsys.readouterr().out.rstrip("\n").endswith(ends[lang])
+    assert capsys.readouterr().out.splitlines()[0].endswith(ends[lang])
 
 
 @pytest.mark.parametrize("nodes", [["node1", "node2"], ["node1", "node2", "node3"]])
@@ -192,3 +192,28 @@ def test_prediction_ignores_events_from_earlier_cells(start: Session, monkeypatc
     monkeypatch.setattr(predict, "_run", lambda _: board.session.wait(30))
     predict.PredictionPrompt(ClusterQuestion("downtime"), "").submit("0")
     assert board.predictions()[["truth", "hit"]].to_numpy().tolist() == [["0", True]]
+
+
+def test_only_a_wrong_prediction_gets_a_reason(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    verdicts = []
+    for answer in ("node1", "node2", ""):
+        board = Board(start.fork(""))
+        monkeypatch.setattr(predict, "_run", lambda _, board=board: board.standby("node1"))
+        prompt = predict.PredictionPrompt(ClusterQuestion("where", "httpd"), "")
+        assert "hasim-answered" not in prompt._verdict.value
+        prompt.submit(answer)
+        verdicts.append(prompt._verdict.value)
+    assert ["node1 is in standby" in verdict for verdict in verdicts] == [True, False, False]
+    assert all("hasim-answered" in verdict for verdict in verdicts)
+
+
+def test_rerun_prediction_keeps_the_first_answer(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    Board(start.fork(""))
+    monkeypatch.setattr(predict, "_run", lambda _: None)
+    shown = []
+    for cell, answer in (("a", ""), ("a", "node2"), ("a", "node1"), ("a", "node1"), ("b", "node1")):
+        prompt = predict.PredictionPrompt(ClusterQuestion("where", "httpd"), cell)
+        assert "first answer" not in prompt._verdict.value
+        prompt.submit(answer)
+        shown.append("Your first answer: node2 ✘" in prompt._verdict.value)
+    assert shown == [False, False, True, True, False]

@@ -27,6 +27,19 @@ function saveOnChange(app, panel, context) {
   panel.disposed.connect(() => clearTimeout(timer));
 }
 
+/** Keep updating the outputs that were loaded from the file. Jupyter forgets their display IDs when the page is reloaded. */
+function followDisplayUpdates(context) {
+  const getId = (output) => output.metadata?.hasim_display_id;
+  const listOutputs = () => [...context.model.cells].flatMap(({ outputs }) =>
+    Array.from({ length: outputs?.length ?? 0 }, (_, index) => ({ outputs, index, id: getId(outputs.get(index)) })));
+  const loadedIds = new Set(listOutputs().map(({ id }) => id).filter(Boolean));
+  context.sessionContext.iopubMessage.connect((_, { header, content }) => {
+    if (header.msg_type !== "update_display_data" || !loadedIds.has(getId(content))) return;
+    const output = listOutputs().find(({ id }) => id === getId(content));
+    output?.outputs.set(output.index, { output_type: "display_data", data: content.data, metadata: content.metadata });
+  });
+}
+
 /** Return the active cell, and the first visible cell with its distance from the top of the viewport. */
 function getPosition(notebook) {
   const first = notebook.widgets.find((cell) => cell.node.offsetHeight && getOffset(notebook, cell) + cell.node.offsetHeight > 0);
@@ -67,6 +80,7 @@ async function connectNotebook(app, panel, context) {
   mark();
   context.model.contentChanged.connect(() => panel.hasClass("hasim-notebook") || mark());
   saveOnChange(app, panel, context);
+  followDisplayUpdates(context);
   await panel.revealed;
   const storePosition = () => {
     if (panel.hasClass("hasim-notebook")) sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
@@ -89,15 +103,11 @@ export default {
   },
 };
 
-// CodeMirror detects wrapping from the computed style. Without a kernel, the saved record of a prediction replaces its widget.
+// CodeMirror detects wrapping from the computed style. The text below a saved, unanswered prediction stays hidden.
 const STYLE = `
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
-.jp-OutputArea:has(.hasim-predict) > :has(.hasim-prediction-record),
-.jp-OutputArea:has(.hasim-prediction-record):not(:has(.hasim-predict)) > :first-child { display: none; }
-.jp-OutputArea:not(:has(.hasim-predict)) .hasim-prediction-record { display: block !important; }
-.jp-RenderedHTMLCommon .hasim-prediction-record pre { margin: 4px 0; }
 .jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput > * { display: none; }
 .jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput::after {
   content: var(--hasim-run-hint); }`;

@@ -1,0 +1,140 @@
+"""The reasons that follow a wrong prediction or quiz answer."""
+
+from functools import cache
+from typing import Any
+
+import pytest
+
+from hasim.course import QuizExercise, get_exercise, load_exercises
+from hasim.course.feedback import explain_answer
+from hasim.course.question import KINDS, ClusterQuestion, is_correct, list_choices
+from hasim.i18n import LANGUAGES
+from hasim.replay.sandbox import simulate
+from hasim.session import Session
+
+DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
+UNFENCED = "property stonith-enabled=false\n"
+CLUSTERS: dict[str, dict[str, Any]] = {
+    "web": {"scenario": "tutorial"},
+    "trio": {
+        "scenario": "two-servers",
+        "nodes": ["node1", "node2", "node3"],
+        "configure": f"{UNFENCED}primitive db {DUMMY}\nprimitive app {DUMMY}\n"
+        "location home db 100: node3\ncolocation together inf: app db\norder first Mandatory: db app",
+    },
+    "promotable": {
+        "scenario": "two-servers",
+        "configure": f"{UNFENCED}primitive db ocf:pacemaker:Stateful\nclone db-clone db meta promotable=true",
+    },
+}
+SETTLE = {"settle": True}
+KILL = ({"at": "node1", "run": "pkill -9 httpd"}, SETTLE)
+CUT = ({"fault": "cut", "between": ["node1", "node2"]}, SETTLE)
+
+
+def run(command: str, node: str = "node1") -> tuple[dict[str, Any], ...]:
+    return {"at": node, "run": command}, SETTLE
+
+
+STORIES = {
+    "kill": ("web", (), KILL),
+    "third-kill": ("web", KILL * 2, KILL),
+    "cleanup-elsewhere": ("web", KILL, run("crm resource cleanup httpd node2")),
+    "stop": ("web", (), run("crm resource stop httpd")),
+    "move": ("web", (), run("crm resource move web node2")),
+    "standby": ("web", (), run("crm node standby node1")),
+    "maintenance": ("web", run("crm configure property maintenance-mode=true"), KILL),
+    "split": ("web", (), CUT),
+    "power": ("web", (), ({"fault": "power-off", "node": "node1"}, SETTLE)),
+    "banned-survivor": ("web", run("crm resource ban web node2"), ({"fault": "power-off", "node": "node1"}, SETTLE)),
+    "unplug": ("trio", (), ({"fault": "unplug", "node": "node3"}, SETTLE)),
+    "crash": ("trio", (), run("rm /run/Dummy-db.state", "node3")),
+    "stop-app": ("trio", (), run("crm resource stop app")),
+    "promote": ("promotable", (), run("crm node standby node1")),
+}
+"""The cluster, the inputs before the question, and the inputs that it asks about."""
+
+
+@cache
+def play(story: str) -> tuple[Session, Session]:
+    cluster, earlier, inputs = STORIES[story]
+    before = simulate(Session(**CLUSTERS[cluster]), SETTLE, *earlier, settle=False)
+    return before, simulate(before, *inputs, settle=False)
+
+
+@pytest.mark.parametrize(
+    ("story", "question", "answer", "expected"),
+    [
+        ("kill", "where httpd", "node2", "fail count on node1 is 1, which is below the migration threshold of 3"),
+        ("third-kill", "where httpd", "node1", "httpd reached its migration threshold on node1"),
+        ("third-kill", "where httpd", "nowhere", "nothing keeps it off node2"),
+        ("third-kill", "where httpd", "node1,node2", "not a clone"),
+        ("move", "where vip", "node2", "In a tie, it stays on node1"),
+        ("split", "where vip", "node1", "node2 has no contact with node1"),
+        ("banned-survivor", "where httpd", "node2", "node2 is ruled out: the constraint cli-ban-web-on-node2"),
+        ("unplug", "where db", "node3", "no quorum with only 1 of 3 votes"),
+        ("maintenance", "where httpd", "node1", "does not restart httpd: the cluster is in maintenance mode"),
+        ("kill", "fail_count httpd node1", "INFINITY", "Only a failed start or stop"),
+        ("cleanup-elsewhere", "fail_count httpd node1", "0", "the cleanup covered only node2"),
+        ("stop", "fail_count httpd node1", "1", "is not a failure"),
+        ("maintenance", "fail_count httpd node1", "1", "no monitor operation has detected this one"),
+        ("kill", "downtime", "0", "The monitor operation of httpd, which runs every 10 s"),
+        ("power", "downtime web", "manual", "to detect the loss of node1"),
+        ("standby", "downtime web", "0", "no failure to detect"),
+        ("stop", "downtime", "0", "target-role=Stopped"),
+        ("unplug", "quorum", "node3", "The partition with node3 has 1 of 3 votes, and quorum requires 2."),
+        ("split", "quorum", "node1", "with two_node, one vote is enough"),
+        ("split", "dc", "node1", "each partition elects its own DC"),
+        ("split", "online node1", "node1,node2", "node2 is running, but Corosync on node1 gets no valid messages"),
+        ("power", "online node2", "node1,node2", "node1 is powered off"),
+        ("split", "fenced", "node2", "Fencing is disabled"),
+        ("crash", "highest_score db", "node1", "On node3, db scores 100, from location constraint home"),
+        ("third-kill", "score httpd node1", "0", "A ban scores -INFINITY"),
+        ("crash", "restarted", "db", "app starts only after db"),
+        ("stop-app", "restarted", "app,db", "db kept running because it does not depend on"),
+        ("promote", "promoted db", "node1", "node1 is in standby"),
+        ("kill", "role httpd node1", "Promoted", "not a promotable clone"),
+    ],
+)
+def test_reason_addresses_the_chosen_answer(story: str, question: str, answer: str, expected: str) -> None:
+    kind, *arguments = question.split()
+    asked = ClusterQuestion(kind, "", *arguments) if kind == "online" else ClusterQuestion(kind, *arguments)
+    assert expected in explain_answer(asked, answer, *play(story), "en")
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("story", STORIES)
+def test_every_wrong_choice_has_a_short_reason(story: str) -> None:
+    before, after = play(story)
+    resource = "httpd" if "httpd" in before.running() else "db"
+    for kind, definition in KINDS.items():
+        question = ClusterQuestion(kind, resource if "RESOURCE" in definition.arguments else "", "node2")
+        truth = question.solve(after, before)
+        for answer in (answer for answer in list_choices(question, before, "en") if not is_correct(answer, truth)):
+            english, japanese = (explain_answer(question, answer, before, after, lang) for lang in LANGUAGES)
+            assert 0 < len(english) < 400, (question, answer)
+            assert japanese.endswith("。"), (question, answer)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("name", [name for name, each in load_exercises().items() if isinstance(each, QuizExercise)])
+def test_every_wrong_quiz_answer_has_a_hint(name: str) -> None:
+    quiz = get_exercise(name)
+    assert isinstance(quiz, QuizExercise)
+    session = quiz.setup.create_session()
+    results = {answer: quiz.evaluate(session, answer) for answer in quiz.list_choices(session)}
+    assert [answer for answer, result in results.items() if bool(result.hint) == result.done] == []
+
+
+def test_quiz_hint_starts_with_the_computed_reason() -> None:
+    quiz = get_exercise("failover/one-more")
+    hint = quiz.evaluate(quiz.setup.create_session(), "node2").hint
+    assert hint.startswith("node2 is ruled out: httpd reached its migration threshold on node2")
+
+
+def test_no_reason_is_given_without_a_running_cluster() -> None:
+    before, _ = play("kill")
+    after = simulate(before, *({"fault": "power-off", "node": node} for node in before.nodes), settle=False)
+    assert explain_answer(ClusterQuestion("fail_count", "httpd", "node1"), "1", before, after, "en") == ""
+    assert explain_answer(ClusterQuestion("where", "httpd"), "node1", before, after, "en") == "node1 is powered off."

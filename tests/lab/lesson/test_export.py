@@ -1,0 +1,92 @@
+"""Browser tests of folded explanations, and of the HTML export of an answered lesson."""
+
+import json
+from typing import Any
+
+import pytest
+
+from scripts import browser
+from tests.lab.lab_page import LabPage
+
+LESSON = "05-scores.ipynb"
+FIRST_EXPLANATION, SECOND_EXPLANATION = "Pacemaker stopped a healthy database", "outweighs the location score of 100"
+
+
+def run_setup(lab_page: LabPage) -> None:
+    setup = next(cell for cell in json.loads(lab_page.read_saved())["cells"] if cell["cell_type"] == "code")
+    lab_page.run_cell(setup["id"])
+
+
+def answer(lab_page: LabPage, choice: str, mark: str) -> None:
+    """Answer the open question, and wait for the verdict."""
+    lab_page.page.locator(".hasim-unanswered").get_by_role("button", name=choice, exact=True).click()
+    lab_page.page.locator(".hasim-predict [role=status]", has_text=mark).wait_for()
+
+
+def open_export(lab_page: LabPage) -> Any:
+    """Show the saved notebook as JupyterLab's "Save and Export Notebook As > HTML" converts it."""
+    page = lab_page.page
+    html = page.evaluate("""async () => {
+      const { serviceManager, shell } = window.jupyterapp;
+      const url = `${serviceManager.serverSettings.baseUrl}nbconvert/html/${shell.currentWidget.context.path}`;
+      return (await fetch(url)).text();
+    }""")
+    path = lab_page.path.with_suffix(".html")
+    path.write_text(html, encoding="utf-8")
+    export = page.context.new_page()
+    export.route("https://**", lambda route: route.abort())
+    export.goto(path.as_uri())
+    return export
+
+
+@pytest.mark.browser
+def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lesson(LESSON, "en")
+    run_setup(lab_page)
+    lab_page.run_cell("location")
+    answer(lab_page, "node1", "✘")
+    lab_page.save_screenshot("wrong-prediction")
+    lab_page.run_cell("location")
+    lab_page.read_saved("Not answered yet", "Your first answer")
+    page.reload()  # Jupyter forgets which outputs the kernel can update.
+    page.wait_for_function(browser.READY)
+    answer(lab_page, "node3", "✔")
+    panel = lab_page.run_cell("exercise-sum")
+    panel.locator("button", has_text="node3").click()
+    panel.locator(".hasim-exercise-check").click()
+    panel.locator(".hasim-exercise .hasim-verdict", has_text="✘").wait_for()
+    lab_page.save_screenshot("wrong-quiz-answer")
+    assert page.locator(".hasim-static-copy:visible").count() == 0
+    lab_page.read_saved("Your answer: node3", "✔ Correct", "is ruled out", "<figure")
+
+    with open_export(lab_page) as export:
+        text = export.locator("body").inner_text()
+        for expected in ("Where will db run? Your answer: node3", "Your first answer: node1 ✘", "node3 is ruled out"):
+            assert expected in text
+        assert "Box(" not in export.content()
+        assert export.locator("figure.hasim-result img:visible").count() == 1
+        assert export.get_by_text(FIRST_EXPLANATION).is_visible()
+        assert not export.get_by_text(SECOND_EXPLANATION).is_visible()
+
+
+@pytest.mark.browser
+def test_explanation_is_folded_until_answered_without_the_extension(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
+    lab_page.open_lesson(LESSON, "en")
+    explanation = page.locator(".jp-MarkdownOutput").get_by_text(FIRST_EXPLANATION)
+    explanation.wait_for(state="attached")
+    assert not explanation.is_visible()
+    run_setup(lab_page)
+    lab_page.run_cell("location").locator(".hasim-unanswered").scroll_into_view_if_needed()
+    lab_page.save_screenshot("folded-without-extension")
+    assert not explanation.is_visible()
+    answer(lab_page, "node1", "db scores 100, from location constraint")
+    explanation.scroll_into_view_if_needed()
+    explanation.wait_for()
+    lab_page.save_screenshot("unfolded-without-extension")
+    assert page.locator(".hasim-static-copy:visible").count() == 0
+    assert not page.locator(".jp-MarkdownOutput").get_by_text(SECOND_EXPLANATION).is_visible()
