@@ -129,6 +129,8 @@ class _Explainer:
         leaf, state = self._find_leaf(search, node), self._diagnose(search, self.resource)
         if len(self.actual) == len(leaders) == 1 < len(self.chosen) and not (leaf.in_clone or state.is_problem):
             yield self._say("single")
+        elif node not in self.actual and (votes := [each for each in state.causes if each.key.startswith("no-quorum")]):
+            yield self._say("banned", node=node, causes=self._join(votes[:1]))
         elif node not in self.actual and (ban := self._describe_ban(search, node)):
             yield ban
         elif state.situation == "stopped" and node not in self.actual:
@@ -276,7 +278,9 @@ class _Explainer:
         key = "waiting" if state.waiting and not state.quorate else "two_node" if state.two_node else "majority"
         votes = {"total": state.total, "expected": state.expected, "needed": state.quorum}
         yield self._say(f"votes.{key}", nodes=sorted(state.members), **votes)
-        yield self._say("votes.device" if state.cast else "votes.no_device") if state.device else ""
+        yield (
+            self._say("votes.device" if state.has_device_vote else "votes.no_device") if state.device_connected else ""
+        )
         yield self._say("votes.tie") if state.quorate and state.total < state.quorum else ""
 
     def _explain_dc(self, node: str) -> Iterator[str]:
@@ -289,7 +293,7 @@ class _Explainer:
         state, search = self.world.stacks[viewer].corosync, self._search(viewer)
         member = search.cluster.node(node)
         if node in self.actual:
-            key = "self" if node == viewer else "link" if state and state.dead else "member"
+            key = "self" if node == viewer else "link" if state and state.down_links else "member"
             yield self._say(
                 "online.remote" if member and member.is_remote else f"online.{key}", node=node, viewer=viewer
             )

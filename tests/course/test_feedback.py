@@ -39,7 +39,7 @@ def run(command: str, node: str = "node1") -> tuple[dict[str, Any], ...]:
 STORIES = {
     "kill": ("web", (), KILL),
     "third-kill": ("web", KILL * 2, KILL),
-    "cleanup-elsewhere": ("web", KILL, run("crm resource cleanup httpd node2")),
+    "cleanup-elsewhere": ("web", KILL * 3 + run("pkill -9 httpd", "node2"), run("crm resource cleanup httpd node2")),
     "stop": ("web", (), run("crm resource stop httpd")),
     "move": ("web", (), run("crm resource move web node2")),
     "standby": ("web", (), run("crm node standby node1")),
