@@ -13,9 +13,9 @@ from hasim.course.notebooks import language
 from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import DONE, OPEN, get_first_answer, keep_first_answer, render_line
-from hasim.lab.notebook import display_output
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
+from hasim.lab.widgets.static_copy import StaticCopy
 
 
 def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
@@ -60,7 +60,7 @@ class PrePostTestPanel:
         self.phase, self.lang = phase, lang
         self.answers = _list_first_answers(phase)
         self._questions = build_test(phase)
-        self._page = widgets.HTML()
+        self._page, self._copy = widgets.HTML(), StaticCopy()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
         self.widget.add_class("hasim-pre-post-test")
@@ -121,9 +121,10 @@ class PrePostTestPanel:
 
     def _set_html(self, html: str) -> None:
         update_traits(self._page, value=f'<div role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>')
+        self._copy.update(self._page.value)
 
     def _ipython_display_(self) -> None:
-        display_output(self.widget)
+        self._copy.display(self.widget)
         RECORD.attach(f"{self.phase}/")
 
 
