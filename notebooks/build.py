@@ -28,12 +28,16 @@ replaces substrings in one cell, or the whole cell with the keys ``code``, ``en`
 without a
 replacement is an error.
 
+A lesson whose code cells have changed is also run, to record its checkpoints in ``hasim/course/recordings``.
+
     python notebooks/build.py            write the notebooks; fail on stale or missing translations
     python notebooks/build.py --check    write nothing; fail if the notebooks differ from their sources
     python notebooks/build.py --stamp    mark all translations as up to date
+    python notebooks/build.py --record   record the checkpoints of all lessons, as after a change to the simulation
 """
 
 import argparse
+import json
 import re
 import sys
 import tomllib
@@ -45,6 +49,7 @@ from typing import Any
 
 import nbformat
 
+from hasim.course.checkpoints import format_cells, get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
 
@@ -96,6 +101,7 @@ class PcsTranslator:
     def translate_cell(self, lesson: str, cell: SourceCell) -> SourceCell:
         """Return the pcs edition of a cell."""
         code = None if cell.code is None else self._translate_text(lesson, cell.id, "code", cell.code)
+        code = code and re.sub(r"start_lesson\((\d+)\)", r'start_lesson(\1, tools="pcs")', code)
         texts = {lang: self._translate_text(lesson, cell.id, lang, text) for lang, text in cell.texts.items()}
         return SourceCell(cell.id, code, texts, cell.stamps)
 
@@ -267,6 +273,26 @@ def build(folder: Path = HERE) -> list[str]:
     return errors
 
 
+def iter_recordings(*, outdated_only: bool) -> Iterator[tuple[Path, list[tuple[str, str]]]]:
+    """Yield each checkpoint file with the id and source of the code cells of its built notebook."""
+    for lesson in LESSONS:
+        for edition, tools in (("en", "crm"), ("en-pcs", "pcs")) if lesson.setup else ():
+            notebook = json.loads((HERE / edition / f"{lesson.name}.ipynb").read_text(encoding="utf-8"))
+            cells = [(cell["id"], "".join(cell["source"])) for cell in notebook["cells"] if cell["cell_type"] == "code"]
+            path = get_builtin_path(lesson.name, tools)
+            recorded = parse_cells(path.read_text(encoding="utf-8")) if path.exists() else []
+            if not outdated_only or [(cell.id, cell.source) for cell in recorded] != cells:
+                yield path, cells
+
+
+def record_checkpoints(*, outdated_only: bool) -> None:
+    """Run the lessons and write their checkpoint files."""
+    from hasim.lab.lesson.recorder import record_cells
+
+    for path, cells in iter_recordings(outdated_only=outdated_only):
+        path.write_text(format_cells(record_cells(cells)), encoding="utf-8")
+
+
 def restamp(folder: Path = HERE) -> None:
     """Mark all translations as up to date."""
     for source in list_sources(folder):
@@ -279,11 +305,16 @@ def main(argv: list[str] | None = None) -> int:
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--check", action="store_true", help="write nothing; fail if a notebook is out of date")
     mode.add_argument("--stamp", action="store_true", help="mark all translations as up to date")
+    mode.add_argument("--record", action="store_true", help="record the checkpoints of all lessons")
     options = parser.parse_args(argv)
     try:
         if options.stamp:
             restamp()
         errors = check_notebooks() if options.check else build()
+        if options.check:
+            errors += [f"{path.name}: out of date" for path, _ in iter_recordings(outdated_only=True)]
+        elif not errors:
+            record_checkpoints(outdated_only=not options.record)
     except SourceError as error:
         errors = [str(error)]
     print("\n".join(errors), end="\n" if errors else "", file=sys.stderr)

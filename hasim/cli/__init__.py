@@ -30,6 +30,7 @@ COMMANDS = {
     "report": ("report", "Write an HTML report of a saved session."),
     "grade": ("grade", "Grade the saved sessions of a class and write a CSV gradebook."),
     "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
+    "record": ("record", "Record the checkpoints of your own lesson notebook."),
     "link": ("link", "Print links that open a lesson without installing hasim."),
 }
 """The module and the summary of each subcommand."""

@@ -9,6 +9,7 @@
 `import_cluster` import a real cluster's configuration and show it on a Board
 `open_sandbox`   show bare servers for following a tutorial
 `start_lesson`   show the initial cluster of a lesson
+`switch_cluster` continue a lesson on another cluster
 `show_progress`  show which lessons the learner has completed
 `demo`           show the demo of a lesson
 `exercise`       show an exercise with its own cluster, goals, and hints
@@ -24,7 +25,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.course.notebooks import language
     from hasim.lab.board import Board
-    from hasim.lab.lesson.course import show_progress, start_lesson
+    from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
     from hasim.lab.lesson.demo import demo
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
@@ -45,6 +46,7 @@ __all__ = [
     "short_test",
     "show_progress",
     "start_lesson",
+    "switch_cluster",
     "use",
 ]
 
@@ -59,6 +61,7 @@ _MODULES = {
     "short_test": "hasim.lab.lesson.pre_post_test",
     "show_progress": "hasim.lab.lesson.course",
     "start_lesson": "hasim.lab.lesson.course",
+    "switch_cluster": "hasim.lab.lesson.course",
     "use": "hasim.lab.magics.shell",
 }
 
@@ -76,13 +79,15 @@ def __getattr__(name: str) -> Any:
 
 
 def load_ipython_extension(ipython: object) -> None:
-    """Register the cell magics. IPython calls this for ``%load_ext hasim.lab``.
+    """Register the cell magics and the hook that resumes a lesson. IPython calls this for ``%load_ext hasim.lab``.
 
     Parameters
     ----------
     ipython : InteractiveShell
         Ignored. The magics are registered with the running shell.
     """
+    from hasim.lab.lesson.follower import register_cell_hook
     from hasim.lab.magics.shell import register_magics
 
     register_magics()
+    register_cell_hook()

@@ -1,8 +1,10 @@
 """The Boards of this kernel, and the session that its cell magics use."""
 
 import asyncio
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Protocol
 from weakref import WeakSet, WeakValueDictionary
 
 from IPython.core.error import UsageError
@@ -17,12 +19,20 @@ class NoSessionError(UsageError):
     """Raised when a cell needs a session and the notebook has none yet."""
 
 
+class CellBinder(Protocol):
+    """The open lesson, which knows the cluster and the checkpoint of each cell."""
+
+    def bind_cell(self) -> Callable[[], None]:
+        """Return a function that prepares the cluster for the running cell again."""
+
+
 @dataclass(slots=True)
 class KernelState:
     """The active session of the cell magics, and the view of its Board, if any."""
 
     session: Session | None = None
     view: BoardView | None = None
+    lesson: CellBinder | None = None
     views_by_session: WeakValueDictionary[int, BoardView] = field(default_factory=WeakValueDictionary)
     """The most recently activated view of each session, by ``id(session)``."""
 
@@ -44,6 +54,11 @@ def get_session() -> Session:
     if CURRENT.session is None:
         raise NoSessionError(translate("magic.no_session", language()))
     return CURRENT.session
+
+
+def bind_cell() -> Callable[[], None]:
+    """Return a function that a widget calls before it finishes the work of the running cell."""
+    return CURRENT.lesson.bind_cell() if CURRENT.lesson else lambda: None
 
 
 def refresh_stale_boards() -> None:

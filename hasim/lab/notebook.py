@@ -1,7 +1,8 @@
 """Access to the running IPython kernel: the current cell, its outputs and the notebook's variables."""
 
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,6 +20,7 @@ class CellState:
     """Whether the kernel is running a cell, as opposed to a widget callback."""
 
     is_running: bool = False
+    impersonated_id: str = ""
 
 
 CELL = CellState()
@@ -43,7 +45,17 @@ def wait_for_delivery() -> None:
 
 def get_cell_id() -> str:
     """Return the id of the running cell, or "" if the front end does not send one."""
-    return str((get_parent_message().get("metadata") or {}).get("cellId") or "")
+    return CELL.impersonated_id or str((get_parent_message().get("metadata") or {}).get("cellId") or "")
+
+
+@contextmanager
+def impersonate_cell(cell_id: str) -> Iterator[None]:
+    """Work on behalf of another cell, so that a new Board uses the autosave file of that cell."""
+    previous, CELL.impersonated_id = CELL.impersonated_id, cell_id
+    try:
+        yield
+    finally:
+        CELL.impersonated_id = previous
 
 
 def find_variable_name(session: object, default: str) -> str:

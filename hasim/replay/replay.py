@@ -14,6 +14,7 @@ from hasim.cluster import Simulation, World
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.i18n.display import display_text
+from hasim.replay.autosave_journal import has_same_start
 from hasim.replay.errors import check_name
 from hasim.replay.inputs import (
     CLOCK_KEY,
@@ -698,6 +699,33 @@ class Replay:
         ['node1']
         """
         self.seek(0)
+
+    def restore(self, checkpoint: Replay) -> None:
+        """Replace the history with that of another session, and discard the undone inputs.
+
+        Parameters
+        ----------
+        checkpoint : Session
+            A session with the same initial state, such as an earlier `fork`.
+
+        Raises
+        ------
+        ValueError
+            If `checkpoint` has another initial state.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> checkpoint = session.fork()
+        >>> session.standby("node1")
+        >>> session.restore(checkpoint)
+        >>> session.running()["httpd"], session.can_redo
+        (['node1'], False)
+        """
+        if not has_same_start(self.header, checkpoint.header):
+            raise ValueError("checkpoint has another initial state; create it with fork()")
+        self._steps, self._undone = list(checkpoint.history), []
+        self._notify_listeners()
 
     def fork(self, name: str = "") -> Self:
         """Return an independent session with the same history.

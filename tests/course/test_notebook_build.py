@@ -36,6 +36,10 @@ def test_notebooks_are_up_to_date() -> None:
     assert build.check_notebooks() == []
 
 
+def test_checkpoint_files_are_up_to_date() -> None:
+    assert [path.name for path, _ in build.iter_recordings(outdated_only=True)] == []
+
+
 def test_build_writes_one_notebook_per_language(folder: Path) -> None:
     assert build.build(folder) == []
     english, japanese = (build.nbformat.read(folder / lang / "01-x.ipynb", 4) for lang in ("en", "ja"))

@@ -1,30 +1,48 @@
-"""`start_lesson` and `show_progress`: the first cell of a lesson and of the course index."""
+"""The cells that start a lesson, switch its cluster, and show the progress in the course index."""
 
 from __future__ import annotations
 
+import sys
+from contextlib import suppress
+from pathlib import Path
+
+from hasim.course.checkpoints import RecordedCell, get_builtin_path, parse_cells
 from hasim.course.lessons import get_lesson
 from hasim.course.navigation import format_progress
 from hasim.course.notebooks import detect_command_language, language
 from hasim.course.spaced_repetition import read_attempts
+from hasim.host_files import read_text
 from hasim.i18n import translate
+from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
-from hasim.lab.notebook import display_output
-from hasim.session import Session
-from hasim.tools.equivalents.verbs import PCS
+from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
+from hasim.lab.notebook import display_output, find_variable_name
+from hasim.replay.autosave_journal import has_same_start
+from hasim.session import Session, SessionError
+from hasim.tools.equivalents.verbs import CRM, PCS
 
 
-def start_lesson(number: int, *, lang: str | None = None) -> tuple[Session, Board]:
-    """Create the initial cluster of a lesson and display it on a Board.
+def start_lesson(
+    lesson: int | Session, *, lang: str | None = None, tools: str | None = None, checkpoints: str | Path | None = None
+) -> tuple[Session, Board]:
+    """Display the cluster of a lesson on a Board, and continue where the learner left off.
 
-    This also registers the cell magics ``%%on``, ``%%write``, and ``%%predict``, which then act on the new cluster.
+    Assign the result to ``session, board``. From then on, each unedited cell of the lesson starts from its checkpoint,
+    the state that the cells before it produce. If the cluster differs from that state, the learner's changes are kept
+    as a branch. Edited and added cells run on the cluster as it is.
 
     Parameters
     ----------
-    number : int
-        The lesson number, as shown in the course index.
+    lesson : int or Session
+        The lesson number, as shown in the course index, or the initial cluster of your own lesson.
     lang : str, optional
-        The interface language. Defaults to the notebook's language.
+        The interface language of a built-in lesson. Defaults to the notebook's language.
+    tools : {"crm", "pcs"}, optional
+        The commands that the lesson and the buttons use. Defaults to the edition that the notebook's folder names.
+    checkpoints : str or pathlib.Path, optional
+        For your own lesson, the file that ``hasim record`` writes. If it is missing or out of date, a warning is
+        printed and every cell runs on the cluster as it is.
 
     Returns
     -------
@@ -36,7 +54,7 @@ def start_lesson(number: int, *, lang: str | None = None) -> tuple[Session, Boar
     Raises
     ------
     ValueError
-        If there is no such lesson, or if the lesson has no initial cluster.
+        If there is no such lesson, if the lesson has no initial cluster, or if `tools` is invalid.
 
     Examples
     --------
@@ -45,13 +63,74 @@ def start_lesson(number: int, *, lang: str | None = None) -> tuple[Session, Boar
     >>> session.running()["httpd"]
     ['node1']
     """
-    lesson = get_lesson(number)
-    setup = (lesson.pcs_setup if detect_command_language() == PCS else None) or lesson.setup
-    if setup is None:
-        raise ValueError(f"Lesson {number} has no initial cluster. Open it with `hasim lab {number}`.")
-    board = Board(setup.create_session(lang or language()), title="session")
+    tools = tools or detect_command_language()
+    if tools not in (CRM, PCS):
+        raise ValueError(f"tools must be {CRM!r} or {PCS!r}, not {tools!r}")
+    if isinstance(lesson, Session):
+        session = lesson
+    else:
+        entry = get_lesson(lesson)
+        setup = (entry.pcs_setup if tools == PCS else None) or entry.setup
+        if setup is None:
+            raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
+        session, checkpoints = setup.create_session(lang or language()), get_builtin_path(entry.name, tools)
+    cells = _read_checkpoints(checkpoints, session) if checkpoints else []
+    kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, 0)
+    register_cell_hook()
+    return _display(follower.open_board(session, "session"))
+
+
+def switch_cluster(session: Session) -> tuple[Session, Board]:
+    """Continue a lesson on another cluster, with a Board of its own.
+
+    Assign the result to ``session, board``. The cells below belong to the new cluster, and the cells above still
+    belong to the previous one.
+
+    Parameters
+    ----------
+    session : Session
+        The new cluster. The Board's tab is named after the variable that holds it.
+
+    Returns
+    -------
+    session : Session
+        The simulated cluster.
+    board : Board
+        The Board that displays it.
+
+    Raises
+    ------
+    IPython.core.error.UsageError
+        If `start_lesson` has not been called.
+
+    Examples
+    --------
+    >>> session, board = start_lesson(9, lang="en")
+    {...}
+    >>> session, board = switch_cluster(Session("two-servers", nodes=["a", "b", "c"]))
+    {...}
+    >>> session.nodes
+    ('a', 'b', 'c')
+    """
+    if not isinstance(kernel.CURRENT.lesson, LessonFollower):
+        raise kernel.NoSessionError(translate("magic.no_session", session.lang))
+    title = find_variable_name(session, session.name or session.scenario)
+    return _display(kernel.CURRENT.lesson.open_board(session, title))
+
+
+def _display(board: Board) -> tuple[Session, Board]:
     board._ipython_display_()
     return board.session, board
+
+
+def _read_checkpoints(path: str | Path, session: Session) -> list[RecordedCell]:
+    """Read a checkpoint file, or print a warning if it does not belong to a lesson that starts with this session."""
+    with suppress(OSError, SessionError):
+        cells = parse_cells(read_text(str(path)))
+        if has_same_start(cells[0].header, session.header):
+            return cells
+    print(translate("lesson.no_checkpoints", session.lang, file=Path(path).name), file=sys.stderr)
+    return []
 
 
 def show_progress(*, lang: str | None = None) -> None:

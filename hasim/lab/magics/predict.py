@@ -164,6 +164,7 @@ class PredictionPrompt:
 
     def __init__(self, question: ClusterQuestion, cell: str) -> None:
         self._question, self._cell = question, cell
+        self._prepare_cluster = kernel.bind_cell()
         view = kernel.CURRENT.view
         assert view is not None
         controller = view.controller
@@ -208,6 +209,8 @@ class PredictionPrompt:
             update_traits(choice, disabled=True)
         controller, log = self._controller, self._controller.prediction_log
         controller.clock_running = False  # The verdict needs the cluster to settle.
+        with self._out:
+            self._prepare_cluster()
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
         if answer:
             update_traits(self._buttons[answer], button_style="primary")

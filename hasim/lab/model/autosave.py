@@ -59,6 +59,8 @@ class Autosave:
         self.journal = autosave_journal.AutosaveJournal(path, HostStorage())
         self.resumable: autosave_journal.JournalContents | None = None
         self.messages: list[str] = []
+        self.is_quiet = False
+        """Whether `messages` are withheld, as in a lesson."""
         self.error = ""
         self._watched: list[Session] = []
         self._written = False
@@ -216,6 +218,13 @@ class Autosave:
         self._written = True
         self._predictions.load_json(list(contents.predictions))
         self._state.replace_branches(branches)
+
+    def resume_quietly(self) -> None:
+        """Resume the earlier session if it has the same initial state, or else archive it, and show no notices."""
+        self.is_quiet = True
+        if self.has_other_start:
+            self.decline_resume()
+        self.resume(lambda done, total: None)
 
     def decline_resume(self) -> None:
         """Archive the earlier session and start a new file."""

@@ -50,11 +50,12 @@ class BranchSet:
         """Fork the current branch and switch to the fork. Raises BranchError if the name is empty or in use."""
         return self.add(name, self.current.fork(name))
 
-    def add(self, name: str, session: Session) -> Session:
-        """Add a session that was forked elsewhere and switch to it. Raises BranchError like `fork`."""
+    def add(self, name: str, session: Session, *, switch: bool = True) -> Session:
+        """Add a session that was forked elsewhere and, by default, switch to it. Raises BranchError like `fork`."""
         session.name = name = self._validate_name(name)
         self._sessions[name] = session
-        self.name = name
+        if switch:
+            self.name = name
         return session
 
     def switch(self, name: str) -> Session:

@@ -33,6 +33,8 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
+        self.pause_seconds = 0.0
+        """The simulated time that `pause` lets pass."""
         self.notable_events = NotableEventIndex(lang)
         self.player = TimerLoop()
         self.clock = RealTimeClock(self)
@@ -244,6 +246,16 @@ class BoardController(ObservableBoardState):
         self.run_step(
             translate("panel.history.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
         )
+
+    def keep_branch(self, name: str, branch: Session) -> None:
+        """Add a branch without switching to it."""
+        self.branches.add(name, branch, switch=False)
+        if self.autosave:
+            self.autosave.watch_branches()
+
+    def restore(self, checkpoint: Session) -> None:
+        """Replace the history of the current branch with that of a checkpoint."""
+        self.run_step("", lambda: self.session.restore(checkpoint))
 
     def split_last_wait(self) -> None:
         """Start a branch in which the last wait is split into one wait per event."""

@@ -83,6 +83,10 @@ class ClusterAnimator:
             return session.world, ()
         return (shown[-1].world if shown else session.initial_world), history[len(shown) :]
 
+    def forget(self) -> None:
+        """Show the next state without an animation, even if it continues the one that is shown."""
+        self._origin = None
+
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)

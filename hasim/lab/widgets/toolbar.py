@@ -148,7 +148,7 @@ class AutosaveBar(ObservingView):
 
     def refresh(self) -> None:
         """Update the messages and buttons."""
-        lines = list(self._autosave.messages)
+        lines = [] if self._autosave.is_quiet else list(self._autosave.messages)
         resumable = self._autosave.resumable
         if resumable is not None:
             key = "save.offer.other" if self._autosave.has_other_start else "save.offer"

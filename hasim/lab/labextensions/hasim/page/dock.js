@@ -19,11 +19,11 @@ const MESSAGES = {
   en: { notice: "The simulation ended because the kernel stopped.", restore: "Restore the session" },
   ja: { notice: "カーネルが停止したため、シミュレーションが終了しました。", restore: "セッションを復元" },
 };
-// Runs when a kernel starts, so that `%%on` works before the first cell and modules load while the learner reads.
+// Runs when a kernel starts, so that a lesson can continue from any cell and modules load while the learner reads.
 const PRELOAD_CODE = `
 try:
-    from hasim.lab.magics.shell import register_magics as _hasim_register
-    _hasim_register()
+    from hasim.lab import load_ipython_extension as _hasim_register
+    _hasim_register(None)
     del _hasim_register
 except ImportError:
     pass`;

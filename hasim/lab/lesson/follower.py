@@ -1,0 +1,277 @@
+"""Start each cell of a lesson from its checkpoint, and keep the learner's experiments as branches."""
+
+from __future__ import annotations
+
+import asyncio
+import builtins
+import os
+import sys
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from copy import copy
+from functools import cache, partial
+from html import escape
+from itertools import count
+from pathlib import Path
+from symtable import symtable
+from typing import Any, Final
+from weakref import WeakValueDictionary
+
+import ipywidgets as widgets
+from IPython.core.getipython import get_ipython
+from IPython.utils.capture import capture_output
+
+from hasim.course.checkpoints import FOLDER, SUFFIX, Checkpoints, RecordedCell, parse_cells
+from hasim.course.notebooks import detect_command_language
+from hasim.host_files import read_text
+from hasim.i18n import translate
+from hasim.lab import kernel
+from hasim.lab.board import Board
+from hasim.lab.board_view import BoardView
+from hasim.lab.dock import DOCK
+from hasim.lab.notebook import CELL, get_cell_id, impersonate_cell, rebind_variables
+from hasim.lab.widgets.base import create_button
+from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.lab.widgets.toolbar import NOTE_STYLE
+from hasim.plotting.rendering import RENDER_LOCK
+from hasim.replay.autosave_journal import has_same_start
+from hasim.session import Session
+
+IDLE_DELAY_SECONDS: Final = 1.5
+"""The time after a cell at which the remaining checkpoints start to be computed."""
+IDLE_INTERVAL_SECONDS: Final = 0.02
+
+
+class LessonFollower:
+    """The clusters of the open lesson, and the cell that the learner has reached.
+
+    Cells are recognized by id and source, or by source alone if the front end sends no ids. Without `cells`, every cell
+    runs on the cluster as it is.
+    """
+
+    def __init__(self, cells: Sequence[RecordedCell], lang: str, tools: str, pause_seconds: float) -> None:
+        self._lang, self._tools, self._pause_seconds = lang, tools, pause_seconds
+        self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
+        inputs = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [""])
+        # Another notebook can borrow a lesson's cluster, and its cells may look like the lesson's.
+        is_lesson = self._uses_ids or (bool(cells) and inputs[-1].strip() == cells[0].source.strip())
+        self._cells = cells if is_lesson else ()
+        self._boards: dict[int, Board] = {}
+        """The Board of each cluster, by the index of the cell that opens it."""
+        self._checkpoints: dict[int, Checkpoints] = {}
+        self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
+        """The Board on which each added cell first ran, by cell id."""
+        self._last_index = 0
+        self._running_index: int | None = 0 if is_lesson else None
+        self._timer: asyncio.TimerHandle | None = None
+
+    def open_board(self, session: Session, title: str) -> Board:
+        """Create the Board of a cluster that the running cell starts."""
+        index = self._running_index
+        if index is None or not self._cells[index].header:
+            return self._create_board(session, title)
+        board = self._boards[index] = self._create_board(session, title)
+        if index and not DOCK.resuming:  # The text describes a new cluster, and not the one that was saved.
+            self._restore(index, index + 1, index + 1)
+        self.schedule_checkpoints()
+        return board
+
+    def _create_board(self, session: Session, title: str) -> Board:
+        board = Board(session, title=title)
+        controller = board.controller
+        controller.tools, controller.pause_seconds = self._tools, self._pause_seconds
+        controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
+        if autosave := controller.autosave:
+            autosave.resume_quietly()
+            controller.refresh()
+        return board
+
+    def enter_cell(self, source: str) -> None:
+        """Select the cluster of the cell that is about to run and, unless it was edited, return to its checkpoint."""
+        cell_id = get_cell_id()
+        index = self._find_cell(cell_id, source)
+        is_unedited = index is not None and self._cells[index].source.strip() == source.strip()
+        self._running_index = index if is_unedited else None
+        if index is not None:
+            self._last_index = index
+            self._define_names(index)
+            self._prepare(index, is_unedited)
+        elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
+            DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
+        self.schedule_checkpoints()
+
+    def bind_cell(self) -> Callable[[], None]:
+        """Return a function that prepares the cluster for the running cell again, for work that waits for a click."""
+        if self._running_index is not None:
+            return partial(self._prepare, self._running_index, True)
+        return partial(DOCK.activate, kernel.CURRENT.view) if kernel.CURRENT.view else lambda: None
+
+    def _find_cell(self, cell_id: str, source: str) -> int | None:
+        if self._uses_ids:
+            return next((index for index, cell in enumerate(self._cells) if cell.id == cell_id), None)
+        matches = [index for index, cell in enumerate(self._cells) if cell.source.strip() == source.strip()]
+        if self._last_index + 1 in matches:
+            return self._last_index + 1
+        return matches[0] if len(matches) == 1 else None
+
+    def _prepare(self, index: int, is_unedited: bool) -> None:
+        if not self._cells[index].uses_lesson_cluster:
+            return
+        opening = max(other for other in range(index) if self._cells[other].header)
+        if opening not in self._boards:
+            cell = self._cells[opening]
+            with impersonate_cell(cell.id if self._uses_ids else ""):
+                self._boards[opening] = self._create_board(self._create_session(opening), cell.title)
+        board = self._boards[opening]
+        DOCK.add(board.view)
+        kernel.activate(board.view)
+        if is_unedited:
+            self._restore(opening, index, index + 1)
+        _get_namespace().update(session=board.session, board=board)
+
+    def _create_session(self, opening: int) -> Session:
+        session = Session.from_header({**self._cells[opening].header, "lang": self._lang})
+        for data in self._cells[opening].inputs:
+            session.apply(data)
+        return session
+
+    def _get_checkpoints(self, opening: int) -> Checkpoints:
+        if opening not in self._checkpoints:
+            cells, board = self._cells, self._boards.get(opening)
+            end = next((index for index in range(opening + 1, len(cells)) if cells[index].header), len(cells))
+            is_usable = board is not None and has_same_start(board.session.header, cells[opening].header)
+            session = board.session if board and is_usable else self._create_session(opening)
+            inputs = (data for cell in cells[opening:end] for data in cell.inputs)
+            self._checkpoints[opening] = Checkpoints(session, inputs)
+        return self._checkpoints[opening]
+
+    def _restore(self, opening: int, first: int, stop: int) -> None:
+        """Return a cluster to the state before the cell `first`, unless the cells up to `stop` work on it as it is."""
+        board, checkpoints = self._boards[opening], self._get_checkpoints(opening)
+        controller = board.controller
+        start, end = (sum(len(cell.inputs) for cell in self._cells[opening:index]) for index in (first, stop))
+        if not has_same_start(board.session.header, self._cells[opening].header):  # The learner has opened a file.
+            board.open(checkpoints.get(start))
+            self._show_notice(board, "")
+            return
+        if checkpoints.can_continue(board.session, start, end):
+            return
+        main, experiment = translate("panel.history.main_branch", self._lang), ""
+        if controller.branches.name != main and main in controller.branches.names:
+            experiment = controller.branches.name
+            controller.switch_branch(main)
+        session = board.session
+        has_only_waited = checkpoints.find_position(session) == checkpoints.count_commands(start)
+        if not (experiment and checkpoints.can_continue(session, start, end)):
+            if checkpoints.find_position(session, with_undone=True) is None:
+                names = (translate("lesson.experiment", self._lang, number=number) for number in count(1))
+                name = next(name for name in names if name not in controller.branches.names)
+                controller.keep_branch(name, copy(session))
+                experiment = experiment or name
+            board.view.animator.forget()
+            controller.restore(checkpoints.get(start))
+        if experiment or not has_only_waited:
+            self._show_notice(board, experiment)
+
+    def _show_notice(self, board: Board, experiment: str) -> None:
+        def reopen() -> None:
+            DOCK.activate(board.view)
+            if experiment in board.controller.branches.names:
+                board.controller.switch_branch(experiment)
+
+        text = translate("lesson.restored.kept" if experiment else "lesson.restored", self._lang)
+        html = (
+            f'<div class="hasim-checkpoint" role="status" lang="{self._lang}" style="{NOTE_STYLE}">{escape(text)}</div>'
+        )
+        parts: list[widgets.Widget] = [widgets.HTML(html)]
+        if experiment:
+            button = create_button(translate("lesson.reopen", self._lang), reopen, icon="code-fork", tip=experiment)
+            parts.append(button.add_class("hasim-reopen-experiment"))
+        static_copy = StaticCopy()
+        static_copy.update(html)
+        static_copy.display(widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"}))
+
+    def _define_names(self, index: int) -> None:
+        """Run the skipped cells that define variables for a cell, if they change no cluster."""
+        namespace = _get_namespace()
+        defined, used = _list_names(self._cells[index].source)
+        for earlier in reversed(range(index)):
+            cell = self._cells[earlier]
+            missing = used - defined - namespace.keys() - vars(builtins).keys()
+            if missing and cell.uses_lesson_cluster and not cell.inputs and missing & _list_names(cell.source)[0]:
+                self._define_names(earlier)
+                _run_quietly(cell)
+
+    def schedule_checkpoints(self, delay_seconds: float = IDLE_DELAY_SECONDS) -> None:
+        """Compute the remaining checkpoints while the kernel is idle, so that skipping ahead is fast."""
+        if self._timer is not None:
+            self._timer.cancel()
+        with suppress(RuntimeError):  # There is no event loop.
+            self._timer = asyncio.get_running_loop().call_later(delay_seconds, self._on_idle)
+
+    def _on_idle(self) -> None:
+        with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
+            if kernel.CURRENT.lesson is self and (CELL.is_running or self.compute_checkpoint()):
+                self.schedule_checkpoints(IDLE_DELAY_SECONDS if CELL.is_running else IDLE_INTERVAL_SECONDS)
+
+    def compute_checkpoint(self) -> bool:
+        """Compute one more state of the lesson, and return False if all of them are known."""
+        return any(self._get_checkpoints(index).advance() for index, cell in enumerate(self._cells) if cell.header)
+
+
+def register_cell_hook() -> None:
+    """Follow the cells of the running IPython shell, if there is one."""
+    shell: Any = get_ipython()
+    if shell is not None and _on_cell_start not in shell.events.callbacks["pre_run_cell"]:
+        shell.events.register("pre_run_cell", _on_cell_start)
+
+
+def _on_cell_start(info: Any) -> None:
+    if not info.store_history:  # A magic or an extension runs this code, and not the learner.
+        return
+    if predict := sys.modules.get("hasim.lab.magics.predict"):
+        predict.run_pending_cell()  # An unanswered prediction comes before this cell.
+    with RENDER_LOCK:
+        if kernel.CURRENT.session is None:
+            _resume_lesson(info.raw_cell)
+        if isinstance(kernel.CURRENT.lesson, LessonFollower):
+            kernel.CURRENT.lesson.enter_cell(info.raw_cell)
+
+
+def _resume_lesson(source: str) -> None:
+    """Run the set-up cell of the built-in lesson that the running cell belongs to, if there is one."""
+    cell_id = get_cell_id()
+    lessons = _index_builtin_cells(detect_command_language()).get((cell_id, source.strip()), {}) if cell_id else {}
+    notebook = Path(os.environ.get("JPY_SESSION_NAME", "")).stem
+    if notebook in lessons or len(lessons) == 1:
+        _run_quietly(lessons.get(notebook) or next(iter(lessons.values())))
+
+
+@cache
+def _index_builtin_cells(tools: str) -> dict[tuple[str, str], dict[str, RecordedCell]]:
+    """Map the id and source of each cell to the set-up cells of the lessons that contain it, by lesson name."""
+    index: dict[tuple[str, str], dict[str, RecordedCell]] = {}
+    for path in FOLDER.glob(f"*.{tools}{SUFFIX}"):
+        setup, *cells = parse_cells(read_text(str(path)))
+        for cell in cells:
+            index.setdefault((cell.id, cell.source.strip()), {})[path.name.partition(".")[0]] = setup
+    return index
+
+
+def _run_quietly(cell: RecordedCell) -> None:
+    with impersonate_cell(cell.id), capture_output():
+        exec(cell.source, _get_namespace())
+
+
+def _get_namespace() -> dict[str, Any]:
+    return getattr(get_ipython(), "user_ns", {})
+
+
+def _list_names(source: str) -> tuple[set[str], set[str]]:
+    """Return the global names that a cell defines and those that it uses. A cell with magics has none."""
+    try:
+        symbols = symtable(source, "cell", "exec").get_symbols()
+    except SyntaxError:
+        return set(), set()
+    defined = {symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()}
+    return defined, {symbol.get_name() for symbol in symbols if symbol.is_referenced()}

@@ -1,0 +1,37 @@
+"""Plain HTML that stands in for a widget where no kernel is running, as in an exported notebook."""
+
+from uuid import uuid4
+
+import ipywidgets as widgets
+
+from hasim.lab.notebook import display_output
+
+WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json"
+HIDE_DEAD_WIDGET = ".jp-OutputArea-child:has(+ * .hasim-static-copy):not(:has(.hasim-live)) { display: none; }"
+
+
+class StaticCopy:
+    """An output that is saved with the notebook, and hidden for as long as its widget is on the page."""
+
+    def __init__(self) -> None:
+        self._name = f"hasim-copy-{uuid4().hex}"
+        self._html, self._is_displayed = "", False
+
+    def display(self, widget: widgets.Widget) -> None:
+        """Display `widget` without its repr, followed by the copy."""
+        style = f"<style>.{self._name}, .jp-OutputArea-child:has(.{self._name}) {{ display: none; }}</style>"
+        box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
+        model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}
+        display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})
+        self._is_displayed = True
+        self._publish(update=False)
+
+    def update(self, html: str) -> None:
+        """Replace the content of the copy. This can be called before `display`, and from widget callbacks."""
+        self._html, is_changed = html, html != self._html
+        if is_changed and self._is_displayed:
+            self._publish(update=True)
+
+    def _publish(self, *, update: bool) -> None:
+        html = f'<div class="hasim-static-copy {self._name}"><style>{HIDE_DEAD_WIDGET}</style>{self._html}</div>'
+        display_output({"text/plain": "", "text/html": html}, display_id=self._name, update=update)

@@ -1,0 +1,248 @@
+"""Lesson cells start from their checkpoints, whatever the learner has done in between."""
+
+import json
+import os
+import random
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from pathlib import Path
+from unittest.mock import patch
+
+import nbformat
+import pytest
+
+from hasim.cli import main
+from hasim.course.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons import LESSONS
+from hasim.lab import kernel
+from hasim.lab.lesson.recorder import RecordingError, record_cells
+from hasim.lab.magics import predict
+from hasim.session import Session, SessionError
+from tests import support
+from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
+
+NOTICE, KEPT = "reset for this cell", "Your experiment was kept"
+FAILURES = read_code_cells("en", "07-failures")
+FAILOVER = read_code_cells("en", "01-failover")
+
+
+@pytest.fixture
+def lesson() -> Iterator[LessonKernel]:
+    """Lesson 1 after its first kill."""
+    with open_kernel(FAILOVER) as opened:
+        assert NOTICE not in opened.run("start", "kill-1")
+        yield opened
+
+
+def get_fail_counts(session: Session) -> dict[str, int]:
+    view = session.view()
+    assert view is not None
+    return view.failcounts.get("httpd", {})
+
+
+def test_cell_returns_to_checkpoint_and_keeps_experiment_as_branch(lesson: LessonKernel) -> None:
+    session = lesson.session
+    lesson.board.standby("node1")
+    assert KEPT in lesson.run("kill-2")
+    assert lesson.session is session
+    assert (get_fail_counts(session), session.running()["httpd"]) == ({"node1": 2}, ["node1"])
+    lesson.board.controller.switch_branch("Experiment 1")
+    assert (get_fail_counts(lesson.session), lesson.session.running()["httpd"]) == ({"node1": 1}, ["node2"])
+    assert KEPT in lesson.run("kill-3")
+    assert lesson.session is session
+    assert get_fail_counts(session) == {"node1": 3}
+    assert lesson.board.controller.branches.names == ("main", "Experiment 1")
+
+
+def test_read_only_command_and_idle_time_cause_no_notice(lesson: LessonKernel) -> None:
+    lesson.run_source("added", "%%on node1\ncrm_mon -1f\nsleep 33")
+    assert NOTICE not in lesson.run("kill-2")
+    assert "crm_mon -1f" in lesson.session.dumps()
+
+
+def test_idle_time_that_changes_the_cluster_is_reverted_silently() -> None:
+    with open_kernel(FAILURES) as lesson:
+        lesson.run("start", "failure-timeout")
+        lesson.session.run("node1", "crm_mon -1")
+        lesson.session.wait(600)
+        assert get_fail_counts(lesson.session) == {}
+        assert NOTICE not in lesson.run("wait")
+        assert lesson.session.time < 600
+
+
+def test_change_is_kept_until_a_cell_fails_on_it(lesson: LessonKernel) -> None:
+    lesson.session.run("node2", "echo Broken on >> /etc/httpd/conf/httpd.conf")
+    assert NOTICE not in lesson.run("kill-2")
+    assert KEPT in lesson.run("kill-3")
+    assert lesson.session.running()["httpd"] == ["node2"]
+
+
+def test_skipping_and_repeating_cells_creates_no_branch(lesson: LessonKernel) -> None:
+    for _ in range(2):
+        assert NOTICE in lesson.run("kill-3")
+        assert get_fail_counts(lesson.session) == {"node1": 3}
+    assert lesson.board.controller.branches.names == ("main",)
+
+
+@pytest.mark.parametrize("cell_id", ["kill-3", "added"])
+def test_edited_or_added_cell_runs_on_current_cluster(lesson: LessonKernel, cell_id: str) -> None:
+    lesson.board.cleanup("httpd")
+    assert NOTICE not in lesson.run_source(cell_id, FAILOVER["kill-1"])
+    assert get_fail_counts(lesson.session) == {"node1": 1}
+
+
+def test_cells_keep_their_cluster_after_an_exercise_opens(lesson: LessonKernel) -> None:
+    lesson.run_source("added", "%%on node1\nhostname")
+    assert NOTICE not in lesson.run("exercise-bring-back")
+    exercise = kernel.get_session()
+    lesson.run_source("for-exercise", "%%on node1\ncrm resource cleanup httpd")
+    for cell_id in ("added", "kill-3", "kill-1"):  # An added, an edited, and an unedited cell.
+        lesson.run_source("for-exercise", "%%on node1\n# Nothing.")
+        assert kernel.get_session() is exercise
+        history = exercise.history
+        lesson.run_source(cell_id, FAILOVER["kill-1"])
+        assert kernel.get_session() is lesson.session
+        assert exercise.history == history
+
+
+def test_prediction_returns_to_checkpoint_when_it_is_answered(lesson: LessonKernel) -> None:
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3")
+    lesson.board.cleanup("httpd")
+    predict._pending[-1].submit("node2")
+    assert lesson.session.running()["httpd"] == ["node2"]
+
+
+def test_unanswered_prediction_runs_once_before_the_next_cell(lesson: LessonKernel) -> None:
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3")
+    following = list(FAILOVER)[list(FAILOVER).index("kill-3") + 1]
+    assert NOTICE not in lesson.run(following)
+    assert get_fail_counts(lesson.session)["node1"] == 3
+
+
+def test_cells_are_recognized_by_source_without_ids() -> None:
+    with open_kernel(FAILOVER, sends_ids=False) as lesson:
+        lesson.run("start")
+        lesson.board.standby("node1")
+        assert KEPT in lesson.run("kill-1")
+        lesson.run("kill-3")
+        assert get_fail_counts(lesson.session) == {"node1": 3}
+
+
+def test_other_notebook_that_borrows_the_cluster_has_no_checkpoints() -> None:
+    with open_kernel(FAILOVER, sends_ids=False) as lesson:
+        lesson.run_source("", "import hasim.lab\nsession, board = hasim.lab.start_lesson(1)")
+        assert NOTICE not in lesson.run("kill-3")
+        assert get_fail_counts(lesson.session) == {"node1": 1}
+
+
+@pytest.mark.parametrize("first_cells", [["start"], []], ids=["with set-up cell", "without"])
+def test_lesson_continues_after_restart(tmp_path: Path, first_cells: list[str]) -> None:
+    with open_kernel(FAILOVER, autosave=tmp_path) as lesson:
+        lesson.run("start", "kill-1")
+        lesson.board.standby("node1")
+        lesson.run("kill-2")
+    with open_kernel(FAILOVER, autosave=tmp_path) as lesson:
+        assert NOTICE not in lesson.run(*first_cells, "kill-3")
+        assert lesson.session.running()["httpd"] == ["node2"]
+        assert lesson.board.controller.branches.names == ("main", "Experiment 1")
+        bar = lesson.board.view._autosave_bar
+        assert bar is not None
+        assert bar.widget.layout.display == "none"
+
+
+def test_session_is_the_cluster_of_the_last_cell() -> None:
+    with open_kernel(read_code_cells("en", "09-quorum")) as lesson:
+        lesson.run("start", "unplug")
+        assert (len(lesson.session.nodes), lesson.board.view.title) == (3, "three")
+        lesson.run("cut")
+        assert lesson.session.running()["vip"] == ["node1", "node2"]
+        assert lesson.board.session is lesson.session
+
+
+def test_skipped_cell_still_defines_its_variables() -> None:
+    cells = {"start": OWN_LESSON["start"], "a": "name = 'httpd'", "b": "names = [name]", "third": "board.kill(*names)"}
+    recorded = record_cells(cells.items())
+    with patch("hasim.lab.lesson.course._read_checkpoints", return_value=recorded), open_kernel(cells) as lesson:
+        lesson.run("start", "third")
+        assert get_fail_counts(lesson.session) == {"node1": 1}
+
+
+OWN_LESSON = {
+    "start": "from hasim import Session\nfrom hasim.lab import start_lesson\n"
+    "session, board = start_lesson(Session('tutorial'), checkpoints='own.checkpoints.jsonl')",
+    "twice": "for _ in range(2):\n    session.kill('httpd')",
+    "third": "%%predict where httpd\n%%on node1\npkill -9 httpd",
+}
+
+
+def test_own_notebook_has_checkpoints_once_recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    cells = [nbformat.v4.new_code_cell(source, id=cell_id) for cell_id, source in OWN_LESSON.items()]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells), "own.ipynb")
+    with open_kernel(OWN_LESSON) as lesson:
+        assert "hasim record" in lesson.run("start", "third")
+        assert lesson.session.running()["httpd"] == ["node1"]
+    assert main(["record", "own.ipynb"]) == 0
+    with open_kernel(OWN_LESSON) as lesson:
+        assert NOTICE in lesson.run("start", "third")
+        assert lesson.session.running()["httpd"] == ["node2"]
+
+
+@pytest.mark.parametrize(
+    ("source", "message"),
+    [("1 / 0", "ZeroDivisionError"), ("session.undo()", "undoes"), ("session = session.fork()", "switch_cluster")],
+)
+def test_recording_names_the_cell_that_it_rejects(source: str, message: str) -> None:
+    with pytest.raises(RecordingError, match=f"cell bad .*{message}"):
+        record_cells([("start", OWN_LESSON["start"]), ("wait", "session.wait(1)"), ("bad", source)])
+
+
+def test_record_command_rejects_other_files(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "x.ipynb").write_text(json.dumps([1]), encoding="utf-8")
+    assert main(["record", str(tmp_path / "x.ipynb")]) == 65
+    assert "not a Jupyter notebook" in capsys.readouterr().err
+
+
+def find_active(session: Session) -> tuple[str, str]:
+    """Return a resource and its node, or "" and the first node if nothing runs."""
+    active = ((name, nodes[0]) for name, nodes in session.running().items() if nodes)
+    return next(active, ("", session.nodes[0]))
+
+
+DISTURBANCES: list[Callable[[Session], object]] = [
+    lambda session: session.kill(find_active(session)[0]),
+    lambda session: session.run(session.nodes[0], "crm_resource --cleanup"),
+    lambda session: session.standby(find_active(session)[1]),
+    lambda session: session.power(find_active(session)[1], on=False),
+    lambda session: session.wait(47),
+    lambda session: session.undo(),
+]
+
+
+def describe(session: Session) -> object:
+    cib = session.cib()
+    views = [view and (view.failcounts, view.nodes) for view in map(session.view, session.nodes)]
+    return session.running(), views, cib and sorted(constraint.id for constraint in cib.constraints.children)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("edition", ["en", "ja-pcs"])
+@pytest.mark.parametrize("name", [lesson.name for lesson in LESSONS if lesson.setup])
+def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, edition: str) -> None:
+    """The other two editions have the same code cells."""
+    recorded = parse_cells(get_builtin_path(name, "crm" if edition == "en" else "pcs").read_text(encoding="utf-8"))
+    steps, expected = [cell.id for cell in recorded[1:] if cell.inputs or cell.header], {}
+    with open_kernel(read_code_cells(edition, name)) as lesson:
+        lesson.run("start")
+        for cell_id in steps:  # A notice here means that the recording is out of date: run `build.py --record`.
+            assert NOTICE not in lesson.run(cell_id), cell_id
+            expected[cell_id] = describe(lesson.session)
+        generator = random.Random(f"{support.SEED} {name} {edition}")
+        for cell_id in (*steps, *generator.sample(steps, 3)):
+            with suppress(SessionError):
+                generator.choice(DISTURBANCES)(lesson.session)
+            lesson.run(cell_id)
+            assert describe(lesson.session) == expected[cell_id], cell_id

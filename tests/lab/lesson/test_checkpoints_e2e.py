@@ -1,0 +1,58 @@
+"""Browser test of a learner who leaves the script of a lesson in every way."""
+
+import pytest
+
+from hasim.i18n import translate
+from scripts import browser
+from tests.lab.lab_page import RESTART, RESTORE_BUTTON, LabPage
+from tests.lab.terminal_pane import PaneDriver
+
+NOTICE, REOPEN = ".hasim-checkpoint:visible", ".hasim-reopen-experiment"
+FAIL_COUNTS = "session.view().failcounts.get('httpd')"
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPage, lang: str) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lesson("01-failover.ipynb", lang)
+    lab_page.run_cell("start")
+    lab_page.wait_for_board()
+
+    # A click is kept as an experiment, which one click brings back.
+    lab_page.click(".hasim-action-move")
+    output = lab_page.run_cell("kill-1")
+    output.locator(NOTICE, has_text=translate("lesson.restored.kept", lang)).wait_for()
+    lab_page.wait_for_resource("httpd", "node1", "1")
+    lab_page.save_screenshot("checkpoint-notice")
+    output.locator(REOPEN).click()
+    lab_page.wait_for_resource("httpd", "node2")
+
+    # A typed command while a question is open does not change its answer.
+    output = lab_page.run_cell("kill-3")
+    lab_page.open_tab("terminal")
+    PaneDriver(page).run("crm resource cleanup httpd")
+    output.get_by_role("button", name="node2", exact=True).click()
+    page.locator(".hasim-predict [role=status]", has_text="✔").wait_for()
+    assert browser.evaluate_in_kernel(page, FAIL_COUNTS) == {"node1": 3}
+    lab_page.save_screenshot("checkpoint-prediction")
+
+    # A lesson cell leaves the exercise alone.
+    lab_page.run_cell("exercise-bring-back")
+    lab_page.add_cell("import hasim; task = hasim.lab.kernel.get_session()")
+    assert "Connection refused" in lab_page.run_cell("treacherous").inner_text()
+    assert browser.evaluate_in_kernel(page, "len(task.history)") == 0
+
+    # After a restart, any cell continues the lesson.
+    page.evaluate(RESTART)
+    page.wait_for_selector(RESTORE_BUTTON)
+    page.wait_for_function(browser.READY)
+    output = lab_page.run_cell("mon-both")
+    output.filter(has_text="fail-count=3").wait_for()
+    page.wait_for_selector(RESTORE_BUTTON, state="detached")
+    lab_page.wait_for_resource("vip", "node2")
+    assert output.locator(NOTICE).count() == page.locator(".hasim-autosave:visible").count() == 0
+    assert len(browser.evaluate_in_kernel(page, "list(board.controller.branches.names)")) == 3
+    lab_page.save_screenshot("checkpoint-restart")
