@@ -111,7 +111,7 @@ def run_lesson(moment: Moment, lang: str = "en") -> Traits:
     """Run a lesson up to a moment, and return the traits of its cluster view."""
     notebook = json.loads((ROOT / "notebooks" / lang / f"{moment.lesson}.ipynb").read_text(encoding="utf-8"))
     namespace: dict[str, Any] = {}
-    with patch.dict(os.environ, HASIM_LANG=lang):
+    with patch.dict(os.environ, HASIM_LANG=lang, HASIM_PREDICT="off"):
         for cell in notebook["cells"]:
             if cell["cell_type"] == "code":
                 run_cell("".join(cell["source"]), namespace)

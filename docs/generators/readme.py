@@ -43,6 +43,7 @@ def save_screenshot(lang: str) -> None:
             browser.open_notebook(page, server, f"{lang}/01-failover.ipynb")
             for cell in ("start", "kill-1", "kill-2"):
                 browser.run_cell(page, cell)
+            browser.click(page, ".hasim-action-kill")
             browser.run_cell(page, "kill-3").get_by_role("button", name="node2", exact=True).click()
             page.wait_for_selector("[data-hasim-playing=false] .hasim-node[data-node=node2] [data-key=httpd]")
             page.wait_for_selector(browser.PLOT)

@@ -20,6 +20,7 @@ from hasim.course.exercise import (
     TaskExercise,
     TaskGoal,
 )
+from hasim.course.lesson_step import LessonStep
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
@@ -36,6 +37,7 @@ __all__ = [
     "ExerciseError",
     "ExerciseResult",
     "ExerciseSetup",
+    "LessonStep",
     "Message",
     "Misconception",
     "QuizExercise",

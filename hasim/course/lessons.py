@@ -31,6 +31,8 @@ class Lesson:
         Whether the lesson is on the core path. The other lessons are optional.
     pcs_setup : ExerciseSetup or None
         The initial cluster of the pcs edition, if it differs from `setup`.
+    pause_seconds : float
+        The simulated time that passes before each cell or click while the cluster is healthy.
     """
 
     name: str
@@ -41,6 +43,7 @@ class Lesson:
     setup: ExerciseSetup | None
     is_core: bool = False
     pcs_setup: ExerciseSetup | None = None
+    pause_seconds: float = 0
 
     @property
     def number(self) -> int:
@@ -73,6 +76,7 @@ LESSONS: Final = (
         setup=ExerciseSetup("tutorial", settings=_CENTOS_7),
         is_core=True,
         pcs_setup=ExerciseSetup("tutorial", settings=_CLOCK),
+        pause_seconds=45,
     ),
     Lesson(
         "02-building",

@@ -10,6 +10,7 @@
 `open_sandbox`   show bare servers for following a tutorial
 `start_lesson`   show the initial cluster of a lesson
 `switch_cluster` continue a lesson on another cluster
+`your_turn`      ask the learner to perform a step of a lesson
 `show_progress`  show which lessons the learner has completed
 `demo`           show the demo of a lesson
 `exercise`       show an exercise with its own cluster, goals, and hints
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
     from hasim.lab.lesson.practice import practice
     from hasim.lab.lesson.pre_post_test import short_test
     from hasim.lab.lesson.sandbox import open_sandbox
+    from hasim.lab.lesson.step import your_turn
     from hasim.lab.magics.shell import use
 
 __all__ = [
@@ -48,6 +50,7 @@ __all__ = [
     "start_lesson",
     "switch_cluster",
     "use",
+    "your_turn",
 ]
 
 _MODULES = {
@@ -63,6 +66,7 @@ _MODULES = {
     "start_lesson": "hasim.lab.lesson.course",
     "switch_cluster": "hasim.lab.lesson.course",
     "use": "hasim.lab.magics.shell",
+    "your_turn": "hasim.lab.lesson.step",
 }
 
 

@@ -26,6 +26,8 @@ JOINED_KEY = "joined"
 """The input key that adds an input to the undo group of the previous input."""
 CLOCK_KEY = "clock"
 """The input key that marks a wait as recorded by `Session.tick`, which may extend it."""
+PAUSE_KEY = "pause"
+"""The input key that marks the wait with which a step of a lesson begins. It is not animated."""
 
 NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
 PATH_FAULTS = ("cut", "heal")
@@ -101,6 +103,11 @@ class SessionInput:
     def is_tick(self) -> bool:
         """Whether this input is a wait that a running clock recorded."""
         return isinstance(self.action, WaitAction) and self.metadata.get(CLOCK_KEY) is True
+
+    @property
+    def is_pause(self) -> bool:
+        """Whether this input is the wait with which a step of a lesson begins."""
+        return isinstance(self.action, WaitAction) and self.metadata.get(PAUSE_KEY) is True
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""

@@ -24,8 +24,12 @@ def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: st
     page.click(".jp-Notebook .jp-MarkdownCell")
     read = page.inner_text(".jp-Notebook .jp-MarkdownCell")
     actions, played = 0, 0.0
-    for _ in range(5):  # Run the introduction, the setup cell, two kills, and the prediction.
-        page.keyboard.press("Shift+Enter")
+    for action in ("introduction", "set-up", "first kill", "step", "click", "prediction"):
+        if action == "click":
+            page.click(".hasim-action-kill")
+            page.wait_for_selector("[data-hasim-step=done]")
+        else:
+            page.keyboard.press("Shift+Enter")
         actions += 1
         played += wait_for_animation(page)
     page.get_by_role("button", name="node2", exact=True).last.click()
@@ -34,6 +38,7 @@ def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: st
     played += wait_for_animation(page)
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node2"]
     assert actions <= 7
+    assert page.locator(".hasim-checkpoint").count() == 0
     assert played <= 45
     assert (len(re.findall(r"[\w']+", read)) <= 150) if lang == "en" else (len(re.sub(r"\s", "", read)) <= 400)
     lab_page.save_screenshot("first-failover")

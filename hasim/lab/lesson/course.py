@@ -24,7 +24,12 @@ from hasim.tools.equivalents.verbs import CRM, PCS
 
 
 def start_lesson(
-    lesson: int | Session, *, lang: str | None = None, tools: str | None = None, checkpoints: str | Path | None = None
+    lesson: int | Session,
+    *,
+    lang: str | None = None,
+    tools: str | None = None,
+    checkpoints: str | Path | None = None,
+    pause_seconds: float = 0,
 ) -> tuple[Session, Board]:
     """Display the cluster of a lesson on a Board, and continue where the learner left off.
 
@@ -43,6 +48,9 @@ def start_lesson(
     checkpoints : str or pathlib.Path, optional
         For your own lesson, the file that ``hasim record`` writes. If it is missing or out of date, a warning is
         printed and every cell runs on the cluster as it is.
+    pause_seconds : float, default 0
+        For your own lesson, the simulated time that passes before each click, typed command, or cell magic while every
+        resource runs. It separates the outages in the plots. Methods of `session` do not pause.
 
     Returns
     -------
@@ -74,8 +82,9 @@ def start_lesson(
         if setup is None:
             raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
         session, checkpoints = setup.create_session(lang or language()), get_builtin_path(entry.name, tools)
+        pause_seconds = entry.pause_seconds
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
-    kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, 0)
+    kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, pause_seconds)
     register_cell_hook()
     return _display(follower.open_board(session, "session"))
 

@@ -63,6 +63,8 @@ class LessonFollower:
         """The Board on which each added cell first ran, by cell id."""
         self._last_index = 0
         self._running_index: int | None = 0 if is_lesson else None
+        self.on_leave: Callable[[], None] | None = None
+        """Called once when the learner leaves the open "Your turn" step."""
         self._timer: asyncio.TimerHandle | None = None
 
     def open_board(self, session: Session, title: str) -> Board:
@@ -93,12 +95,20 @@ class LessonFollower:
         is_unedited = index is not None and self._cells[index].source.strip() == source.strip()
         self._running_index = index if is_unedited else None
         if index is not None:
+            if is_unedited:
+                self.leave_step()
             self._last_index = index
             self._define_names(index)
             self._prepare(index, is_unedited)
         elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
             DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
         self.schedule_checkpoints()
+
+    def leave_step(self) -> None:
+        """Close the open "Your turn" step, so that it does not take credit for later cells."""
+        callback, self.on_leave = self.on_leave, None
+        if callback is not None:
+            callback()
 
     def bind_cell(self) -> Callable[[], None]:
         """Return a function that prepares the cluster for the running cell again, for work that waits for a click."""

@@ -115,6 +115,7 @@ def on(line: str, cell: str) -> None:
     session = kernel.get_session()
     nodes = _validate_nodes(session, line.split(), ON_USAGE)
     with session.undo_group():
+        _pause()
         for node in nodes:
             for command in split_commands(cell):
                 typed = format_prompt(session.world, node) + command
@@ -161,6 +162,7 @@ def write(line: str, cell: str) -> None:
     if not path.startswith("/"):
         raise UsageError(translate("magic.usage", session.lang, usage=WRITE_USAGE))
     with session.undo_group():
+        _pause()
         for node in nodes:
             result = session.write(node, path, cell)
             saved = translate("magic.saved", session.lang, node=node, path=path, count=len(cell.splitlines()))
@@ -177,6 +179,11 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
         if name not in session.machines:
             raise UsageError(translate("magic.no_node", session.lang, node=name, nodes=", ".join(session.machines)))
     return names
+
+
+def _pause() -> None:
+    if kernel.CURRENT.view is not None:
+        kernel.CURRENT.view.controller.pause()
 
 
 def _finish() -> None:

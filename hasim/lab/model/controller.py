@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from hasim.cluster import Simulation
+from hasim.cluster.settle import is_busy
 from hasim.cluster.status.event_text import describe_record
 from hasim.course.notebooks import detect_command_language
 from hasim.course.predictions import PredictionLog
@@ -19,7 +21,7 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
-from hasim.replay.inputs import FaultAction, SessionInput
+from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
 
 if TYPE_CHECKING:
@@ -76,6 +78,15 @@ class BoardController(ObservableBoardState):
             self.large = False
         self.dialog, self.expanded = "", False
 
+    def pause(self) -> None:
+        """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types."""
+        session = self.session
+        if not (self.pause_seconds and self.should_settle) or session.can_redo:
+            return
+        has_paused = bool(session.history) and session.history[-1].input.is_pause
+        if not has_paused and all(session.running().values()) and not is_busy(Simulation(session.world)):
+            session.apply({"wait": self.pause_seconds, PAUSE_KEY: True})
+
     def kill(self, resource: str, node: str | None = None) -> None:
         """Call `Session.kill` and show the result."""
         note = translate("board.kill.command", self.lang, resource=resource)
@@ -129,6 +140,7 @@ class BoardController(ObservableBoardState):
 
         def action() -> None:
             nonlocal rejection
+            self.pause()
             start = len(self.session.history)
             try:
                 verb()
@@ -322,6 +334,7 @@ class BoardController(ObservableBoardState):
             last = create_action()
             if last is None:
                 return
+            self.pause()
             for user_action in (*last.first, last):
                 if not self._run_action(user_action) and not last.always:
                     break
@@ -334,6 +347,7 @@ class BoardController(ObservableBoardState):
         """Call a `Terminal` method as one step, and let the cluster settle if the call applied an input."""
 
         def action() -> None:
+            self.pause()
             world = self.session.world
             call()
             if self.session.world is not world:

@@ -81,7 +81,10 @@ class ClusterAnimator:
         shown, history = self._shown_history, session.history
         if self._origin is not session.initial_world or any(a is not b for a, b in zip(shown, history, strict=False)):
             return session.world, ()
-        return (shown[-1].world if shown else session.initial_world), history[len(shown) :]
+        new = history[len(shown) :]
+        if new and new[0].input.is_pause:
+            return new[0].world, new[1:]
+        return (shown[-1].world if shown else session.initial_world), new
 
     def forget(self) -> None:
         """Show the next state without an animation, even if it continues the one that is shown."""

@@ -30,6 +30,16 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     output.locator(REOPEN).click()
     lab_page.wait_for_resource("httpd", "node2")
 
+    # A step offers hints and its solution.
+    output = lab_page.run_cell("kill-node2-2")
+    output.locator(".hasim-step-hint").click()
+    output.locator("[data-hasim-step=open]:visible", has_text="root@node2").wait_for()
+    lab_page.save_screenshot("step-hint")
+    output.locator(".hasim-step-show").click()
+    output.locator("[data-hasim-step=done]:visible", has_text="pkill").wait_for()
+    lab_page.wait_for_resource("httpd", "node2", "2")
+    lab_page.save_screenshot("step-done")
+
     # A typed command while a question is open does not change its answer.
     output = lab_page.run_cell("kill-3")
     lab_page.open_tab("terminal")

@@ -1,0 +1,155 @@
+"""`your_turn`: a step of a lesson that the learner performs, with hints and a solution."""
+
+from __future__ import annotations
+
+import os
+from functools import partial
+from html import escape
+
+import ipywidgets as widgets
+
+from hasim.course import ExerciseError, LessonStep
+from hasim.course.builtin_steps import STEPS
+from hasim.course.notebooks import language
+from hasim.i18n import translate
+from hasim.lab import kernel
+from hasim.lab.lesson.follower import LessonFollower
+from hasim.lab.magics.predict import PREDICT_ENV_VAR
+from hasim.lab.magics.shell import on
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.user_actions import create_run_action
+from hasim.lab.notebook import display_output
+from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.replay.terminal.shell_input import format_prompt, split_commands
+from hasim.tools.equivalents.verbs import PCS
+from hasim.views.palette import THEME
+
+
+def your_turn(step: str | LessonStep) -> None:
+    """Ask the learner to reach a goal on the lesson's cluster, with buttons, the terminal, or a cell.
+
+    The step notices by itself when its goals are met. It offers hints, and Show me runs the solution. With the
+    environment variable ``HASIM_PREDICT=off``, the solution runs immediately.
+
+    Parameters
+    ----------
+    step : str or hasim.course.LessonStep
+        Your own step, or the id of a built-in one, such as ``"failover/kill"``.
+
+    Raises
+    ------
+    KeyError
+        If the id is unknown. The message lists the valid ids.
+    IPython.core.error.UsageError
+        If `start_lesson` has not been called.
+    hasim.course.ExerciseError
+        If a goal is defined incorrectly or, with ``HASIM_PREDICT=off``, if the solution does not meet the goals.
+
+    Examples
+    --------
+    >>> from hasim.lab import start_lesson
+    >>> session, board = start_lesson(1, lang="en")
+    {...}
+    >>> your_turn("failover/kill")
+    {...'**Your turn:** Make `httpd` fail a second time...}
+    """
+    lesson, view = kernel.CURRENT.lesson, kernel.CURRENT.view
+    if not isinstance(lesson, LessonFollower) or view is None:
+        raise kernel.NoSessionError(translate("magic.no_session", language()))
+    controller, lang = view.controller, view.controller.lang
+    if isinstance(step, str):
+        if step not in STEPS:
+            raise KeyError(translate("step.unknown", lang, name=step, names=", ".join(STEPS)))
+        step = STEPS[step]
+    text = step.task.text.render(lang)
+    heading = translate("step.heading", lang, text=text)
+    display_output({"text/markdown": heading, "text/plain": heading})
+    if os.environ.get(PREDICT_ENV_VAR) != "off":
+        StepPanel(step, controller, lesson).display()
+        return
+    for node, command in _list_solution(step, controller):
+        on(node, command)
+    if not step.is_done(controller.session):
+        raise ExerciseError(translate("step.unsolved", lang, text=text))
+
+
+def _list_solution(step: LessonStep, controller: BoardController) -> list[tuple[str, str]]:
+    commands = split_commands(step.pcs_solution if controller.tools == PCS else step.solution)
+    return [(step.node or controller.session.nodes[0], command) for command in commands]
+
+
+class StepPanel:
+    """The state, hints, and buttons of a step. It watches the cluster until the step is done or the lesson moves on."""
+
+    def __init__(self, step: LessonStep, controller: BoardController, lesson: LessonFollower) -> None:
+        self._step, self._controller, self._lesson = step, controller, lesson
+        self._prepare_cluster = lesson.bind_cell()
+        self._hint_count, self._solution_html, self._status = 0, "", "open"
+        lang = controller.lang
+        self._hint = create_button(translate("step.hint", lang), self.show_hint, icon="lightbulb-o")
+        self._show = create_button(translate("step.show", lang), self.show_solution, icon="terminal")
+        self._buttons = widgets.HBox([self._hint.add_class("hasim-step-hint"), self._show.add_class("hasim-step-show")])
+        self._text, self._notices, self._copy = widgets.HTML(), widgets.Output(), StaticCopy()
+
+    def display(self) -> None:
+        """Display the panel and start watching the cluster."""
+        self._lesson.leave_step()
+        self._check()
+        if self._status == "open":
+            self._controller.observe(self._on_refresh, "revision")
+            self._lesson.on_leave = self._close
+        self._copy.display(widgets.VBox([self._notices, self._text, self._buttons]).add_class("hasim-step"))
+
+    def show_hint(self) -> None:
+        """Reveal one more hint."""
+        self._hint_count += 1
+        self._render()
+
+    def show_solution(self) -> None:
+        """Return to the start of the step, and run its solution."""
+        controller, lines = self._controller, []
+        with self._notices:
+            self._prepare_cluster()
+        controller.tab = "terminal"
+        for node, command in _list_solution(self._step, controller):
+            lines.append(format_prompt(controller.session.world, node) + command)
+            controller.run_actions(partial(create_run_action, node, command))
+        transcript = escape("\n".join(lines))
+        self._solution_html = f'<pre style="margin:4px 0;line-height:1.4;white-space:pre-wrap">{transcript}</pre>'
+        self._render()
+
+    def _on_refresh(self, _: object) -> None:
+        try:
+            self._check()
+        except ExerciseError as error:  # An exception would interrupt the Board's other observers.
+            message = translate("author.for_instructor", self._controller.lang, reason=error)
+            self._solution_html = escape(message)
+            self._render()
+        if self._status == "done":
+            self._lesson.leave_step()
+
+    def _check(self) -> None:
+        if self._step.is_done(self._controller.session):
+            self._status = "done"
+        self._render()
+
+    def _close(self) -> None:
+        self._controller.unobserve(self._on_refresh, "revision")
+        if self._status == "open":
+            self._status = "skipped"
+            self._render()
+
+    def _render(self) -> None:
+        lang, hints = self._controller.lang, self._step.hints
+        lines = [escape(translate("exercise.hint", lang, hint=hint.render(lang))) for hint in hints[: self._hint_count]]
+        status = escape(translate(f"step.{self._status}", lang))
+        lines.append(self._solution_html + (f"<b>{status}</b>" if self._status == "done" else f"<em>{status}</em>"))
+        color = {"done": THEME.ok, "open": THEME.accent, "skipped": THEME.muted}[self._status]
+        style = f"border-left:4px solid {color};padding:2px 10px;line-height:1.6"
+        attributes = f'role="status" data-hasim-step="{self._status}" lang="{lang}" style="{style}"'
+        html = f"<div {attributes}>{''.join(f'<div>{line}</div>' for line in lines)}</div>"
+        update_traits(self._text, value=html)
+        update_traits(self._hint, disabled=self._hint_count >= len(hints))
+        update_traits(self._buttons.layout, display=None if self._status == "open" else "none")
+        self._copy.update(html)

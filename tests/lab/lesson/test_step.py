@@ -1,0 +1,116 @@
+"""The "Your turn" steps and the pacing of lesson 1."""
+
+import os
+from collections.abc import Callable, Iterator
+from unittest.mock import patch
+
+import pytest
+
+from hasim.course import ExerciseError, LessonStep, TaskGoal
+from hasim.lab import Board, your_turn
+from hasim.lab.lesson.step import StepPanel
+from hasim.lab.panels.terminal import TerminalPane
+from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
+
+NOTICE = "reset for this cell"
+
+
+@pytest.fixture
+def lesson(request: pytest.FixtureRequest) -> Iterator[LessonKernel]:
+    """Lesson 1 after its first kill."""
+    with open_kernel(read_code_cells(getattr(request, "param", "en"), "01-failover")) as opened:
+        opened.run("start", "kill-1")
+        yield opened
+
+
+def open_step(lesson: LessonKernel, cell_id: str) -> tuple[StepPanel, str]:
+    """Run the cell of a step as a learner would, and return its panel and output."""
+    spy = patch.object(StepPanel, "display", autospec=True, side_effect=StepPanel.display)
+    with patch.dict(os.environ, HASIM_PREDICT="on"), spy as display:
+        output = lesson.run(cell_id)
+    return display.call_args.args[0], output
+
+
+def type_commands(board: Board, node: str, *lines: str) -> None:
+    pane = TerminalPane(board.controller, node, "en")
+    for line in lines:
+        pane.handle_request({"type": "submit", "text": line})
+
+
+OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
+    "kill-2": lambda board: board.view.toolbar._kill.click(),
+    "kill-node2-2": lambda board: type_commands(board, "node2", "killall -9 httpd", "crm_mon -1", "pkill -KILL httpd"),
+    "cleanup-node1": lambda board: board.view.toolbar._cleanup.click(),
+    "move-force": lambda board: board.view.toolbar._move.click(),
+    "unmove": lambda board: type_commands(board, "node2", "crm_resource --clear -r web"),
+}
+
+
+@pytest.mark.parametrize("lesson", ["en", pytest.param("en-pcs", marks=pytest.mark.slow)], indirect=True)
+def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) -> None:
+    cell_ids = list(lesson.cells)
+    assert [name for name in cell_ids if lesson.cells[name].startswith("your_turn")] == list(OWN_SOLUTIONS)
+    for cell_id in cell_ids[2 : cell_ids.index("unmove") + 1]:
+        if cell_id in OWN_SOLUTIONS:
+            panel, output = open_step(lesson, cell_id)
+            assert "Waiting" in panel._text.value
+            OWN_SOLUTIONS[cell_id](lesson.board)
+            assert "Done" in panel._text.value, cell_id
+        else:
+            output = lesson.run(cell_id)
+        assert NOTICE not in output, cell_id
+    assert NOTICE not in lesson.run_source("plot-failcounts", lesson.cells["plot-failcounts"])
+
+
+def test_added_cell_can_complete_step(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    lesson.run_source("added", "session.kill('httpd')")
+    assert "Done" in panel._text.value
+
+
+def test_hints_appear_one_at_a_time(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    for count in (1, 2):
+        assert not panel._hint.disabled
+        panel._hint.click()
+        assert panel._text.value.count("Hint:") == count
+    assert panel._hint.disabled
+
+
+def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    lesson.board.standby("node1")
+    panel.show_solution()
+    assert "Done" in panel._text.value
+    assert "[root@node1 ~]# pkill -9 httpd" in panel._text.value
+    assert NOTICE not in lesson.run("kill-3")
+
+
+def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    assert NOTICE in lesson.run("kill-3")
+    assert "Skipped" in panel._text.value
+    assert lesson.session.running()["httpd"] == ["node2"]
+
+
+@pytest.mark.usefixtures("lesson")
+def test_unattended_step_rejects_solution_that_misses_its_goal() -> None:
+    with pytest.raises(ExerciseError, match="does not meet the goals"):
+        your_turn(LessonStep("Do it.", [TaskGoal("never", lambda session: False)], "true"))
+
+
+def test_website_is_mostly_up_until_first_failover(lesson: LessonKernel) -> None:
+    lesson.run("kill-2", "kill-3")
+    outages = lesson.session.downtime("web")["seconds"]
+    assert len(outages) == 3
+    assert outages.sum() < lesson.session.time / 3
+
+
+def test_click_pauses_but_session_method_does_not(lesson: LessonKernel) -> None:
+    start = len(lesson.session.history)
+    lesson.board.kill("httpd")
+    assert lesson.session.history[start].input.is_pause
+    lesson.board.undo()
+    assert len(lesson.session.history) == start
+    lesson.session.kill("httpd")
+    assert not any(step.input.is_pause for step in lesson.session.history[start:])
