@@ -9,6 +9,8 @@
 `import_cluster` import a real cluster's configuration and show it on a Board
 `open_sandbox`   show bare servers for following a tutorial
 `start_lesson`   show the initial cluster of a lesson
+`switch_cluster` continue a lesson on another cluster
+`your_turn`      ask the learner to perform a step of a lesson
 `show_progress`  show which lessons the learner has completed
 `demo`           show the demo of a lesson
 `exercise`       show an exercise with its own cluster, goals, and hints
@@ -24,13 +26,14 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.course.notebooks import language
     from hasim.lab.board import Board
-    from hasim.lab.lesson.course import show_progress, start_lesson
+    from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
     from hasim.lab.lesson.demo import demo
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
     from hasim.lab.lesson.practice import practice
     from hasim.lab.lesson.pre_post_test import short_test
     from hasim.lab.lesson.sandbox import open_sandbox
+    from hasim.lab.lesson.step import your_turn
     from hasim.lab.magics.shell import use
 
 __all__ = [
@@ -45,7 +48,9 @@ __all__ = [
     "short_test",
     "show_progress",
     "start_lesson",
+    "switch_cluster",
     "use",
+    "your_turn",
 ]
 
 _MODULES = {
@@ -59,7 +64,9 @@ _MODULES = {
     "short_test": "hasim.lab.lesson.pre_post_test",
     "show_progress": "hasim.lab.lesson.course",
     "start_lesson": "hasim.lab.lesson.course",
+    "switch_cluster": "hasim.lab.lesson.course",
     "use": "hasim.lab.magics.shell",
+    "your_turn": "hasim.lab.lesson.step",
 }
 
 
@@ -76,13 +83,15 @@ def __getattr__(name: str) -> Any:
 
 
 def load_ipython_extension(ipython: object) -> None:
-    """Register the cell magics. IPython calls this for ``%load_ext hasim.lab``.
+    """Register the cell magics and the hook that resumes a lesson. IPython calls this for ``%load_ext hasim.lab``.
 
     Parameters
     ----------
     ipython : InteractiveShell
         Ignored. The magics are registered with the running shell.
     """
+    from hasim.lab.lesson.follower import register_cell_hook
     from hasim.lab.magics.shell import register_magics
 
     register_magics()
+    register_cell_hook()

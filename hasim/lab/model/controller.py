@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from hasim.cluster import Simulation
+from hasim.cluster.settle import is_busy
 from hasim.cluster.status.event_text import describe_record
 from hasim.course.notebooks import detect_command_language
 from hasim.course.predictions import PredictionLog
@@ -19,7 +21,7 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
-from hasim.replay.inputs import FaultAction, SessionInput
+from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
 
 if TYPE_CHECKING:
@@ -33,6 +35,8 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
+        self.pause_seconds = 0.0
+        """The simulated time that `pause` lets pass."""
         self.notable_events = NotableEventIndex(lang)
         self.player = TimerLoop()
         self.clock = RealTimeClock(self)
@@ -73,6 +77,15 @@ class BoardController(ObservableBoardState):
         if self.large and not self.expanded:
             self.large = False
         self.dialog, self.expanded = "", False
+
+    def pause(self) -> None:
+        """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types."""
+        session = self.session
+        if not (self.pause_seconds and self.should_settle) or session.can_redo:
+            return
+        has_paused = bool(session.history) and session.history[-1].input.is_pause
+        if not has_paused and all(session.running().values()) and not is_busy(Simulation(session.world)):
+            session.apply({"wait": self.pause_seconds, PAUSE_KEY: True})
 
     def kill(self, resource: str, node: str | None = None) -> None:
         """Call `Session.kill` and show the result."""
@@ -127,6 +140,7 @@ class BoardController(ObservableBoardState):
 
         def action() -> None:
             nonlocal rejection
+            self.pause()
             start = len(self.session.history)
             try:
                 verb()
@@ -245,6 +259,16 @@ class BoardController(ObservableBoardState):
             translate("panel.history.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
         )
 
+    def keep_branch(self, name: str, branch: Session) -> None:
+        """Add a branch without switching to it."""
+        self.branches.add(name, branch, switch=False)
+        if self.autosave:
+            self.autosave.watch_branches()
+
+    def restore(self, checkpoint: Session) -> None:
+        """Replace the history of the current branch with that of a checkpoint."""
+        self.run_step("", lambda: self.session.restore(checkpoint))
+
     def split_last_wait(self) -> None:
         """Start a branch in which the last wait is split into one wait per event."""
 
@@ -310,6 +334,7 @@ class BoardController(ObservableBoardState):
             last = create_action()
             if last is None:
                 return
+            self.pause()
             for user_action in (*last.first, last):
                 if not self._run_action(user_action) and not last.always:
                     break
@@ -322,6 +347,7 @@ class BoardController(ObservableBoardState):
         """Call a `Terminal` method as one step, and let the cluster settle if the call applied an input."""
 
         def action() -> None:
+            self.pause()
             world = self.session.world
             call()
             if self.session.world is not world:
