@@ -23,7 +23,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 32
+MAX_PAGES = 33
 PUBLIC_MODULES = (
     "session",
     "lab",

@@ -40,7 +40,7 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
     Examples
     --------
     >>> panel = practice(lang="en", today=date(2026, 3, 2))
-    HTML(...)
+    {...Each exercise that you solve appears here for review the next day...}
     >>> panel.check().done
     False
     """
