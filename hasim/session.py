@@ -37,6 +37,7 @@ from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 from hasim.tools.runtime.shell_runner import CommandResult
+from hasim.views.graph_export import flatten_attributes
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -716,10 +717,13 @@ class Session(Replay):
 
             * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
               ``node_type`` ("member", "remote", or "guest").
-            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
-              limit) and ``fail_counts`` (by node).
-            * Edges have ``role`` (None if unknown to the cluster), ``fail_count``, and ``state``: "running",
+            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` and ``fail_counts``
+              (by node).
+            * Edges have ``role`` (if known to the cluster), ``fail_count``, and ``state``: "running",
               "duplicate", "untracked" (unknown to the cluster), "pending", "failed", or "blocked".
+
+            So that the graph can be saved as GraphML, unset and empty attributes are left out, lists of names are
+            joined with spaces, and other lists and mappings are JSON text.
 
         Examples
         --------
@@ -731,7 +735,7 @@ class Session(Replay):
         """
         from hasim.views.placement import build_placement_graph
 
-        return build_placement_graph(self)
+        return flatten_attributes(build_placement_graph(self))
 
     def constraint_graph(self) -> nx.MultiDiGraph[str]:
         """Return the constraints as a graph, with resource sets, tags, and patterns expanded.
@@ -740,16 +744,17 @@ class Session(Replay):
         -------
         networkx.MultiDiGraph
             Resources, nodes, and tickets by id, with an edge per constraint and pair.
-            `hasim.views.constraints.build_constraint_graph` lists the attributes.
+            `hasim.views.constraints.build_constraint_graph` lists the attributes, which are
+            converted for GraphML as in `placement_graph`.
 
         Examples
         --------
         >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
-        ['vip', 'httpd']
+        'vip httpd'
         """
         from hasim.views.constraints import build_constraint_graph
 
-        return build_constraint_graph(self)
+        return flatten_attributes(build_constraint_graph(self))
 
     def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
         """Return the actions of a transition, with an edge from each action to those that wait for it.
@@ -763,7 +768,8 @@ class Session(Replay):
         Returns
         -------
         networkx.DiGraph
-            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes, which are
+            converted for GraphML as in `placement_graph`.
 
         Raises
         ------
@@ -778,7 +784,7 @@ class Session(Replay):
         """
         from hasim.views.transition import build_transition_graph
 
-        return build_transition_graph(self, number)
+        return flatten_attributes(build_transition_graph(self, number))
 
     @property
     def plot(self) -> PlotAccessor:

@@ -73,7 +73,7 @@ def read_scores(session: Session, resource: str) -> dict[str, int] | None:
     matrix = build_score_matrix(session)
     if matrix is None:
         return None
-    rows = [scores for name, scores in matrix.scores.items() if name.partition(":")[0] == resource]
+    rows = [row.scores for row in matrix.rows if resource in row.primitives and not row.is_promotion]
     return {node: max((row.get(node, -INFINITY) for row in rows), default=-INFINITY) for node in matrix.nodes}
 
 

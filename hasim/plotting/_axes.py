@@ -3,22 +3,32 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import cache, lru_cache
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Any, ClassVar, cast
+from typing import Any, ClassVar, Final, cast
 
 import matplotlib as mpl
 from matplotlib import font_manager
+from matplotlib.artist import Artist
 from matplotlib.axes import Axes
+from matplotlib.backend_bases import RendererBase
 from matplotlib.colors import to_hex, to_rgb, to_rgba
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
+from matplotlib.text import Text
 from matplotlib.textpath import text_to_path
 from matplotlib.typing import ColorType
 
 from hasim.i18n.display import measure_width
 from hasim.views.palette import DARK, LIGHT, Palette
+
+SMALL_FONT_SCALE: Final = 0.92
+"""The size of secondary text, which is 11 px if the main text is 12 px."""
+_MIN_FONT_POINTS: Final = ContextVar("min_font_points", default=5.5)
 
 
 class DescribedFigure(Figure):
@@ -39,6 +49,22 @@ class DescribedFigure(Figure):
         return {"text/plain": alt}, {"image/png": {"alt": alt}}
 
 
+class LabelUpdater(Artist):
+    """An invisible artist that arranges labels before each draw, so that they follow the limits and size of an Axes."""
+
+    zorder = -1
+
+    def __init__(self, arrange: Callable[[], None], gid: str) -> None:
+        super().__init__()
+        self.set(in_layout=False, gid=gid)
+        self._arrange = arrange
+        arrange()
+
+    def draw(self, renderer: RendererBase) -> None:
+        """Arrange the labels, which are drawn later."""
+        self._arrange()
+
+
 def create_figure(size: tuple[float, float], **options: Any) -> Figure:
     """Create a figure of `size` inches that pyplot manages, so that notebooks and ``plt.show()`` display it."""
     from matplotlib import pyplot
@@ -49,6 +75,34 @@ def create_figure(size: tuple[float, float], **options: Any) -> Figure:
 def create_axes(size: tuple[float, float]) -> Axes:
     """Create the Axes for a plot that was called without ``ax``."""
     return create_figure(size, layout="constrained").add_subplot()
+
+
+def resolve_figsize(figsize: tuple[float, float] | None) -> tuple[float, float] | None:
+    """Return `figsize`, or else the size in ``rcParams`` if the user has customized it."""
+    width, height = mpl.rcParams["figure.figsize"]
+    is_default = [width, height] == list(mpl.rcParamsDefault["figure.figsize"])
+    return figsize if figsize is not None or is_default else (width, height)
+
+
+@contextmanager
+def prepare_axes(ax: Axes | None, figsize: tuple[float, float] | None) -> Iterator[Axes | None]:
+    """Yield an Axes in a figure of the requested size, or `ax` if there is no request. Errors leave no new figure."""
+    if ax is not None or (size := resolve_figsize(figsize)) is None:
+        if ax is not None and figsize is not None:
+            cast(Figure, check_axes(ax).figure.figure).set_size_inches(figsize)
+        yield ax
+        return
+    ax = create_axes(size)
+    try:
+        yield ax
+    except Exception:
+        sys.modules["matplotlib.pyplot"].close(ax.figure)
+        raise
+
+
+def get_title(ax: Axes) -> str:
+    """Return the title at the position where ``set_title`` puts it."""
+    return ax.get_title(mpl.rcParams["axes.titlelocation"])
 
 
 def check_axes(ax: object) -> Axes:
@@ -62,17 +116,22 @@ def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
     """Set the title and the alternative text (stored as the Axes label), and select a font for Japanese text."""
     ax.set_label(alt_text)
     # An explicit position saves matplotlib a layout pass over the ticks.
-    texts = [ax.set_title(title, loc="left", y=1), *ax.texts, ax.xaxis.label, ax.yaxis.label]
+    texts = [ax.set_title(title, y=mpl.rcParams["axes.titley"] or 1), *ax.texts, ax.xaxis.label, ax.yaxis.label]
     if legend := ax.get_legend():
         texts += [*legend.get_texts(), legend.get_title()]
     if ax.axison:
         texts += [tick.label1 for axis in (ax.xaxis, ax.yaxis) for tick in axis.majorTicks]
+    select_fonts(texts)
+    return ax
+
+
+def select_fonts(texts: Iterable[Text]) -> None:
+    """Show texts literally, in a font that has their characters."""
     for text in texts:
         text.set_parse_math(False)  # Names come from the user and may contain "$".
         if measure_width(text.get_text()) > len(text.get_text()):
-            text.set_fontfamily([*text.get_fontfamily(), *_load_japanese_font()])
+            text.set_fontfamily(list(dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])))
             text.set_fontweight("normal")  # The font has no bold face.
-    return ax
 
 
 def show_message(ax: Axes, title: str, message: str) -> Axes:
@@ -124,6 +183,26 @@ def get_size(ax: Axes) -> tuple[float, float]:
 def get_font_size(name: str | float = "medium") -> float:
     """Convert a font size such as ``"small"`` to points, according to ``rcParams``."""
     return FontProperties(size=name).get_size_in_points()
+
+
+def get_small_font_size() -> float:
+    """Return the size of secondary text in points."""
+    return SMALL_FONT_SCALE * get_font_size()
+
+
+def get_min_font_size() -> float:
+    """Return the size in points to which a crowded plot may shrink its main text before it omits items."""
+    return min(get_font_size(), _MIN_FONT_POINTS.get())
+
+
+@contextmanager
+def keep_font_size() -> Iterator[None]:
+    """Make crowded plots omit items instead of shrinking their text."""
+    token = _MIN_FONT_POINTS.set(get_font_size())
+    try:
+        yield
+    finally:
+        _MIN_FONT_POINTS.reset(token)
 
 
 def measure_text(text: str, size: float, *, bold: bool = False) -> float:

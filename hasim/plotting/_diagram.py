@@ -18,7 +18,17 @@ from matplotlib.patches import FancyBboxPatch, PathPatch, Polygon, Rectangle
 from matplotlib.path import Path
 from matplotlib.text import Text
 
-from hasim.plotting._axes import blend, finish_axes, get_font_size, get_palette, get_size, measure_text, shorten_text
+from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
+    blend,
+    finish_axes,
+    get_font_size,
+    get_min_font_size,
+    get_palette,
+    get_size,
+    measure_text,
+    shorten_text,
+)
 from hasim.plotting._sugiyama import LayeredLayout, Point, compute_layout
 
 MAX_SIZE: Final = (80.0, 75.0)
@@ -26,10 +36,8 @@ MAX_SIZE: Final = (80.0, 75.0)
 MESSAGE_SIZE: Final = (6.4, 1.4)
 """The figure size in inches when there is nothing to draw."""
 MARGINS: Final = (1.0, 3.0)
-MIN_FONT_POINTS: Final = 5.5
 LABEL_WIDTH: Final = 14.0
 LINE_HEIGHT: Final = 1.35
-SMALL_FONT_SCALE: Final = 0.9
 BLEED: Final = 0.2
 ARROW_LENGTH: Final = 0.6
 
@@ -112,7 +120,7 @@ def get_available_size(ax: Axes) -> Point:
 
 def get_min_scale() -> float:
     """Return the smallest scale at which text is legible."""
-    return min(0.9, MIN_FONT_POINTS / get_font_size())
+    return get_min_font_size() / get_font_size()
 
 
 def compute_figure_size(diagram: Diagram) -> Point:

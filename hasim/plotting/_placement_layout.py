@@ -9,15 +9,12 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
-from hasim.plotting._axes import measure_text, shorten_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, get_min_font_size, measure_text, shorten_text
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
-SMALL_FONT_SCALE: Final = 0.82
-"""The size of secondary text."""
-ROW, LINE, TITLE, GAP, PADDING = 1.75, 1.1, 1.75, 0.6, 0.35
-LEFT, RIGHT = 1.15, 0.6
+ROW, LINE, TITLE, GAP, PADDING = 1.6, 1.2, 1.7, 0.5, 0.3
+LEFT, RIGHT = 1.05, 0.45
 """The margins between a card and its entries."""
-MIN_FONT_POINTS: Final = 5.5
 SYMBOLS: Final = {
     "running": "",
     "promoted": "★",
@@ -85,7 +82,7 @@ class CardGrid:
 class PlacementLayout:
     """Arranges one card for each node in the available space."""
 
-    def __init__(self, view: ClusterView, lang: str) -> None:
+    def __init__(self, view: ClusterView, lang: str, *, legend: bool = True) -> None:
         self.view, self.lang = view, lang
         states = {(item.resource.id, item.node.name): item.state for item in view.instances}
         self.cards = [
@@ -107,14 +104,15 @@ class PlacementLayout:
         self.legend = {
             state: f"{symbol} {translate(f'placement.legend.{state}', lang)}".strip()
             for state, symbol in SYMBOLS.items()
-            if state in used
+            if legend and state in used
         }
         widths = [
-            measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL_FONT_SCALE) + LEFT + RIGHT + 2 for e in entries
+            measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL_FONT_SCALE) + LEFT + RIGHT + 1.6
+            for e in entries
         ]
         widths += [measure_text(node.name, 1, bold=True) + 1.5 for node in view.nodes]
         widths += [min(12, measure_text(note, SMALL_FONT_SCALE) + 1.5) for card in self.cards for note in card.notes]
-        self.column_width = min(22, max([7, *widths]))
+        self.column_width = min(22, max([6.5, *widths]))
 
     def _list_notes(self, node: NodeView) -> Iterator[str]:
         lang = self.lang
@@ -164,17 +162,21 @@ class PlacementLayout:
         column_width = max(self.column_width, 13 if len(self.cards) < 4 else 10)
         columns = self._count_columns(max(66, 4 * column_width), column_width)
         width = max(24, columns * column_width) + 0.1
+        return width, self.measure_height(width)
+
+    def measure_height(self, width: float, *, compact: bool = False) -> float:
+        """Return the height at which everything is shown. A `compact` layout has no captions or empty rows."""
         columns = self._count_columns(width, self.column_width)
-        aligned = columns == len(self.cards) and len(self.resources) <= 12
-        return width, self._arrange(self.cards, width, columns, aligned=aligned, captions=True).height + 0.5
+        aligned = not compact and columns == len(self.cards) and len(self.resources) <= 12
+        return self._arrange(self.cards, width, columns, aligned=aligned, captions=not compact).height + 0.1
 
     def fit(self, width: float, height: float, font_size: float) -> tuple[CardGrid, float]:
         """Return the most detailed layout that fits, and its font size. All arguments are in points."""
-        smallest = min(font_size, MIN_FONT_POINTS)
+        smallest = get_min_font_size()
         sizes = [font_size - (font_size - smallest) * step / 9 for step in range(10)]
         # With one row per resource, a failover appears as a horizontal move, which justifies a slightly smaller font.
         for aligned, captions, candidates in ((True, True, sizes[:6]), (False, True, sizes[:8]), (False, False, sizes)):
-            for size in candidates:
+            for size in dict.fromkeys(candidates):
                 columns = self._count_columns(width / size, self.column_width)
                 if aligned and (columns < len(self.cards) or len(self.resources) > 12):
                     continue
@@ -217,9 +219,9 @@ class PlacementLayout:
             footer.append(translate("placement.empty", self.lang))
         if len(cards) < len(self.cards):
             footer.append(translate("placement.more_nodes", self.lang, count=len(self.cards) - len(cards)))
-        labels = sorted((measure_text(label, SMALL_FONT_SCALE) + 2.4 for label in self.legend.values()), reverse=True)
+        labels = sorted((measure_text(label, SMALL_FONT_SCALE) + 2.6 for label in self.legend.values()), reverse=True)
         across = max((n for n in range(1, len(labels) + 1) if sum(labels[:n]) <= width), default=1)
-        return CardGrid(rows, card_width, captions, footer, across, 1.2 * ceil(len(labels) / across))
+        return CardGrid(rows, card_width, captions, footer, across, 1.35 * ceil(len(labels) / across))
 
     def _list_stopped(self, width: float, max_lines: int) -> list[str]:
         words = [translate("placement.stopped", self.lang, resources=self.stopped[0]), *self.stopped[1:]]
@@ -231,10 +233,12 @@ class PlacementLayout:
 
 
 def _limit_entries(card: NodeCard, limit: int) -> NodeCard:
-    """Reduce a card to `limit` lines, dropping healthy instances and bans before problems."""
+    """Reduce a card to `limit` lines, dropping bans, then healthy clones, then other healthy instances."""
     if len(card.entries) <= limit:
         return card
-    ranked = sorted(card.entries, key=lambda entry: (entry.state == "banned", entry.badge in ("", "☆")))
+    ranked = sorted(
+        card.entries, key=lambda entry: (entry.state == "banned", entry.badge in ("", "☆"), entry.resource.cloned)
+    )
     kept = {entry.resource.id for entry in ranked[: limit - 1]}
     entries = [entry for entry in card.entries if entry.resource.id in kept]
     return replace(card, entries=entries, omitted=len(card.entries) - len(entries))

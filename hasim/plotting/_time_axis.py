@@ -2,15 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from functools import partial
+from itertools import groupby
+from typing import Any
+
 import matplotlib as mpl
 from matplotlib.axes import Axes
 from matplotlib.collections import LineCollection, PolyCollection
 from matplotlib.lines import Line2D
+from matplotlib.text import Text
 from matplotlib.ticker import MaxNLocator
 from matplotlib.transforms import ScaledTranslation
 
 from hasim.i18n import LANGUAGES, translate
-from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
+from hasim.plotting._axes import (
+    LabelUpdater,
+    blend,
+    get_font_size,
+    get_palette,
+    get_size,
+    get_small_font_size,
+    measure_text,
+    select_fonts,
+)
 from hasim.replay.errors import check_name
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
@@ -27,11 +42,16 @@ def resolve_source(source: Replay | Timeline, lang: str | None, lead_in: float =
     return add_lead_in(source.timeline(), lead_in), lang or source.lang
 
 
-def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
-    """Assign a color to each node, using the matplotlib color cycle if the user has customized it."""
+def get_series_colors(ax: Axes) -> Sequence[str]:
+    """Return the categorical colors, which are those of the matplotlib color cycle if the user has customized it."""
     cycle = mpl.rcParams["axes.prop_cycle"]
     is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
-    colors = get_palette(ax).series if is_default else cycle.by_key()["color"]
+    return get_palette(ax).series if is_default else list(cycle.by_key()["color"])
+
+
+def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
+    """Assign a color to each node."""
+    colors = get_series_colors(ax)
     return {node: colors[index % len(colors)] for index, node in enumerate(timeline.nodes)}
 
 
@@ -44,7 +64,8 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) ->
     ax.set_xlim(min(limits), max(limits))
     label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
     ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(width / label_width))), steps=[1, 2, 5, 10]))
-    ax.xaxis.set_major_formatter("{x:.0f}")
+    ax.xaxis.set_major_formatter("{x:.10g}")
+    ax.set_gid("time")
     ax.set_xlabel(translate("plot.time", lang))
     ax.spines[["top", "right"]].set_visible(False)
 
@@ -53,6 +74,23 @@ def get_points_per_second(ax: Axes) -> float:
     """Return the scale of the x axis."""
     left, right = ax.get_xlim()
     return get_size(ax)[0] / (right - left)
+
+
+def add_label(ax: Axes, y: float, text: str = "", **style: Any) -> Text:
+    """Add small text whose x position a `LabelUpdater` sets."""
+    return ax.text(0, y, text, size=get_small_font_size(), in_layout=False, **style)
+
+
+def place_label(ax: Axes, label: Text, left: float | None) -> None:
+    """Move a label to `left` points from the left edge of the Axes, or hide it if `left` is None."""
+    label.set_visible(left is not None)
+    if left is not None:
+        label.set_x(ax.get_xlim()[0] + left / get_points_per_second(ax))
+
+
+def convert_to_points(ax: Axes, time: float) -> float:
+    """Return the distance of a time from the left edge of the Axes."""
+    return (time - ax.get_xlim()[0]) * get_points_per_second(ax)
 
 
 def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> list[PolyCollection]:
@@ -75,35 +113,59 @@ def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> lis
 
 def get_action_height() -> float:
     """Return the height in points that the action labels need."""
-    return get_font_size("small") + 7
+    return get_small_font_size() + 7
 
 
 def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels: bool = True) -> None:
-    """Mark each action with a vertical line up to `top`. If labels overlap, only the most recent is shown."""
+    """Mark each action with a vertical line up to `top`. Actions that are close together share a label."""
     if not timeline.actions:
         return
     palette, transform = get_palette(ax), ax.get_xaxis_transform()
     times = [action.time for action in timeline.actions]
     segments = [[(time, 0), (time, top)] for time in times]
     lines = LineCollection(segments, transform=transform, color=palette.border, lw=0.7, ls=":", zorder=0.6)
+    lines.set_gid("action-lines")
     ax.add_collection(lines, autolim=False)
     if not labels:
         return
     markers = Line2D(times, [top] * len(times), ls="", marker="v", ms=4, color=palette.muted)
-    markers.set(transform=transform, clip_on=False, gid="actions")
+    markers.set(transform=transform, in_layout=False, gid="actions")
     ax.add_artist(markers)
-    size, scale, limit = get_font_size("small"), get_points_per_second(ax), get_size(ax)[0] + 4
+    transform += ScaledTranslation(0, 5 / 72, ax.figure.dpi_scale_trans)
     names = [format_action(action, lang) for action in timeline.actions]
-    widths = {name: measure_text(name, size) for name in set(names)}
-    positions = [(time - ax.get_xlim()[0]) * scale for time in times]
-    for index in reversed(range(len(times))):
-        label, width, x = names[index], widths[names[index]], positions[index]
-        left = x - width / 2
-        if index:  # Shift the label to the right if that leaves space for the previous label.
-            previous = widths[names[index - 1]]
-            left = max(left, min(x, max(previous + 2, positions[index - 1] + previous / 2) + 5))
-        left = max(2, min(left, limit - width))
-        if x - 2 <= left + width <= limit + 0.01:
-            offset = ScaledTranslation((left - x) / 72, 5 / 72, ax.figure.dpi_scale_trans)
-            ax.text(times[index], top, label, transform=transform + offset, size=size, color=palette.muted)
-            limit = left - 5
+    texts = [add_label(ax, top, name, transform=transform, color=palette.muted, gid="action-label") for name in names]
+    ax.add_artist(LabelUpdater(partial(_arrange_actions, ax, times, names, texts), "action-updater"))
+
+
+def _arrange_actions(ax: Axes, times: list[float], names: list[str], texts: list[Text]) -> None:
+    """Place labels from right to left. Each label also names the earlier markers below it."""
+    size, limit = float(texts[0].get_fontsize()), get_size(ax)[0]
+    positions = [convert_to_points(ax, time) for time in times]
+    pending = [index for index, x in enumerate(positions) if 0 <= x <= limit]
+    for text in texts:
+        text.set_visible(False)
+    while pending:
+        first = last = pending.pop()
+        while True:
+            label = _join_actions(names[first : last + 1])
+            width = measure_text(label, size)
+            left = (positions[first] + positions[last] - width) / 2
+            previous = measure_text(names[first - 1], size)
+            if pending:  # Shift the label to the right if that leaves space for the previous label.
+                left = max(left, min(positions[first], max(previous + 2, positions[first - 1] + previous / 2) + 7))
+            left = max(2, min(left, limit - width))
+            if not pending or (positions[first - 1] < left - 5 and previous + 8.99 <= left):
+                break
+            first = pending.pop()
+        if left + width > limit + 0.01:
+            label, left = "…", max(0, min(positions[last] - size / 2, limit - size))
+        texts[last].set_text(label)
+        select_fonts([texts[last]])
+        place_label(ax, texts[last], left if limit >= size else None)
+        limit = left - 7
+
+
+def _join_actions(names: list[str]) -> str:
+    runs = [(name, len(list(run))) for name, run in groupby(names)]
+    labels = [name if count == 1 else f"{name} ×{count}" for name, count in runs]
+    return ", ".join(labels if len(labels) < 3 else ["…", *labels[-2:]])

@@ -21,9 +21,9 @@ MAX_CONSTRAINTS: Final = 36
 MAX_NAMES: Final = 6
 STYLES: Final = {
     "location": ("accent", "-"),
-    "colocation": ("series2", "--"),
-    "order": ("ok", "-"),
-    "ticket": ("warning", ":"),
+    "colocation": ("series1", "--"),
+    "order": ("series2", "-"),
+    "ticket": ("series5", ":"),
 }
 DEFAULT_OPTIONS: Final = {
     "role": None,
@@ -45,7 +45,9 @@ class _Hyperedge(NamedTuple):
     data: dict[str, Any]
 
 
-def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
+def plot_constraints(
+    source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
+) -> Axes:
     """Plot the location, colocation, ordering, and ticket constraints.
 
     Each constraint is a labeled arrow. Members of groups and clones are listed in the box of their parent.
@@ -58,6 +60,8 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, optional
         The language of the labels. Defaults to the session's language.
+    legend : bool, default True
+        Whether to explain the arrows below the diagram.
 
     Returns
     -------
@@ -67,7 +71,7 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     Examples
     --------
     >>> from hasim import Session
-    >>> plot_constraints(Session("tutorial")).get_title("left")
+    >>> plot_constraints(Session("tutorial")).get_title()
     'Constraints'
     """
     lang = lang or get_language(source)
@@ -77,7 +81,8 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     if not _list_top_level(graph):
         key = "constraints.none" if graph.graph["available"] else "plot.no_cluster"
         return show_message(ax, title, translate(key, lang))
-    return _diagram.draw_graph(ax, _fit(graph, _diagram.get_available_size(ax), lang), title, _describe(graph, lang))
+    diagram = _fit(graph, _diagram.get_available_size(ax), lang, legend=legend)
+    return _diagram.draw_graph(ax, diagram, title, _describe(graph, lang))
 
 
 def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[float, float]:
@@ -116,15 +121,15 @@ def _group_edges(graph: nx.MultiDiGraph[str]) -> list[_Hyperedge]:
     return list(groups.values())
 
 
-def _fit(graph: nx.MultiDiGraph[str], max_size: tuple[float, float], lang: str) -> GraphDiagram:
+def _fit(graph: nx.MultiDiGraph[str], max_size: tuple[float, float], lang: str, *, legend: bool = True) -> GraphDiagram:
     edges = _group_edges(graph)
     unconstrained = _list_unconstrained(graph, edges)
 
     def arrange(limit: int, *, compact: bool) -> GraphDiagram:
         shown = edges[:limit]
-        kinds = {edge.data["kind"] for edge in shown}
-        legend = [translate(f"constraints.legend.{kind}", lang) for kind in STYLES if kind in kinds and not compact]
-        notes = legend if edges else [translate("constraints.none", lang)]
+        kinds = {edge.data["kind"] for edge in shown if legend and not compact}
+        arrows = [translate(f"constraints.legend.{kind}", lang) for kind in STYLES if kind in kinds]
+        notes = arrows if edges else [translate("constraints.none", lang)]
         if hidden := {edge.data["id"] for edge in edges[limit:]}:
             notes.append(translate("constraints.omitted", lang, count=len(hidden)))
         isolated = [] if compact or len(unconstrained) > MAX_NAMES else unconstrained
@@ -153,7 +158,7 @@ def _build_boxes(
             ]
         if "state" in data:
             lines.append(BoxLine(translate(f"constraints.ticket.{data['state']}", lang)))
-        color = {"node": "accent", "ticket": "warning"}.get(data["kind"], "muted")
+        color = {"node": "accent", "ticket": "series5"}.get(data["kind"], "muted")
         add_box(boxes, key, lines, color, fill=0.16, rounding=0.35 if "parent" in data else 0)
     for index, edge in enumerate(edges):
         color, linestyle = STYLES[edge.data["kind"]]

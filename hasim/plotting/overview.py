@@ -5,77 +5,131 @@ They set their margins directly, because a layout engine would draw everything t
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 import matplotlib as mpl
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY
-from hasim.i18n import translate
-from hasim.plotting import placement
-from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
+from hasim.plotting._axes import (
+    DescribedFigure,
+    create_figure,
+    get_font_size,
+    keep_font_size,
+    measure_text,
+    select_fonts,
+)
+from hasim.plotting._placement_layout import PlacementLayout
 from hasim.plotting._time_axis import get_action_height, resolve_source
-from hasim.plotting.failcounts import plot_failcounts
+from hasim.plotting.failcounts import STRIP_HEIGHT, plot_failcounts
 from hasim.plotting.history import LEAD_IN_FRACTION, MAX_LABEL_WIDTH, plot_history
+from hasim.plotting.placement import plot_placement
+from hasim.plotting.scores import plot_scores
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import crop_to_recent
 
-_WIDTH_POINTS = 7.2 * 72
-_PADDING_POINTS = 6.0
+# These lengths are multiples of the font size.
+_WIDTH, _PADDING, _ROW_HEIGHT = 52, 0.4, 1.6
+_MIN_COUNT_HEIGHT, _COUNT_HEIGHT, _MIN_TIME_WIDTH, _MAX_PLACEMENT_HEIGHT = 10, 14, 23, 100
+
+_Box = tuple[float, float, float, float]
+"""The left, bottom, right and top edges in points."""
 
 
 def plot_overview(
-    session: Replay, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
+    session: Replay,
+    *,
+    figure: Figure | None = None,
+    width: float | None = None,
+    height: float | None = None,
+    title: str | None = None,
+    lang: str | None = None,
+    legend: bool = True,
+    recent: bool = False,
+    scores_of: str = "",
 ) -> Figure:
-    """Plot the current placement and the fail-count timeline.
+    """Plot the current placement and the fail-count timeline, side by side or stacked.
+
+    While all fail counts are zero, their plot is a strip below the placement history or the scores. Items that do not
+    fit are counted in a note, and text keeps its size.
 
     Parameters
     ----------
     session : Session
         The session to plot.
     figure : matplotlib.figure.Figure, optional
-        An empty figure, which is resized to fit the cluster. By default, a new one is created.
+        An empty figure. By default, a new one is created.
+    width, height : float, optional
+        The size in inches. A missing length fits the cluster, but if both are missing, `figure` keeps its size.
+    title : str, optional
+        A title above both plots.
     lang : {"en", "ja"}, optional
         The language of the labels. Defaults to the session's language.
+    legend : bool, default True
+        Whether to show the legends.
     recent : bool, default False
         Whether to limit the timeline to the last 12 actions.
+    scores_of : str, optional
+        A resource whose scores replace the placement history.
 
     Returns
     -------
     matplotlib.figure.Figure
-        Its two Axes are side by side, or stacked for a wide cluster.
+        The first Axes shows the placement, and the last one shows the fail counts.
 
     Examples
     --------
     >>> from hasim import Session
-    >>> len(plot_overview(Session("tutorial")).axes)
-    2
+    >>> plot_overview(Session("tutorial"), width=6, height=3).axes[0].get_title()
+    'Resource placement'
     """
-    timeline, lang = resolve_source(session, lang)
+    timeline, lang = resolve_source(session, lang, 0.04 if session.timeline().fail_counts else LEAD_IN_FRACTION)
     timeline = crop_to_recent(timeline) if recent else timeline
-    title, bottom = get_font_size(mpl.rcParams["axes.titlesize"]) + 12, _measure_bottom_margin()
-    left, plot_height = _measure_left_margin(_list_count_labels(timeline)), 14 * get_font_size()
-    width, height = (72 * inches for inches in placement.suggest_size(session))
-    if width <= 0.55 * _WIDTH_POINTS:
-        split = min(width, 0.44 * _WIDTH_POINTS)
-        width, height = _WIDTH_POINTS, max(height, bottom + plot_height + title)
-        boxes = (
-            (_PADDING_POINTS, _PADDING_POINTS, split, height - title),
-            (split + left, bottom, width - 2 * _PADDING_POINTS, height - title),
+    view, em, header = build_cluster_view(session), get_font_size(), _measure_title()
+    focus = [item.id for item in view.resources if scores_of in (item.id, *item.parents)]
+    layout, padding = PlacementLayout(view, lang, legend=legend), _PADDING * em
+    if figure and not (width or height):
+        width, height = figure.get_figwidth(), figure.get_figheight()
+    width = 72 * width if width else max(_WIDTH, layout.suggest_size()[0] + 1) * em
+    time_height = _COUNT_HEIGHT * em if timeline.fail_counts else _measure_history(timeline) + (STRIP_HEIGHT + 1) * em
+    time_height += 2 * em if focus and not timeline.fail_counts else 0
+    banner = 1.3 * header if title else 0
+    time_height += header + _measure_bottom_margin()
+
+    def measure_placement(available: float, *, compact: bool = False) -> float:
+        return (
+            min(layout.measure_height((available - padding) / em, compact=compact), _MAX_PLACEMENT_HEIGHT) * em + header
         )
+
+    widest = max(0.4 * width, min(0.6 * width, width - _MIN_TIME_WIDTH * em))
+    one_row = max(0.36 * width, len(view.nodes) * layout.column_width * em + padding + 1)
+    split, stacked = min(one_row, widest), measure_placement(width - padding)
+    if height:
+        height = 72 * height - banner
+        smallest = header + _MIN_COUNT_HEIGHT * em + _measure_bottom_margin()
+        is_stacked = height - measure_placement(width - padding, compact=True) >= smallest and width < 2 * height
+        stacked = min(stacked, height - smallest)
     else:
-        split = bottom + plot_height + title
-        width, height = max(width, _WIDTH_POINTS), height + split
-        boxes = (
-            (_PADDING_POINTS, split, width - _PADDING_POINTS, height - title),
-            (left, bottom, width - 2 * _PADDING_POINTS, split - title),
-        )
-    figure = figure or create_figure((width / 72, height / 72))
+        is_stacked = one_row > widest
+        height = stacked + time_height if is_stacked else max(measure_placement(split), time_height)
+    figure = figure or create_figure((width / 72, (height + banner) / 72), layout="none")
     if isinstance(figure, DescribedFigure):
         figure.overview_of = session.world
-    figure.set_size_inches(width / 72, height / 72)
-    placement.plot_placement(session, ax=_add_axes(figure, *boxes[0]), lang=lang)
-    plot_failcounts(timeline, ax=_add_axes(figure, *boxes[1]), lang=lang)
+    figure.set_size_inches(width / 72, (height + banner) / 72)
+    if title:
+        select_fonts([figure.suptitle(title, y=1 - padding / (height + banner))])
+    cards = (
+        (padding, height - stacked, width - padding, height - header)
+        if is_stacked
+        else (padding, 0, split, height - header)
+    )
+    with keep_font_size():
+        plot_placement(view, ax=_add_axes(figure, *cards), lang=lang, legend=legend)
+        box = (0, 0, width, height - stacked) if is_stacked else (split, 0, width, height)
+        _draw_timelines(figure, box, timeline, lang, legend=legend, scores=(session, focus) if focus else None)
     return figure
 
 
@@ -98,7 +152,7 @@ def plot_timelines(
     Returns
     -------
     matplotlib.figure.Figure
-        A figure with two Axes, drawn by `plot_history` and `plot_failcounts`.
+        The Axes drawn by `plot_history` and `plot_failcounts`. A low figure shows only nonzero fail counts.
 
     Examples
     --------
@@ -109,23 +163,69 @@ def plot_timelines(
     """
     timeline, lang = resolve_source(source, lang, LEAD_IN_FRACTION)
     timeline = crop_to_recent(timeline) if recent else timeline
-    rows = max(3, len(timeline.primitives))
-    figure = figure or create_figure((6.4, 2.6 + 0.22 * min(rows, 12)))
+    em = get_font_size()
+    height = _measure_history(timeline) + _COUNT_HEIGHT * em + 2 * _measure_title() + _measure_bottom_margin()
+    figure = figure or create_figure((6.0, height / 72), layout="none")
     width, height = 72 * figure.get_size_inches()
-    names = [f"{name} +00" if rows > 3 else name for name in timeline.primitives]
-    left, bottom = _measure_left_margin([*names, *_list_count_labels(timeline)]), _measure_bottom_margin()
-    split = height - min(get_action_height() + 1.5 * get_font_size() * rows, 0.5 * (height - bottom))
-    upper = _add_axes(figure, left, split, width - 2 * _PADDING_POINTS, height - 1)
-    lower = _add_axes(figure, left, bottom, width - 2 * _PADDING_POINTS, split - _PADDING_POINTS)
-    lower.sharex(upper)
-    plot_history(timeline, ax=upper, lang=lang, legend=False)
-    plot_failcounts(timeline, ax=lower, lang=lang, label_actions=not timeline.primitives)
-    upper.xaxis.set_visible(False)
-    upper.set_ylabel(translate("plot.history.axis", lang))
-    for ax in (upper, lower):
-        ax.yaxis.set_label_coords((get_font_size(mpl.rcParams["axes.labelsize"]) + 3 - left) / (width - left), 0.45)
-        finish_axes(ax, "", str(ax.get_label()))
+    _draw_timelines(figure, (0, 0, width, height), timeline, lang)
     return figure
+
+
+def _draw_timelines(
+    figure: Figure,
+    box: _Box,
+    timeline: Timeline,
+    lang: str,
+    *,
+    legend: bool = True,
+    scores: tuple[Replay, Collection[str]] | None = None,
+) -> None:
+    """Draw the fail counts, and the scores or the history in the space that they leave."""
+    em, title, votes = get_font_size(), _measure_title(), _has_vote_changes(timeline)
+    bottom, right, top = box[1] + _measure_bottom_margin(), box[2] - 1.3 * em, box[3] - title
+    labels = _list_count_labels(timeline) if timeline.fail_counts else ["0"]
+    left = (
+        box[0]
+        + _measure_labels(labels)
+        + bool(timeline.fail_counts) * (get_font_size(mpl.rcParams["axes.labelsize"]) + 5)
+    )
+    if timeline.fail_counts:
+        split = max(bottom + _COUNT_HEIGHT * em, top - _measure_history(timeline) - title)
+        upper_bottom, scores = split + title, None
+    else:
+        split = bottom + STRIP_HEIGHT * em
+        upper_bottom = split + _PADDING * em
+    upper = None
+    if scores:
+        upper = _add_axes(figure, box[0] + em, split + 2, box[2], top)
+        plot_scores(scores[0], ax=upper, lang=lang, legend=False, focus=scores[1])
+    elif top - upper_bottom >= get_action_height() + 3 * em:
+        names = [*timeline.primitives, *(timeline.nodes if votes else ())]
+        is_crowded = top - upper_bottom < get_action_height() + 1.3 * em * len(names)
+        left = max(left, box[0] + _measure_labels([f"{name} +0" if is_crowded else name for name in names]))
+        upper = _add_axes(figure, left, upper_bottom, right, top)
+        plot_history(timeline, ax=upper, lang=lang, legend=False, votes=votes)
+        upper.xaxis.set_visible(False)
+    lower = _add_axes(figure, left, bottom, right, split if upper else top)
+    has_history = upper is not None and upper.axison
+    if upper and has_history:
+        lower.sharex(upper)
+    plot_failcounts(timeline, ax=lower, lang=lang, legend=legend, label_actions=not (has_history or scores))
+    if upper and not timeline.fail_counts:
+        lower.set_title("")
+
+
+def _has_vote_changes(timeline: Timeline) -> bool:
+    return any(row.end is not None for row in timeline.membership)
+
+
+def _measure_history(timeline: Timeline) -> float:
+    rows = len(timeline.primitives) + _has_vote_changes(timeline) * len(timeline.nodes)
+    return get_action_height() + _ROW_HEIGHT * get_font_size() * min(max(3, rows), 12)
+
+
+def _measure_title() -> float:
+    return get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
 
 
 def _add_axes(figure: Figure, left: float, bottom: float, right: float, top: float) -> Axes:
@@ -139,10 +239,9 @@ def _list_count_labels(timeline: Timeline) -> list[str]:
     return ["INFINITY" if value >= INFINITY else str(value) for value in values]
 
 
-def _measure_left_margin(labels: list[str]) -> float:
+def _measure_labels(labels: list[str]) -> float:
     size = get_font_size(mpl.rcParams["ytick.labelsize"])
-    widest = min(max(measure_text(label, size) for label in labels), MAX_LABEL_WIDTH * size)
-    return widest + get_font_size(mpl.rcParams["axes.labelsize"]) + 17
+    return min(max((measure_text(label, size) for label in labels), default=0), MAX_LABEL_WIDTH * size) + 11
 
 
 def _measure_bottom_margin() -> float:

@@ -13,6 +13,7 @@ from matplotlib.transforms import TransformedPatchPath
 
 from hasim.i18n import translate
 from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
     blend,
     check_axes,
     create_figure,
@@ -31,7 +32,6 @@ from hasim.plotting._placement_layout import (
     PADDING,
     RIGHT,
     ROW,
-    SMALL_FONT_SCALE,
     TITLE,
     CardEntry,
     NodeCard,
@@ -67,7 +67,12 @@ def suggest_size(source: ViewSource, *, lang: str | None = None) -> tuple[float,
 
 
 def plot_placement(
-    source: ViewSource, *, ax: Axes | None = None, lang: str | None = None, highlight: Collection[str] = ()
+    source: ViewSource,
+    *,
+    ax: Axes | None = None,
+    lang: str | None = None,
+    legend: bool = True,
+    highlight: Collection[str] = (),
 ) -> Axes:
     """Plot the nodes and the resources on them.
 
@@ -82,6 +87,8 @@ def plot_placement(
         By default, a figure of a suitable size is created.
     lang : {"en", "ja"}, optional
         Defaults to the language of the session.
+    legend : bool, default True
+        Whether to show the legend.
     highlight : collection of str, optional
         The items to outline, such as ``"node:node1"``, ``"resource:httpd@node1"``, or ``"link:node1|node2"``.
 
@@ -115,7 +122,7 @@ def plot_placement(
     if not view.nodes:
         return show_message(ax, title, translate("placement.no_nodes", lang))
     ax.set_axis_off()
-    _PlacementPainter(ax, PlacementLayout(view, lang), selections).draw()
+    _PlacementPainter(ax, PlacementLayout(view, lang, legend=legend), selections).draw()
     return finish_axes(ax, title, describe_placement(view, lang))
 
 
@@ -181,8 +188,10 @@ class _PlacementPainter:
             self._outline(x, y, width, height, node.name)
 
     def _get_node_color(self, node: NodeView) -> str:
-        if node.fencing or node.state == "unclean" or node.quorate is False:
+        if node.fencing or node.state == "unclean":
             return self.palette.error
+        if node.quorate is False:
+            return self.palette.warning
         if node.partition:
             return self.palette.series[(node.partition - 1) % len(self.palette.series)]
         return self.palette.border if node.state in {"online", *ABSENT_STATES} else self.palette.warning

@@ -19,20 +19,29 @@ from hasim.views.palette import LIGHT, Palette
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
+    from hasim.replay.replay import Replay
+
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
 """The lock that guards ``rcParams`` overrides, because a kernel may handle widget messages in a second thread."""
+CELL_WIDTH_PIXELS: Final = 520
+"""The width of a cell's figure, which fits beside the Board on a laptop without being scaled down."""
 _MAX_PIXELS: Final = 4000
 
 
 class RenderedPlot(NamedTuple):
-    """An encoded image with its alternative text and its size in CSS pixels."""
+    """An encoded image with its alternative text and its size in CSS pixels.
+
+    If the image has a time axis, `time_axis` holds its ``start`` and ``end`` in simulated seconds, and its ``left``,
+    ``right``, ``top`` and ``bottom`` as fractions of the image, measured from the top left corner.
+    """
 
     data: bytes
     mime_type: str
     alt_text: str
     width: int
     height: int
+    time_axis: dict[str, float] | None = None
 
     def to_base64(self) -> str:
         """Return the image data as Base64."""
@@ -56,6 +65,7 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
         from matplotlib.figure import Figure
 
         settings: dict[str, Any] = {"font.size": 9, "axes.titlesize": 10, "svg.hashsalt": "hasim"}
+        settings |= {"axes.titlelocation": "left", "axes.titlepad": 4}
         settings |= dict.fromkeys(("figure.facecolor", "axes.facecolor"), palette.background)
         settings |= dict.fromkeys(("text.color", "axes.labelcolor", "xtick.color", "ytick.color"), palette.text)
         with style.context(["default", settings | {"axes.edgecolor": palette.border}]):
@@ -83,8 +93,45 @@ def encode_figure(
     canvas: Any = FigureCanvasAgg(figure)
     pixels, size = canvas.print_to_buffer()
     image = Image.frombytes("RGBA", size, pixels).convert("RGB")
-    (image.quantize(method=Image.Quantize.FASTOCTREE) if compact else image).save(file, format="png")
-    return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
+    (image.quantize(method=Image.Quantize.FASTOCTREE) if compact else image).save(
+        file, format="png", compress_level=6 if compact else 1
+    )
+    return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height, _locate_time_axis(figure))
+
+
+def _locate_time_axis(figure: Figure) -> dict[str, float] | None:
+    axes = [ax for ax in figure.axes if ax.get_gid() == "time"]
+    if not axes:
+        return None
+    (start, end), upper, lower = axes[0].get_xlim(), axes[0].get_position(), axes[-1].get_position()
+    edges = {
+        "start": start,
+        "end": end,
+        "left": upper.x0,
+        "right": upper.x1,
+        "top": 1 - upper.y1,
+        "bottom": 1 - lower.y0,
+    }
+    return {name: float(value) for name, value in edges.items()}
+
+
+def render_overview(
+    session: Replay,
+    lang: str,
+    size: tuple[float, float] | None = None,
+    *,
+    palette: Palette = LIGHT,
+    pixel_ratio: float = 2,
+    file_format: str = "png",
+    scores_of: str = "",
+) -> RenderedPlot:
+    """Render the placement and the recent fail counts at `size` CSS pixels, or compactly for a cell's output."""
+    with open_figure(palette=palette) as figure:
+        from hasim.plotting.overview import plot_overview
+
+        width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
+        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, scores_of=scores_of)
+        return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 
 def render_plot(

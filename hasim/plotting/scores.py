@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Collection
+from dataclasses import dataclass, replace
 from typing import Final
 
 from matplotlib.axes import Axes
@@ -13,26 +14,45 @@ from hasim.cib.score import format_score
 from hasim.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
-from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
-from hasim.plotting._diagram import LABEL_WIDTH, SMALL_FONT_SCALE, BoxLine, Diagram, draw_text
-from hasim.views.scores import ScoreMatrix, build_score_matrix
+from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
+    blend,
+    check_axes,
+    create_axes,
+    get_palette,
+    measure_text,
+    shorten_text,
+    show_message,
+)
+from hasim.plotting._diagram import LABEL_WIDTH, BoxLine, Diagram, draw_text
+from hasim.views.scores import ScoreMatrix, ScoreRow, build_score_matrix
 from hasim.views.session_protocol import SchedulerSource, get_language
 
 MAX_RESOURCES: Final = 30
 MAX_NODES: Final = 16
-ROW_HEIGHT: Final = 2.0
+ROW_HEIGHT: Final = 1.7
 
 
 @dataclass
 class _ScoreGrid(Diagram):
-    resources: list[str]
+    rows: list[ScoreRow]
     nodes: list[str]
     label_width: float
     cell_width: float
 
 
-def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
+def plot_scores(
+    source: SchedulerSource,
+    *,
+    ax: Axes | None = None,
+    lang: str | None = None,
+    legend: bool = True,
+    primitives: Collection[str] | None = None,
+    focus: Collection[str] = (),
+) -> Axes:
     """Plot the final allocation score of each resource on each node, and the node that it is assigned to.
+
+    A promotable clone has an additional row with its promotion scores.
 
     Parameters
     ----------
@@ -42,6 +62,12 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, optional
         The language of the labels. Defaults to the session's language.
+    legend : bool, default True
+        Whether to explain the symbols below the table.
+    primitives : collection of str, optional
+        The primitives to show. Defaults to all.
+    focus : collection of str, optional
+        The primitives to keep if some rows do not fit.
 
     Returns
     -------
@@ -56,88 +82,107 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     """
     lang = lang or get_language(source)
     matrix = build_score_matrix(source)
-    ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
+    if matrix and primitives is not None:
+        matrix = replace(matrix, rows=tuple(row for row in matrix.rows if not row.primitives.isdisjoint(primitives)))
+    ax = create_axes(_compute_size(matrix, lang)) if ax is None else check_axes(ax)
     title = translate("scores.title", lang)
-    if matrix is None or not matrix.scores:
+    if matrix is None or not matrix.rows:
         return show_message(ax, title, translate("scores.none" if matrix else "plot.no_cluster", lang))
     ax.set_axis_off()
-    grid = _fit(matrix, _diagram.get_available_size(ax), lang)
-    _draw_labels(ax, matrix, grid, lang)
-    _draw_cells(ax, matrix, grid)
+    grid = _fit(matrix, _diagram.get_available_size(ax), lang, focus, legend=legend)
+    _draw_labels(ax, grid, lang)
+    _draw_cells(ax, grid)
     return _diagram.finish_diagram(ax, grid, title, _describe(matrix, lang))
 
 
 def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[float, float]:
     """Return a suitable figure width and height in inches."""
-    matrix = build_score_matrix(source)
-    if matrix is None or not matrix.scores:
+    return _compute_size(build_score_matrix(source), lang or get_language(source))
+
+
+def _compute_size(matrix: ScoreMatrix | None, lang: str) -> tuple[float, float]:
+    if matrix is None or not matrix.rows:
         return _diagram.MESSAGE_SIZE
-    return _diagram.compute_figure_size(_fit(matrix, _diagram.MAX_SIZE, lang or get_language(source)))
+    return _diagram.compute_figure_size(_fit(matrix, _diagram.MAX_SIZE, lang))
 
 
 def _measure_column(labels: list[str]) -> float:
-    return min(LABEL_WIDTH, max(measure_text(label, SMALL_FONT_SCALE) for label in labels)) + 1
+    return min(LABEL_WIDTH, max(measure_text(label, SMALL_FONT_SCALE) for label in labels)) + 0.8
 
 
-def _fit(matrix: ScoreMatrix, max_size: tuple[float, float], lang: str) -> _ScoreGrid:
+def _format_name(row: ScoreRow, lang: str) -> str:
+    return translate("scores.promotion", lang, resource=row.resource) if row.is_promotion else row.resource
+
+
+def _format_chosen(row: ScoreRow, lang: str) -> str:
+    more = f" +{len(row.chosen) - 1}" if row.chosen[1:] else ""
+    return row.chosen[0] + more if row.chosen else translate("scores.unassigned", lang)
+
+
+def _fit(
+    matrix: ScoreMatrix, max_size: tuple[float, float], lang: str, focus: Collection[str] = (), *, legend: bool = True
+) -> _ScoreGrid:
+    ranked = sorted(matrix.rows, key=lambda row: (row.primitives.isdisjoint(focus), not row.is_promotion))
+
     def arrange(limit: int) -> _ScoreGrid:
-        resources = list(matrix.scores)[:limit]
-        values = [_format_score(score) for name in resources for score in matrix.scores[name].values()]
-        left, cell = _measure_column(resources), _measure_column([*matrix.nodes, *values, "00000"])
-        right = _measure_column(
-            [*matrix.nodes, translate("scores.assigned", lang), translate("scores.unassigned", lang)]
-        )
-        columns = max(1, min(MAX_NODES, int((max_size[0] / _diagram.get_min_scale() - left - right - 0.4) / cell)))
-        assigned = [node for name in resources if (node := matrix.assignments[name])]
+        rows = [row for row in matrix.rows if row in ranked[:limit]]
+        values = [_format_score(score) for row in rows for score in row.scores.values()]
+        left = _measure_column([_format_name(row, lang) for row in rows])
+        cell = _measure_column([*matrix.nodes, *values, "00000"])
+        right = _measure_column([translate("scores.assigned", lang), *(_format_chosen(row, lang) for row in rows)])
+        available = max_size[0] / _diagram.get_min_scale() - left - 0.5
+        if len(matrix.nodes) * cell <= available < len(matrix.nodes) * cell + right:
+            right = 0  # The outlines show the same as the last column.
+        columns = max(1, min(MAX_NODES, int((available - right) / cell)))
+        assigned = [node for row in rows for node in row.chosen]
         by_priority = list(dict.fromkeys([*assigned, *sorted(matrix.nodes, key=natural_key)]))
         nodes = sorted(by_priority[:columns], key=natural_key)
         cell = max(cell, min(8, (min(max_size[0] - 1, 42) - left - right) / max(1, len(nodes))))
-        notes = [translate("scores.legend", lang)]
-        if matrix.dc:
-            notes.append(translate("scores.source", lang, node=matrix.dc))
-        omitted = {"resources": len(matrix.scores) - limit, "nodes": len(matrix.nodes) - len(nodes)}
+        topics = {"legend": True, "legend.implied": any(row.implied for row in rows), "source": bool(matrix.dc)}
+        notes = [translate(f"scores.{key}", lang, node=matrix.dc) for key, shown in topics.items() if shown and legend]
+        omitted = {"resources": len(matrix.rows) - limit, "nodes": len(matrix.nodes) - len(nodes)}
         notes += [translate(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
         body = (left + cell * len(nodes) + right, ROW_HEIGHT * (limit + 1))
-        return _ScoreGrid(body, [" ".join(notes)], resources, nodes, left, cell)
+        return _ScoreGrid(body, [" ".join(notes)], rows, nodes, left, cell)
 
-    return _diagram.select_diagram(map(arrange, range(min(len(matrix.scores), MAX_RESOURCES), 0, -1)), max_size)
+    return _diagram.select_diagram(map(arrange, range(min(len(matrix.rows), MAX_RESOURCES), 0, -1)), max_size)
 
 
-def _draw_labels(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid, lang: str) -> None:
+def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
     def draw(x: float, row: int, text: str, align: str, color: str = "text") -> None:
-        draw_text(
-            ax, x, ROW_HEIGHT * (row + 0.5), BoxLine(shorten_text(text, LABEL_WIDTH, SMALL_FONT_SCALE), color), align
-        )
+        line = BoxLine(shorten_text(text, LABEL_WIDTH, SMALL_FONT_SCALE), color)
+        if x < grid.body[0]:
+            draw_text(ax, x, ROW_HEIGHT * (row + 0.5), line, align)
 
     right = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
     for column, node in enumerate(grid.nodes):
         draw(grid.label_width + grid.cell_width * (column + 0.5), 0, node, "center")
     draw(right, 0, translate("scores.assigned", lang), "left", "muted")
-    for row, resource in enumerate(grid.resources, 1):
-        draw(0, row, resource, "left")
-        if assigned := matrix.assignments[resource]:
-            draw(right, row, assigned, "left")
-        else:  # A spare clone instance is not a problem.
-            draw(right, row, translate("scores.unassigned", lang), "left", "muted" if ":" in resource else "error")
+    for index, row in enumerate(grid.rows, 1):
+        draw(0, index, _format_name(row, lang), "left")
+        # A spare clone instance is not a problem.
+        color = "text" if row.chosen else "muted" if ":" in row.resource else "error"
+        draw(right, index, _format_chosen(row, lang), "left", color)
 
 
-def _draw_cells(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid) -> None:
+def _draw_cells(ax: Axes, grid: _ScoreGrid) -> None:
     palette = get_palette(ax)
-    largest = max((abs(s) for row in matrix.scores.values() for s in row.values() if abs(s) < INFINITY), default=1)
-    for row, resource in enumerate(grid.resources, 1):
+    largest = max((abs(s) for row in grid.rows for s in row.scores.values() if abs(s) < INFINITY), default=1)
+    for index, row in enumerate(grid.rows, 1):
         for column, node in enumerate(grid.nodes):
-            score = matrix.scores[resource].get(node)
+            score = row.scores.get(node)
             color, opacity = palette.muted, 0.03 if score is None else 0.14
-            if score:
+            if score and node not in row.implied:
                 color = palette.accent if score > 0 else palette.error
                 opacity = 0.34 if abs(score) >= INFINITY else 0.1 + 0.14 * abs(score) / largest
-            x, y = grid.label_width + grid.cell_width * column, ROW_HEIGHT * row
+            x, y = grid.label_width + grid.cell_width * column, ROW_HEIGHT * index
             cell = Rectangle((x + 0.12, y + 0.12), grid.cell_width - 0.24, ROW_HEIGHT - 0.24, in_layout=False)
             cell.set(facecolor=blend(ax, color, opacity), linewidth=0)
-            if node == matrix.assignments[resource]:
+            if node in row.chosen:
                 cell.set(edgecolor=palette.ok, linewidth=1.8, zorder=2)
             ax.add_artist(cell)
-            draw_text(ax, x + grid.cell_width / 2, y + ROW_HEIGHT / 2, BoxLine(_format_score(score)))
+            text = f"({_format_score(score)})" if node in row.implied else _format_score(score)
+            draw_text(ax, x + grid.cell_width / 2, ROW_HEIGHT * (index + 0.5), BoxLine(text))
 
 
 def _format_score(score: int | None) -> str:
@@ -146,12 +191,11 @@ def _format_score(score: int | None) -> str:
 
 def _describe(matrix: ScoreMatrix, lang: str) -> str:
     sentences = []
-    for resource, row in matrix.scores.items():
-        scores = [
-            translate("scores.alt.score", lang, node=n, score=format_score(row[n])) for n in matrix.nodes if n in row
-        ]
-        node = matrix.assignments[resource]
-        key = "scores.alt.assigned" if node else "scores.alt.unassigned"
+    for row in matrix.rows:
+        by_node = [(node, format_score(row.scores[node])) for node in matrix.nodes if node in row.scores]
+        scores = [translate("scores.alt.score", lang, node=node, score=score) for node, score in by_node]
+        key = "scores.alt.assigned" if row.chosen else "scores.alt.unassigned"
         details = format_list(scores, lang) or translate("scores.alt.no_candidates", lang)
-        sentences.append(translate(key, lang, resource=resource, node=node, scores=details))
+        nodes = format_list(list(row.chosen), lang)
+        sentences.append(translate(key, lang, resource=_format_name(row, lang), node=nodes, scores=details))
     return " ".join(sentences)

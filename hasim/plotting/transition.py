@@ -19,18 +19,23 @@ from hasim.views.transition import build_transition_graph, bypass_action, simpli
 MAX_BOXES: Final = 48
 OPERATION_COLORS: Final = {
     "start": "ok",
-    "stop": "warning",
+    "stop": "text",
     "promote": "accent",
-    "demote": "warning",
-    "migrate_to": "series2",
-    "migrate_from": "series2",
+    "demote": "text",
+    "migrate_to": "series1",
+    "migrate_from": "series1",
     "stonith": "error",
 }
-STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("✗ ", "error"), "in-flight": ("▶ ", "accent")}
+STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("✗ ", "error"), "in-flight": ("▶ ", "warning")}
 
 
 def plot_transition(
-    source: SchedulerSource, number: int | None = None, *, ax: Axes | None = None, lang: str | None = None
+    source: SchedulerSource,
+    number: int | None = None,
+    *,
+    ax: Axes | None = None,
+    lang: str | None = None,
+    legend: bool = True,
 ) -> Axes:
     """Plot the actions of a transition in one lane per node, with their order and results.
 
@@ -45,6 +50,8 @@ def plot_transition(
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, optional
         The language of the labels. Defaults to the session's language.
+    legend : bool, default True
+        Whether to explain the arrows below the diagram.
 
     Returns
     -------
@@ -73,7 +80,7 @@ def plot_transition(
     if status == "unavailable":
         return show_message(ax, title, translate("plot.no_cluster", lang))
     return _diagram.draw_graph(
-        ax, _fit(graph, _diagram.get_available_size(ax), lang), title, _describe(graph, title, lang)
+        ax, _fit(graph, _diagram.get_available_size(ax), lang, legend=legend), title, _describe(graph, title, lang)
     )
 
 
@@ -93,7 +100,7 @@ def _sort_actions(graph: nx.DiGraph[int]) -> list[int]:
     return list(nx.topological_sort(graph)) if nx.is_directed_acyclic_graph(graph) else sorted(graph)
 
 
-def _fit(graph: nx.DiGraph[int], max_size: tuple[float, float], lang: str) -> GraphDiagram:
+def _fit(graph: nx.DiGraph[int], max_size: tuple[float, float], lang: str, *, legend: bool = True) -> GraphDiagram:
     def rank(action: int) -> tuple[bool, ...]:
         data = graph.nodes[action]
         routine = data["operation"] in ("monitor", "notify")
@@ -108,7 +115,8 @@ def _fit(graph: nx.DiGraph[int], max_size: tuple[float, float], lang: str) -> Gr
                 bypass_action(visible, action)
             if nx.is_directed_acyclic_graph(visible):
                 visible.remove_edges_from(set(visible.edges) - set(nx.transitive_reduction(visible).edges))
-        notes = _list_notes(visible, [graph.nodes[action] for action in actions[limit:]], lang, compact=compact)
+        hidden = [graph.nodes[action] for action in actions[limit:]]
+        notes = _list_notes(visible, hidden, lang, compact=compact or not legend)
         lanes = sorted({data["node"] or "" for data in visible.nodes.values()}, key=natural_key)
         boxes: nx.DiGraph[int] = nx.DiGraph()
         for action, data in visible.nodes.items():

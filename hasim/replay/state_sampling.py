@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
+from typing import NamedTuple
 
 from hasim.cib import Cib, Element
 from hasim.cluster import Simulation, World
@@ -60,6 +61,14 @@ class SampledConfiguration:
     thresholds: Mapping[str, int] = field(default_factory=dict)
 
 
+class Membership(NamedTuple):
+    """The votes that a node counts. `state` is "quorate", "inquorate", "stopped" (no Corosync) or "off"."""
+
+    state: str
+    votes: int = 0
+    expected: int = 0
+
+
 @dataclass(frozen=True, slots=True)
 class StateSample:
     """The state from `time` (seconds) until the next sample.
@@ -72,6 +81,7 @@ class StateSample:
     roles: Mapping[tuple[str, str], str]
     fail_counts: Mapping[tuple[str, str], int]
     down: Mapping[str, str]
+    membership: Mapping[str, Membership]
 
 
 class StateSampler:
@@ -106,7 +116,8 @@ class StateSampler:
                 for name, service in catalog.resources.items()
                 if not (served := assess_service(service, activity, unplugged)).is_available
             }
-        return StateSample(world.time / 1000, catalog, roles, read_fail_counts(world), self._down)
+        membership = {node: _read_membership(world, node) for node in world.nodes}
+        return StateSample(world.time / 1000, catalog, roles, read_fail_counts(world), self._down, membership)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed the cluster."""
@@ -142,6 +153,13 @@ class StateSampler:
             running = frozenset(part.id for part in serving if part.is_running(machine))
         self._machines[machine.name] = machine, activity, running
         return activity, running
+
+
+def _read_membership(world: World | Simulation, node: str) -> Membership:
+    corosync = world.stacks[node].corosync
+    if corosync is None or not corosync.expected:
+        return Membership("off" if world.machines[node].power == "off" else "stopped")
+    return Membership("quorate" if corosync.quorate else "inquorate", corosync.total, corosync.expected)
 
 
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:

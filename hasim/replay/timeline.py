@@ -13,7 +13,7 @@ from typing import NamedTuple, TypeVar
 from hasim.cluster import World
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.replay.inputs import FaultAction, RunAction
-from hasim.replay.state_sampling import StateSample, StateSampler
+from hasim.replay.state_sampling import Membership, StateSample, StateSampler
 from hasim.replay.steps import Step
 
 Key = TypeVar("Key")
@@ -64,6 +64,15 @@ class OutageInterval(NamedTuple):
     end: float | None
 
 
+class MembershipInterval(NamedTuple):
+    """A period in which a cluster node had the same votes and quorum state."""
+
+    node: str
+    membership: Membership
+    start: float
+    end: float | None
+
+
 class ActionMarker(NamedTuple):
     """A marker for a user action or a fencing event. `name` is a word from the command, a fault kind, or "fenced"."""
 
@@ -86,7 +95,7 @@ class Timeline:
         The top-level resources that have clients, except those that were disabled throughout.
     cloned : frozenset of str
         The resources that may run on several nodes at once.
-    placement, fail_counts, thresholds, outages, actions : tuple
+    placement, fail_counts, thresholds, outages, actions, membership : tuple
         The rows, ordered by time.
     """
 
@@ -102,6 +111,7 @@ class Timeline:
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[ActionMarker, ...] = ()
+    membership: tuple[MembershipInterval, ...] = ()
 
     def resolve_end(self, end: float | None) -> float:
         """Return the end of an interval, which is the current time if it is still open."""
@@ -160,6 +170,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
     placement = find_intervals((sample.time, sample.roles) for sample in samples)
     thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
+    membership = find_intervals((sample.time, sample.membership) for sample in samples)
     # A primitive that was later added to a group is reported as part of that group only.
     nested = catalogs[0].resources.keys() - set(catalogs[0].services)
     services = (name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested)
@@ -176,6 +187,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
         actions=tuple(action for trace in traces for action in trace.actions),
+        membership=tuple(MembershipInterval(*row) for row in membership),
     )
 
 

@@ -23,7 +23,7 @@ class Palette:
     accent_surface, error_surface, warning_surface : str
         The backgrounds of notes, error messages and marked text.
     series : tuple of str
-        Categorical colors, such as one for each node or network partition.
+        Categorical colors, such as one for each node or network partition. None of them is green, amber or red.
     """
 
     ok: str
@@ -56,7 +56,7 @@ LIGHT: Final = Palette(
     accent_surface="#eaf3fc",
     error_surface="#fff2ef",
     warning_surface="#fff0b3",
-    series=("#0072b2", "#a86500", "#9a4f80", "#007a5a", "#5b5fc7", "#7a5c3e", "#007c89", "#6b7500"),
+    series=("#0072b2", "#8338b8", "#007c89", "#a8327f", "#3d45b0", "#6e5a4b", "#44607a", "#6b5a8e"),
 )
 DARK: Final = Palette(
     ok="#4cc38a",
@@ -72,7 +72,7 @@ DARK: Final = Palette(
     accent_surface="#1c3345",
     error_surface="#422523",
     warning_surface="#453a14",
-    series=("#56b4e9", "#e69f00", "#dd93bd", "#4cc38a", "#a5a8ff", "#c9a887", "#5fd0dc", "#c3cf52"),
+    series=("#56b4e9", "#cf9bff", "#5fd0dc", "#f08fcb", "#9aa2ff", "#c2ae9f", "#9fbad1", "#bbaedb"),
 )
 
 

@@ -1,30 +1,47 @@
 """The scheduler's final allocation scores."""
 
+from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from hasim.cib import INFINITY
+from hasim.core.resource import Group
+from hasim.core.roles import Role
 from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 
 
 @dataclass(frozen=True, slots=True)
-class ScoreMatrix:
-    """The final score of every primitive or clone instance on every node.
+class ScoreRow:
+    """The final scores of a primitive or clone instance, or the promotion scores of a clone.
 
     Attributes
     ----------
-    nodes : tuple of str
-        Node names, in the scheduler's order.
-    scores : mapping
-        ``scores[resource][node]``, where INFINITY is 1000000. Nodes that were not candidates are absent.
-    assignments : mapping
-        The node assigned to each resource, or None.
-    dc : str
-        The node whose CIB was read; empty for a bare CIB.
+    resource : str
+    primitives : frozenset of str
+        The configured primitives that the row is about.
+    scores : mapping of str to int
+        The score by node, where INFINITY is 1000000. Nodes that were not candidates are absent.
+    chosen : tuple of str
+        The assigned node, if any, or the nodes chosen for promotion.
+    implied : frozenset of str
+        The nodes that score -INFINITY only because the rest of the group is elsewhere or another instance is there.
+    is_promotion : bool
     """
 
+    resource: str
+    primitives: frozenset[str]
+    scores: Mapping[str, int]
+    chosen: tuple[str, ...]
+    implied: frozenset[str] = frozenset()
+    is_promotion: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ScoreMatrix:
+    """The scores on all nodes, in the scheduler's order. `dc` is the node whose CIB was read, or "" for a bare CIB."""
+
     nodes: tuple[str, ...]
-    scores: Mapping[str, Mapping[str, int]]
-    assignments: Mapping[str, str | None]
+    rows: tuple[ScoreRow, ...]
     dc: str
 
 
@@ -33,15 +50,24 @@ def build_score_matrix(source: SchedulerSource) -> ScoreMatrix | None:
     current = find_scheduler_input(source)
     if current is None:
         return None
-    cluster = current.decision.cluster
-    scores: dict[str, dict[str, int]] = {}
+    cluster, rows = current.decision.cluster, []
+    scores: dict[str, dict[str, int]] = defaultdict(dict)
+    promotion: dict[str, dict[str, int]] = defaultdict(dict)
     for record in current.decision.scores:
-        if record.function and record.node:  # Later steps overwrite earlier ones.
-            scores.setdefault(record.resource, {})[record.node] = record.score
-    resources = [leaf for leaf in cluster.leaves() if not leaf.removed or leaf.id in scores]
-    return ScoreMatrix(
-        nodes=tuple(node.name for node in cluster.nodes),
-        scores={leaf.id: scores.get(leaf.id, {}) for leaf in resources},
-        assignments={leaf.id: leaf.assigned.name if leaf.assigned else None for leaf in resources},
-        dc=current.node,
-    )
+        if record.node:  # Later steps overwrite earlier ones.
+            (scores if record.function else promotion)[record.resource][record.node] = record.score
+    for top in cluster.resources:
+        leaves = [leaf for leaf in top.leaves() if not leaf.removed or leaf.id in scores]
+        assigned = [(leaf, leaf.assigned.name) for leaf in leaves if leaf.assigned]
+        for leaf in leaves:
+            chosen = (leaf.assigned.name,) if leaf.assigned else ()
+            implied = {node for other, node in assigned if other.configured_id == leaf.configured_id}
+            if chosen and isinstance(leaf.parent, Group) and leaf.parent.colocated:
+                implied |= {node for node, score in scores[leaf.parent.children[0].id].items() if score > -INFINITY}
+            implied &= {node for node, score in scores[leaf.id].items() if score <= -INFINITY}
+            rows.append(ScoreRow(leaf.id, frozenset({leaf.configured_id}), scores[leaf.id], chosen, frozenset(implied)))
+        if by_node := {node: score for item in top.walk() for node, score in promotion[item.id].items()}:
+            promoted = tuple(dict.fromkeys(node for leaf, node in assigned if leaf.next_role is Role.PROMOTED))
+            primitives = frozenset(leaf.configured_id for leaf in leaves)
+            rows.append(ScoreRow(top.id, primitives, by_node, promoted, is_promotion=True))
+    return ScoreMatrix(tuple(node.name for node in cluster.nodes), tuple(rows), current.node)

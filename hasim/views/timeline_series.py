@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection
 from dataclasses import replace
 from itertools import pairwise
 from typing import NamedTuple
@@ -26,7 +27,10 @@ class PlacementSegment(NamedTuple):
 
 
 def crop_to_recent(timeline: Timeline) -> Timeline:
-    """Limit a timeline to the last `RECENT_ACTIONS` actions, so that the latest step stays legible."""
+    """Limit a timeline to the last `RECENT_ACTIONS` actions, so that the latest step stays legible.
+
+    All outages are kept, because their total covers the whole session.
+    """
     if len(timeline.actions) <= RECENT_ACTIONS:
         return timeline
     first = timeline.actions[-RECENT_ACTIONS].time
@@ -39,8 +43,20 @@ def crop_to_recent(timeline: Timeline) -> Timeline:
         placement=tuple(row for row in timeline.placement if row.end is None or row.end > start),
         fail_counts=(*carried, *(row for row in timeline.fail_counts if row.time >= start)),
         thresholds=tuple(row for row in timeline.thresholds if row.end is None or row.end > start),
-        outages=tuple(row for row in timeline.outages if row.end is None or row.end > start),
+        membership=tuple(row for row in timeline.membership if row.end is None or row.end > start),
         actions=tuple(row for row in timeline.actions if row.time >= start),
+    )
+
+
+def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
+    """Limit a timeline to some primitives and their outages."""
+    primitives = tuple(name for name in timeline.primitives if name in names)
+    return replace(
+        timeline,
+        primitives=primitives,
+        services=primitives,
+        placement=tuple(row for row in timeline.placement if row.resource in names),
+        fail_counts=tuple(row for row in timeline.fail_counts if row.resource in names),
     )
 
 
@@ -54,6 +70,7 @@ def add_lead_in(timeline: Timeline, fraction: float) -> Timeline:
         start=start,
         placement=tuple(row if row.start else row._replace(start=start) for row in timeline.placement),
         thresholds=tuple(row if row.start else row._replace(start=start) for row in timeline.thresholds),
+        membership=tuple(row if row.start else row._replace(start=start) for row in timeline.membership),
     )
 
 
@@ -93,7 +110,7 @@ def merge_outages(timeline: Timeline) -> list[tuple[float, float]]:
     """Return the (start, end) periods in which at least one service was down."""
     periods: list[tuple[float, float]] = []
     for outage in timeline.select_outages(timeline.services):
-        start, end = max(outage.start, timeline.start), timeline.resolve_end(outage.end)
+        start, end = outage.start, timeline.resolve_end(outage.end)
         if periods and start <= periods[-1][1]:
             periods[-1] = periods[-1][0], max(end, periods[-1][1])
         else:
@@ -105,7 +122,8 @@ def describe_outages(timeline: Timeline, lang: str) -> str:
     """Return a short label with the total downtime, or "" if there was no outage."""
     periods = merge_outages(timeline)
     total = sum(end - start for start, end in periods)
-    return translate("plot.outage", lang, seconds=f"{total:.{int(total < 10)}f}") if periods else ""
+    seconds = "<0.1" if total < 0.05 else f"{total:.{int(total < 10)}f}"
+    return translate("plot.outage", lang, seconds=seconds) if periods else ""
 
 
 def format_action(action: ActionMarker, lang: str) -> str:

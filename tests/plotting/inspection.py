@@ -6,6 +6,7 @@ import warnings
 from itertools import combinations
 from unittest.mock import patch
 
+from matplotlib.backend_bases import RendererBase
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
@@ -16,9 +17,15 @@ TOLERANCE_PX = 3
 
 def _render(figure: Figure) -> list[Text]:
     """Draw the figure and return the texts that were drawn. Hidden tick labels are excluded."""
-    with patch.object(Text, "draw", autospec=True, side_effect=Text.draw) as draw:
+    drawn: dict[Text, None] = {}
+    draw = Text.draw
+
+    def record(text: Text, renderer: RendererBase) -> None:
+        drawn[text] = None
+        draw(text, renderer)
+
+    with patch.object(Text, "draw", record):
         FigureCanvasAgg(figure).draw()
-    drawn = dict.fromkeys(call.args[0] for call in draw.call_args_list)
     return [text for text in drawn if text.get_visible() and text.get_text().strip()]
 
 
@@ -27,12 +34,15 @@ def read_texts(figure: Figure) -> list[str]:
     return [text.get_text() for text in _render(figure)]
 
 
-def find_defects(figure: Figure) -> list[str]:
-    """Return rendering warnings (such as missing glyphs), clipped texts and overlapping texts."""
+def find_defects(figure: Figure, min_text_pixels: float = 0) -> list[str]:
+    """Return rendering warnings (such as missing glyphs), and texts that are clipped, overlapping or too small."""
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always", UserWarning)
-        boxes = [(text.get_text(), *Text.get_window_extent(text).extents) for text in _render(figure)]
+        texts = _render(figure)
+        boxes = [(text.get_text(), *Text.get_window_extent(text).extents) for text in texts]
     defects = [str(warning.message) for warning in caught if warning.category is UserWarning]
+    min_points = min_text_pixels * 72 / figure.dpi
+    defects += [f"{text.get_text()!r} is too small" for text in texts if float(text.get_fontsize()) < min_points]
     width, height = figure.bbox.size
     for text, left, bottom, right, top in boxes:
         if max(-left, -bottom, right - width, top - height) > TOLERANCE_PX:

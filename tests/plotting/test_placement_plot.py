@@ -37,7 +37,7 @@ BROKEN = ClusterView(
 def plot_small(source: ViewSource, lang: str = "en") -> Figure:
     """Plot into an Axes that fills the whole figure, so that any overflow is detected as a layout defect."""
     figure = Figure((3, 2.3))
-    plot_placement(source, ax=figure.add_axes((0, 0, 1, 1)), lang=lang).set_title("", loc="left")
+    plot_placement(source, ax=figure.add_axes((0, 0, 1, 1)), lang=lang).set_title("")
     return figure
 
 

@@ -95,3 +95,13 @@ def test_score_row_shows_values_and_assignment() -> None:
     row = next(y for _, y, text in cells if text == "httpd")
     assert [text for _, y, text in cells if y == row] == ["httpd", "−INF", "INF", "node2"]
     assert "httpd is assigned to node2 (-INFINITY on node1 and INFINITY on node2)." in ax.get_label()
+
+
+def test_scores_include_promotion_scores() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true\n"
+    )
+    ax = plot_scores(session)
+    cells = sorted((*text.get_position(), text.get_text()) for text in ax.texts)
+    row = next(y for _, y, text in cells if text == "dbs promotion")
+    assert [text for _, y, text in cells if y == row] == ["dbs promotion", "5", "10", "node2"]

@@ -5,12 +5,17 @@ import io
 import pytest
 from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
+from matplotlib.colors import to_hex
 
 from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message
 from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.overview import plot_timelines
+from hasim.plotting.rendering import render_overview
+from hasim.replay.timeline import ActionMarker, Timeline
+from hasim.views.palette import LIGHT
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.plot_oracle import assert_plots_match, read_failcounts
 from tests.support.sample_sessions import get_sample_session
@@ -29,7 +34,7 @@ def test_fail_count_lines_and_outage_bands_match_tables() -> None:
     assert ax.lines[0].get_drawstyle() == "steps-post"
     bands = [[left, right] for left, _, right, _ in read_extents(ax, "outages")]
     assert bands == session.downtime()[["start", "end"]].to_numpy().tolist()
-    assert {"Simulated time (s)", "Fail count", "migration-threshold=3", "cleanup"} <= set(read_texts(ax.figure))
+    assert {"Simulated time (s)", "Fail count", "migration-threshold=3", "kill ×3"} <= set(read_texts(ax.figure))
 
 
 def test_bars_match_placement_table() -> None:
@@ -65,7 +70,7 @@ def test_recent_view_keeps_earlier_fail_counts() -> None:
     for _ in range(13):
         session.wait(20)
         session.fault("plug", node="node1")
-    ax = plot_timelines(session, recent=True).axes[1]
+    ax = plot_timelines(session, recent=True).axes[-1]
     assert ax.get_xlim()[0] > session.failcounts()["time"].max()
     assert read_failcounts(ax) == {"httpd@node1": "3"}
 
@@ -126,7 +131,7 @@ def test_promotable_clone_uses_color_of_promoted_node() -> None:
     assert first == second
 
 
-def test_small_figure_shows_failed_resource_and_readable_ticks() -> None:
+def test_small_figure_shows_changed_and_failed_resources_and_readable_ticks() -> None:
     lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
     session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
     session.run("node1", "attrd_updater -n 'fail-count-a#start_0' -U INFINITY")
@@ -134,6 +139,51 @@ def test_small_figure_shows_failed_resource_and_readable_ticks() -> None:
     for name in "bcd":
         session.run("node1", f"crm resource stop {name}")
         session.wait(5)
-    upper, lower = plot_timelines(session, figure=plt.figure(figsize=(6, 1.7))).axes
-    assert "a" in [label.get_text() for label in upper.get_yticklabels()]
+    upper, lower = session.plot.history(figsize=(6, 1.35)), session.plot.failcounts(figsize=(6, 1))
+    assert [label.get_text() for label in upper.get_yticklabels()] == ["a", "d"]
     assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "INFINITY"]
+
+
+def test_outage_total_includes_outages_before_recent_view() -> None:
+    session = get_sample_session("failover").fork()
+    for _ in range(13):
+        session.wait(20)
+        session.fault("plug", node="node1")
+    total = session.downtime()["seconds"].sum()
+    (label,) = [text for text in read_texts(plot_timelines(session, recent=True)) if text.startswith("outage")]
+    assert float(label.split()[1]) == pytest.approx(total, abs=0.5)
+
+
+def test_label_names_every_marker_below_it() -> None:
+    actions = (ActionMarker(500, "cut"), ActionMarker(503, "fenced"))
+    figure = plot_failcounts(Timeline(1, 505, actions=actions)).figure
+    assert "link down, fenced" in read_texts(figure)
+
+
+def test_overview_shrinks_fail_counts_to_strip_until_first_failure() -> None:
+    quiet, failed = (get_sample_session(name).plot(figsize=(6.5, 2.3)) for name in ("settled", "failover"))
+    assert [ax.get_title() for ax in quiet.axes] == ["Resource placement", "Placement over time", ""]
+    assert "all fail counts 0" in read_texts(quiet)
+    assert quiet.axes[-1].bbox.height < 40 < 110 < failed.axes[-1].bbox.height
+
+
+def test_overview_shows_votes_after_partition() -> None:
+    session = Session("tutorial", nodes=["node1", "node2", "node3"])
+    session.fault("unplug", node="node1")
+    session.settle()
+    placement, history, _ = session.plot(figsize=(10, 3)).axes
+    labels = {text.get_gid(): text.get_text() for text in history.texts}
+    assert (labels["votes:node1"], labels["votes:node2"]) == ("no quorum 1/3", "quorum 2/3")
+    colors = {patch.get_gid(): to_hex(patch.get_edgecolor()) for patch in placement.patches}
+    assert colors["node:node1"] == LIGHT.warning
+    assert colors["node:node2"] in LIGHT.series
+
+
+def test_rendered_plot_locates_time_axis() -> None:
+    session = get_sample_session("failover")
+    plot = render_overview(session, "en", (650, 210), pixel_ratio=1)
+    assert (plot.width, plot.height) == (650, 210)
+    assert plot.time_axis is not None
+    assert plot.time_axis["start"] < 0 < session.time < plot.time_axis["end"]
+    assert 0.3 < plot.time_axis["left"] < plot.time_axis["right"] < 1
+    assert 0 < plot.time_axis["top"] < 0.2 < plot.time_axis["bottom"] < 1

@@ -68,7 +68,7 @@ def open_kernel(
         open_shell() as shell,
         patch.dict(os.environ, HASIM_AUTOSAVE=str(autosave or "off"), HASIM_LANG="en"),
         patch.dict("hasim.lab.model.autosave._boards_per_cell", clear=True),
-        patch.object(cell_output, "render_overview", lambda *_: RenderedPlot(b"", "image/png", "", 1, 1)),
+        patch.object(cell_output, "render_overview", lambda *_, **__: RenderedPlot(b"", "image/png", "", 1, 1)),
     ):
         load_ipython_extension(shell)
         yield LessonKernel(shell, cells, sends_ids=sends_ids)

@@ -15,7 +15,8 @@ LESSONS = {lesson.name for lesson in lessons.LESSONS}
 
 SKIP_FIGURES = """\
 from hasim.lab.magics import cell_output as _output
-_output.render_overview = lambda *_: _output.RenderedPlot(b"", "image/png", "", 1, 1)
+from hasim.plotting.rendering import RenderedPlot as _RenderedPlot
+_output.render_overview = lambda *_, **__: _RenderedPlot(b"", "image/png", "", 1, 1)
 """
 WATCH_STATES = f"""\
 import sys; sys.path.append({str(NOTEBOOKS.parent)!r})

@@ -55,7 +55,7 @@ def assert_plots_match(session: Session) -> None:
     labels = {
         f"{text.get_gid().removeprefix('current:')}@{word}"
         for text in session.plot.history(history, lang="en").texts
-        if text.get_gid()
+        if str(text.get_gid()).startswith("current:")
         for word in text.get_text().replace(",", " ").split()
         if word not in ("stopped", "promoted", "+")
     }

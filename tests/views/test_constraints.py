@@ -28,7 +28,7 @@ def test_graph_includes_all_constraint_kinds() -> None:
         ("with", "colocation", "d", "a", INFINITY),
     ]
     assert [rule["rule"] for rule in graph.nodes["b"]["unmatched_rules"]] == ["-inf: disk eq full"]
-    assert graph.edges["a", "k", 0]["with_rsc_role"] == "Promoted"
+    assert [data["with_rsc_role"] for data in graph["a"]["k"].values()] == ["Promoted"]
     assert (graph.nodes["d"]["parent"], graph.nodes["T"]["state"]) == ("g", "revoked")
 
 
@@ -53,7 +53,7 @@ def test_rule_has_edge_only_when_it_matches() -> None:
     ]
     session.fault("unreachable", node="node1", host="192.168.0.1")
     session.settle()
-    graph = session.constraint_graph()
+    graph = build_constraint_graph(session)
     assert list(graph.edges("web", data="score")) == [("web", "node1", -INFINITY)]
     assert graph.nodes["web"]["unmatched_rules"] == []
 

@@ -35,7 +35,7 @@ def test_simplification_preserves_actions_and_order(case: str) -> None:
 
 
 def test_settled_session_defaults_to_last_transition_with_actions() -> None:
-    graph = simplify_transition(get_sample_session("failover").transition_graph())
+    graph = simplify_transition(build_transition_graph(get_sample_session("failover")))
     actions = [graph.nodes[action] for action in nx.dag_longest_path(graph)]
     assert [(a["key"], a["node"], a["state"], bool(a["monitors"])) for a in actions] == [
         ("httpd_stop_0", "node1", "completed", False),

@@ -18,7 +18,7 @@ from hasim.lab import kernel
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ShownAnimation
-from hasim.plotting.rendering import RenderedPlot, encode_figure, open_figure
+from hasim.plotting.rendering import render_overview
 from hasim.session import Session
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster_builder import build_cluster_view
@@ -53,14 +53,6 @@ def mirror_results(display_id: str) -> Iterator[None]:
         yield
     finally:
         _mirror_ids.pop()
-
-
-def render_overview(session: Session, lang: str) -> RenderedPlot:
-    """Render the figure of a cell. It is opaque, so that it is legible in any viewer's theme."""
-    with open_figure() as figure:
-        from hasim.plotting.overview import plot_overview
-
-        return encode_figure(plot_overview(session, figure=figure, lang=lang, recent=True), compact=True)
 
 
 def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:

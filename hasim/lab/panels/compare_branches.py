@@ -91,7 +91,7 @@ def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
     with open_figure() as figure:
         figure.set_size_inches(suggest_size(session, lang=lang))
         ax = plot_placement(session, ax=figure.add_axes((0.01, 0.01, 0.98, 0.98)), lang=lang, highlight=highlight)
-        ax.set_title("", loc="left")
+        ax.set_title("")
         return encode_figure(figure).to_html()
 
 

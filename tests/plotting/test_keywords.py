@@ -1,0 +1,73 @@
+"""Tests that plots accept the keywords of pandas plots and can be edited afterward."""
+
+import pytest
+from matplotlib import pyplot as plt
+
+from hasim.plotting.accessor import PLOT_KINDS
+from tests.plotting.inspection import find_defects, read_texts
+from tests.support.plot_oracle import read_failcounts
+from tests.support.sample_sessions import get_sample_session
+
+
+@pytest.mark.parametrize("kind", PLOT_KINDS)
+def test_common_keywords_are_applied(kind: str) -> None:
+    ax = getattr(get_sample_session("failover").plot, kind)(figsize=(7, 4), title="Mine", legend=False)
+    assert tuple(ax.figure.get_size_inches()) == (7, 4)
+    assert [ax.get_title(loc) for loc in ("left", "center", "right")] == ["", "Mine", ""]
+    assert ax.get_legend() is None
+
+
+def test_overview_accepts_size_and_title() -> None:
+    figure = get_sample_session("failover").plot(figsize=(7, 3), title="障害", legend=False)
+    assert tuple(figure.get_size_inches()) == pytest.approx((7, 3))
+    assert figure.get_suptitle() == "障害"
+    assert find_defects(figure) == []
+
+
+def test_size_and_title_position_follow_rcparams() -> None:
+    with plt.rc_context({"figure.figsize": (9, 3), "axes.titlelocation": "right"}):
+        ax = get_sample_session("failover").plot.failcounts()
+    assert tuple(ax.figure.get_size_inches()) == (9, 3)
+    assert ax.get_title("right") == "Fail counts over time"
+
+
+@pytest.mark.parametrize("kind", ["placement", "history", "scores"])
+def test_resource_filter_expands_group(kind: str) -> None:
+    description = getattr(get_sample_session("failover").plot, kind)(resource="web").get_label()
+    assert "vip" in description
+    assert "ping" not in description
+
+
+def test_resource_filter_hides_other_fail_counts() -> None:
+    assert read_failcounts(get_sample_session("failover").plot.failcounts(resource=["vip", "ping"])) == {}
+
+
+def test_invalid_keyword_leaves_no_figure() -> None:
+    plot = get_sample_session("failover").plot
+    with pytest.raises(ValueError, match="httpd"):
+        plot.history(resource="htpd")
+    with pytest.raises(TypeError, match="colour"):
+        plot.history(figsize=(5, 3), colour="red")
+    assert plt.get_fignums() == []
+
+
+@pytest.mark.parametrize("kind", ["failcounts", "history"])
+def test_labels_follow_new_limits(kind: str) -> None:
+    session = get_sample_session("failover")
+    ax = getattr(session.plot, kind)()
+    second = session.timeline().actions[1].time
+    ax.set_xlim(second - 1, second + 1)
+    assert find_defects(ax.figure) == []
+    visible = [text for text in ax.texts if text.get_visible()]
+    assert [text.get_text() for text in visible].count("kill") == 1
+    assert all(ax.bbox.x0 <= text.get_window_extent().x0 < ax.bbox.x1 for text in visible)
+
+
+def test_two_sessions_share_axes_with_different_colors() -> None:
+    ax = get_sample_session("failover").plot.failcounts(label="first")
+    get_sample_session("outage").plot.failcounts(ax=ax, label="second", lw=3)
+    assert len({line.get_color() for line in ax.lines}) == len(ax.lines) == 2
+    assert ax.lines[-1].get_linewidth() == 3
+    texts = read_texts(ax.figure)
+    assert {"first", "second"} <= set(texts)
+    assert find_defects(ax.figure) == []

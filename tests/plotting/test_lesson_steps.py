@@ -1,0 +1,76 @@
+"""Tests that the plots are legible after every step of every lesson."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from matplotlib import pyplot
+from matplotlib.figure import Figure
+
+from hasim import Session
+from hasim.course.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons import LESSONS
+from hasim.i18n import LANGUAGES
+from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.overview import plot_overview
+from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
+from tests.plotting.inspection import find_defects
+
+BOARD_SIZE_PIXELS = (650, 210)
+MIN_TEXT_PIXELS = 11
+MIN_COUNT_AXES_PIXELS = 110
+RECORDED_LESSONS = [lesson.name for lesson in LESSONS if get_builtin_path(lesson.name, "crm").exists()]
+
+
+def iter_steps(lesson: str) -> Iterator[tuple[str, Session]]:
+    """Yield the id of each cell that starts or changes the lesson's cluster, and the session after it."""
+    for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
+        if cell.header:
+            session = Session.from_header(cell.header)
+        for data in cell.inputs:
+            session.apply(data)
+        if cell.header or cell.inputs:
+            yield cell.id, session
+
+
+def find_overview_defects(session: Session, lang: str, size: tuple[int, int], scores_of: str = "") -> list[str]:
+    with open_figure() as figure:
+        figure.set_dpi(CSS_DPI)
+        width, height = (pixels / CSS_DPI for pixels in size)
+        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, scores_of=scores_of)
+        defects = find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS)
+    ax = figure.axes[-1]
+    if any(line.get_ydata()[-1] for line in ax.lines if str(line.get_gid()).startswith("failcount:")):
+        defects += ["the fail-count Axes is too low"] * bool(ax.bbox.height < MIN_COUNT_AXES_PIXELS)
+    return defects
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("lesson", RECORDED_LESSONS)
+def test_figure_of_each_step_is_legible(lesson: str, lang: str) -> None:
+    defects = []
+    for cell, session in iter_steps(lesson):
+        variants = [(BOARD_SIZE_PIXELS, ""), ((CELL_WIDTH_PIXELS, 0), "")]
+        if session.timeline().primitives and not session.timeline().fail_counts:
+            variants.append((BOARD_SIZE_PIXELS, session.timeline().primitives[-1]))
+        defects += [
+            (cell, variant, found) for variant in variants if (found := find_overview_defects(session, lang, *variant))
+        ]
+    assert defects == []
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lesson", RECORDED_LESSONS)
+def test_each_plot_of_each_step_is_legible_at_default_size(lesson: str) -> None:
+    defects = []
+    for index, (cell, session) in enumerate(iter_steps(lesson)):
+        for kind in PLOT_KINDS:
+            figure = getattr(session.plot, kind)(lang=LANGUAGES[index % len(LANGUAGES)]).figure
+            assert isinstance(figure, Figure)
+            defects += [(cell, kind, defect) for defect in find_defects(figure)]
+            pyplot.close(figure)
+    assert defects == []
