@@ -65,12 +65,18 @@ def has_watchdog_countdown(frame: dict[str, Any]) -> bool:
     return any(fact["icon"] == "watchdog" and fact["countdown"] for facts in frame["facts"].values() for fact in facts)
 
 
+def has_two_fencing_requests(frame: dict[str, Any]) -> bool:
+    """Return whether two nodes are trying to fence each other."""
+    return sum(item["phase"] == "pending" for item in frame["fencing"]) == 2
+
+
 MOMENTS = {
     "failover": Moment("01-failover", "kill-3"),
     "scores": Moment("05-scores", "wish"),
     "constraints": Moment("06-together", "ban-app"),
     "quorum": Moment("09-quorum", "device-cut"),
     "fencing": Moment("10-fencing", "cut"),
+    "fence-race": Moment("10-fencing", "cut", has_two_fencing_requests),
     "roles": Moment("12-clones", "crash"),
     "storage": Moment("16-storage", "cut"),
     "watchdog": Moment("17-watchdog", "unplug", has_watchdog_countdown),

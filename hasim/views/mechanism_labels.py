@@ -37,6 +37,7 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
         "devices": devices,
         "fencing": [
             {"origin": item.origin, "target": item.target, "phase": item.phase, "via": _find_address(view, item)}
+            | {"request": translate("diagram.message.fence", lang, node=item.target) if item.phase == "pending" else ""}
             for item in mechanisms.fencing
         ],
         "warning": translate("diagram.fencing.disabled", lang)

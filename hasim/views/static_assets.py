@@ -16,8 +16,9 @@ CLUSTER_VIEW_CSS: Final = "".join(
 
 def get_labels(lang: str) -> dict[str, str]:
     """Return the static labels of the cluster view."""
-    names = ("region", "network", "hint", "events", "client", "inactive", "replay", "group", "clone", "cut", "up", "dc")
+    names = ("region", "network", "hint", "client", "inactive", "replay", "group", "clone", "cut", "up", "dc")
     labels = {name: translate(f"diagram.{name}", lang) for name in names}
+    labels |= {name: translate(f"diagram.step.{name}", lang) for name in ("back", "next", "start", "events", "now")}
     return labels | {
         "link": translate("diagram.link", lang, number="#"),
         "score_rule": translate("diagram.scores.rule", lang),

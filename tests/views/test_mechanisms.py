@@ -104,7 +104,8 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session.wait(10)
     frame = draw(session)
     assert [(device["icon"], device["title"]) for device in frame["devices"]][1] == ("fence", "Fence device switch")
-    assert frame["fencing"] == [{"origin": "node1", "target": "node2", "phase": "pending", "via": "192.168.0.250"}]
+    route = {"origin": "node1", "target": "node2", "via": "192.168.0.250"}
+    assert frame["fencing"] == [route | {"phase": "pending", "request": "request: fence node2"}]
     assert "UNCLEAN" in list_facts(session, "node2")[0]
     delay = read(session).fencing[0].countdown
     assert delay is not None

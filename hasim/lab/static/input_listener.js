@@ -5,7 +5,7 @@ const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
 const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
-const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab]";
+const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab], .hasim-stepper";
 const MENU_MARGIN_PX = 8;
 
 /** Return the position of a menu that overlaps its anchor and, if it fits, stays inside the viewport. */
@@ -156,7 +156,7 @@ function initialize({ model }) {
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
     if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
-    if (target.closest(".hasim-caption-events[open]") || (event.key === " " && target.closest(".hasim-caption-events"))) return; // see caption.js
+    if (event.key === "Escape" && target.closest('[data-hasim-stepping="true"]')) return; // it also returns to the present
     if (event.key === "Escape" && target.closest(".hasim-dialog")) leaveDialog();
     consume(event);
     model.send({ key: event.key });

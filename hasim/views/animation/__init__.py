@@ -4,13 +4,8 @@ Events and inputs become captions, captions are grouped into keyframes, and keyf
 The headline combines the most important captions with the final state.
 """
 
-from hasim.views.animation.frames import (
-    AnimationEvent,
-    AnimationFrame,
-    ClusterAnimation,
-    build_animation,
-    build_still,
-)
+from hasim.views.animation.events import AnimationEvent
+from hasim.views.animation.frames import AnimationFrame, ClusterAnimation, build_animation, build_still
 from hasim.views.animation.headline import build_headline
 
 __all__ = [

@@ -3,20 +3,29 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
-from itertools import groupby, pairwise
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import Any, Final
 
 from hasim.cluster import World
-from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
-from hasim.linux.time_formats import to_local_time
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.events import (
+    AnimationEvent,
+    DrawnMessage,
+    advance_world,
+    caption_client_records,
+    find_token_loss,
+    list_messages,
+    merge_events,
+)
 from hasim.views.animation.headline import compose_headline
+from hasim.views.animation.log_lines import LogIndex, format_clock
 from hasim.views.animation.narrative import Narrative, build_narrative, locate_resources
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
 from hasim.views.animation.serialize import serialize_view
@@ -173,26 +182,9 @@ MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
 """The minimum and maximum frame duration, and the minimum for a frame in which service is restored."""
 MAX_REPLAYED_EVENTS: Final = 600
 """The maximum number of events to replay for one animation, which takes under a second with 16 nodes."""
+MAX_EVENT_VIEWS: Final = 30
+"""The maximum number of events that get their own view. Beyond it, events share the views of the frames."""
 MAX_ANIMATION_MS: Final = 10_000
-
-
-@dataclass(frozen=True, slots=True)
-class AnimationEvent:
-    """An entry in the list of events of an `AnimationFrame`.
-
-    Attributes
-    ----------
-    time : int
-        Milliseconds since the start of the session.
-    clock : str
-        The same time, formatted for display.
-    text : str
-        One sentence.
-    """
-
-    time: int
-    clock: str
-    text: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -210,6 +202,7 @@ class AnimationFrame:
         Instances that have stopped and are drawn grayed out.
     events : tuple of AnimationEvent
         What has happened since the previous frame, in chronological order.
+    messages : tuple of DrawnMessage
     """
 
     view: ClusterView
@@ -217,10 +210,12 @@ class AnimationFrame:
     duration: int = 0
     stopped: tuple[InstanceView, ...] = ()
     events: tuple[AnimationEvent, ...] = ()
+    messages: tuple[DrawnMessage, ...] = ()
 
     def to_json(self, lang: str) -> dict[str, Any]:
         """Serialize the frame for ``cluster_view.js``, with labels in `lang`."""
-        caption = {"text": self.text, "duration": self.duration, "events": [asdict(event) for event in self.events]}
+        events, messages = ([item.to_json(lang) for item in items] for items in (self.events, self.messages))
+        caption = {"text": self.text, "duration": self.duration, "events": events, "messages": messages}
         return serialize_view(self.view, lang, self.stopped) | caption
 
 
@@ -287,11 +282,16 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
         return build_still(before)
     narrative = build_narrative(before, steps)
     keyframes = _limit_replay(select_keyframes(narrative.captions))
-    views = [build_cluster_view(world) for world in _replay_worlds(before, steps, keyframes)]
-    frames = list(_build_frames(_drop_unchanged(keyframes, views, narrative), narrative, lang))
+    captions = [*narrative.captions, *caption_client_records(narrative)]
+    replay = _Replay(narrative, keyframes, list(merge_events(captions)))
+    pairs = _drop_unchanged(keyframes, [replay.build_keyframe_view(keyframe) for keyframe in keyframes], narrative)
     summary = compose_headline(narrative, lang).text
-    if not frames:
+    if not pairs:
         return build_still(steps[-1].world, summary)
+    captions = list(merge_events([*captions, *_caption_quorum_losses(pairs, narrative.first)]))
+    events = replay.attach_views(captions, narrative.last.time)
+    frames = list(_build_frames(pairs, narrative, lang))
+    frames = _add_events(frames, [keyframe for keyframe, _ in pairs], events, narrative, lang)
     return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary or frames[-1].text)
 
 
@@ -320,21 +320,75 @@ def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
     return [*kept, *keyframes[-1:]]
 
 
-def _replay_worlds(before: World, steps: Sequence[Step], keyframes: Sequence[Keyframe]) -> list[World]:
-    """Return the world at each keyframe."""
-    worlds: list[World] = []
-    starts = [before, *(step.world for step in steps)]
-    for number, step in enumerate(steps):
-        in_step = [keyframe for keyframe in keyframes if keyframe.step == number]
-        at_end = {
-            keyframe.event_count
-            for keyframe in in_step
-            if keyframe is keyframes[-1] or (keyframe is in_step[-1] and step.world.time - keyframe.time < STEP_END_MS)
-        }
-        wanted = {keyframe.event_count for keyframe in in_step if keyframe.event_count is not None} - at_end
-        snapshots = replay_snapshots(starts[number], step.input, wanted) if wanted else {}
-        worlds += [snapshots.get(keyframe.event_count or 0, step.world) for keyframe in in_step]
-    return worlds
+class _Replay:
+    """The states of the cluster at the keyframes and, within the limits, at all other captions of a narrative."""
+
+    def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], captions: Sequence[Caption]) -> None:
+        self._steps = steps = narrative.steps
+        last_in_step = {keyframe.step: keyframe for keyframe in keyframes}.values()
+        self._at_end = [
+            keyframe
+            for keyframe in last_in_step
+            if keyframe is keyframes[-1] or steps[keyframe.step].world.time - keyframe.time < STEP_END_MS
+        ]
+        wanted = {(item.step, item.event_count) for item in keyframes if item.event_count and item not in self._at_end}
+        extended = wanted | {(item.step, item.event_count) for item in captions[:-1] if item.event_count}
+        if len(extended) <= MAX_EVENT_VIEWS and sum(dict(sorted(extended)).values()) <= MAX_REPLAYED_EVENTS:
+            wanted = extended
+        self._worlds: dict[tuple[int, int | None], World] = {}
+        self._views = {id(steps[-1].world): (steps[-1].world, narrative.last)}
+        for number, step in enumerate(steps):
+            start = steps[number - 1].world if number else narrative.before
+            counts = [count for index, count in wanted if index == number]
+            snapshots = replay_snapshots(start, step.input, counts) if counts else {}
+            self._worlds |= {(number, None): step.world} | {(number, key): world for key, world in snapshots.items()}
+
+    def _build_view(self, world: World) -> ClusterView:
+        if id(world) not in self._views:
+            self._views[id(world)] = world, build_cluster_view(world)  # The reference keeps the ID unique.
+        return self._views[id(world)][1]
+
+    def build_keyframe_view(self, keyframe: Keyframe) -> ClusterView:
+        """Return the state to show for a keyframe."""
+        world = None if keyframe in self._at_end else self._worlds.get((keyframe.step, keyframe.event_count))
+        return self._build_view(world or self._steps[keyframe.step].world)
+
+    def attach_views(self, captions: Sequence[Caption], end: int) -> Iterator[tuple[Caption, ClusterView | None]]:
+        """Pair chronological captions with their states, and insert the token timeouts between them."""
+        for caption, next_time in zip(captions, [*(other.time for other in captions[1:]), end], strict=False):
+            world = self._worlds.get((caption.step, caption.event_count))
+            if caption is captions[-1]:
+                world = self._steps[-1].world
+            elif world and caption.key == "fenced":  # The DC records the result a moment after it arrives.
+                world = advance_world(world, min(MINOR_MERGE_MS, max(0, next_time - world.time - 1)))
+            yield caption, world and self._build_view(world)
+            if world and (loss := find_token_loss(world, self._build_view(world), next_time)):
+                yield loss[0], build_cluster_view(loss[1])
+
+
+def _add_events(
+    frames: Sequence[AnimationFrame],
+    keyframes: Sequence[Keyframe],
+    events: Iterable[tuple[Caption, ClusterView | None]],
+    narrative: Narrative,
+    lang: str,
+) -> list[AnimationFrame]:
+    """Add each event to the first frame that shows its effect."""
+    world, times = narrative.steps[-1].world, [keyframe.time for keyframe in keyframes[:-1]]
+    logs, listed = LogIndex(narrative.before, world), defaultdict(list)
+    for caption, view in events:
+        clock, text = format_clock(world, caption.time), format_sentence([caption], narrative.context, lang)
+        event = AnimationEvent(caption.time, clock, text, logs.find_line(caption), view, (*list_messages([caption]),))
+        listed[bisect_left(times, caption.time)].append(event)
+    return [replace(frame, events=tuple(listed[index])) for index, frame in enumerate(frames)]
+
+
+def _caption_quorum_losses(pairs: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView) -> Iterator[Caption]:
+    """Caption the keyframes at which nodes have lost quorum."""
+    for old, (keyframe, new) in zip([first, *(view for _, view in pairs)], pairs, strict=False):
+        for change in _caption_view_changes(old, new, keyframe):
+            if change.key == "quorum.lost":
+                yield replace(change, time=keyframe.time, step=keyframe.step, event_count=keyframe.event_count)
 
 
 def _drop_unchanged(
@@ -358,23 +412,14 @@ def _build_frames(
     keyframes: Sequence[tuple[Keyframe, ClusterView]], narrative: Narrative, lang: str
 ) -> Iterator[AnimationFrame]:
     """Build a frame for each keyframe. Its text also covers changes to the client and to quorum."""
-    times = [keyframe.time for keyframe, _ in keyframes]
-    events: dict[int, list[Caption]] = {}
-    for caption in (*narrative.captions, *_caption_client_records(narrative)):
-        events.setdefault(min(bisect_left(times, caption.time), len(times) - 1), []).append(caption)
     old = narrative.first
     for index, (keyframe, new) in enumerate(keyframes):
         locations = locate_resources(new)
         captions = [part for caption in keyframe.captions if caption.key for part in _reconcile(caption, locations)]
-        joined = {node for caption in captions if caption.key in ("joined", "cluster_formed") for node in caption.nodes}
-        changes = [replace(change, time=keyframe.time) for change in _caption_view_changes(old, new, joined)]
-        gap = keyframe.time - times[index - 1] if index else 0
-        listed = [*events.get(index, ()), *(change for change in changes if change.key == "quorum.lost")]
-        yield AnimationFrame(
-            new,
-            _format_frame_text([*captions, *changes], gap, narrative.context, lang),
-            events=tuple(_format_events(listed, narrative, lang)),
-        )
+        changes = [replace(change, time=keyframe.time) for change in _caption_view_changes(old, new, keyframe)]
+        gap = keyframe.time - keyframes[index - 1][0].time if index else 0
+        text = _format_frame_text([*captions, *changes], gap, narrative.context, lang)
+        yield AnimationFrame(new, text, messages=() if new is narrative.last else tuple(list_messages(captions)))
         old = new
 
 
@@ -413,59 +458,40 @@ def _format_frame_text(captions: Sequence[Caption], gap: int, context: CaptionCo
     )
 
 
-def _caption_view_changes(old: ClusterView, new: ClusterView, joined: Collection[str]) -> Iterator[Caption]:
-    """Caption the differences between two views. Quorum is ignored for `joined` nodes, whose votes count later."""
+def _caption_view_changes(old: ClusterView, new: ClusterView, keyframe: Keyframe) -> Iterator[Caption]:
+    """Caption the differences between two views. Quorum is ignored for nodes that join, whose votes count later."""
+    joined = {node for item in keyframe.captions if item.key in ("joined", "cluster_formed") for node in item.nodes}
     dead = [
         {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
     ]
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in dead[1] - dead[0]):
         yield Caption("undetected", HINT)
-    quorate = {node.name for node in old.nodes if node.quorate} - set(joined)
+    quorate = {node.name for node in old.nodes if node.quorate} - joined
     if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
         yield Caption("quorum.lost", RESULT, nodes=lost)
     if new.client is not None and _is_served(old) != _is_served(new):
         yield Caption(f"availability.{new.client.result}", HINT)
 
 
-def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
-    """Caption each change in the response that the client gets."""
-    # The last request may be older than the view.
-    seen = narrative.first.client.result if narrative.first.client else ""
-    for record in (record for step in narrative.steps for record in step.records):
-        if isinstance(record, ClientRecord) and record.seen != seen:
-            seen = record.seen
-            yield Caption(f"availability.{record.seen}", HINT, time=record.time)
-
-
-def _format_events(captions: Sequence[Caption], narrative: Narrative, lang: str) -> Iterator[AnimationEvent]:
-    """Format captions in chronological order. Consecutive similar captions share the time of the last one."""
-    world = narrative.steps[-1].world
-    ordered = sorted((caption for caption in captions if caption.key), key=lambda caption: caption.time)
-    for _, run in groupby(ordered, key=lambda caption: caption.key in START_KEYS or caption.key):
-        merged: list[Caption] = []
-        for caption in run:
-            recent = (other for other in merged if caption.time - other.time < LONG_GAP_MS)
-            similar = next((other for other in recent if other.merge(caption)), None)
-            merged = [
-                *(other for other in merged if other is not similar),
-                (similar and similar.merge(caption)) or caption,
-            ]
-        for caption in merged:
-            now = to_local_time(world.now - (world.time - caption.time) / 1000, world.timezone)
-            yield AnimationEvent(caption.time, f"{now:%H:%M:%S}", format_sentence([caption], narrative.context, lang))
+def _find_stopped(views: Sequence[ClusterView]) -> Iterator[tuple[InstanceView, ...]]:
+    """Yield, for each view, the instances of earlier views whose resource is now stopped."""
+    previous: tuple[InstanceView, ...] = ()
+    for view in views:
+        present, inactive = {item.key for item in view.instances}, {resource.id for resource in view.inactive}
+        stopped = tuple(item for item in previous if item.key not in present and item.resource.id in inactive)
+        previous = (*view.instances, *stopped)
+        yield stopped
 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
-    """Add stopped resources to the intermediate frames, on the node where they last ran."""
-    result = frames[:1]
-    for frame in frames[1:-1]:
-        present = {instance.key for instance in frame.view.instances}
-        inactive = {resource.id for resource in frame.view.inactive}
-        previous = (*result[-1].view.instances, *result[-1].stopped)
-        stopped = tuple(item for item in previous if item.key not in present and item.resource.id in inactive)
-        result.append(replace(frame, stopped=stopped))
-    return [*result, *frames[1:][-1:]]
+    """Add stopped resources to the events and the intermediate frames, on the node where they last ran."""
+    in_events = _find_stopped([event.view or frame.view for frame in frames for event in frame.events])
+    in_frames = [*_find_stopped([frame.view for frame in frames[:-1]]), ()]
+    return [
+        replace(frame, stopped=stopped, events=tuple(replace(event, stopped=next(in_events)) for event in frame.events))
+        for frame, stopped in zip(frames, in_frames, strict=True)
+    ]
 
 
 def estimate_reading_time(text: str, lang: str) -> int:

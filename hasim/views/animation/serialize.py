@@ -95,6 +95,8 @@ def _serialize_node(
         for instance in stopped
         if instance.node.name == node.name
     ]
+    positions = {item.id: position for position, item in enumerate(view.resources)}
+    resources = [item | {"position": positions.get(item["id"], 0)} for item in resources]
     allowed = {
         item.id
         for item in view.resources
@@ -111,7 +113,7 @@ def _serialize_node(
         "quorate": node.quorate,
         "partition": node.partition,
         "selection": str(cluster.Selection("node", (node.name,))),
-        "resources": resources,
+        "resources": sorted(resources, key=lambda item: item["position"]),
         "restrictions": [
             {
                 "id": name,

@@ -1,33 +1,35 @@
-// The caption of the cluster view: the headline of a step, and an expandable list of its events that overlays the diagram.
+// The caption of the cluster view, and the controls that step through the events of the last step.
 
-import { createButton, createElement } from "./dom.js";
+import { createBox, createButton, createElement } from "./dom.js";
 
-/** Create the caption. `onSelect` receives the index of the frame whose events were clicked. */
+const ARROW_OFFSETS = { ArrowLeft: -1, ArrowRight: 1 };
+
+/** Remove the date, the process ID, the default severity and the trailing details of a log line, so that its message fits on one line. */
+export const shortenLogLine = (line) =>
+  line.replace(/^.*?(?=\d\d:\d\d:\d\d)/, "").replace(/ ?\[\d+\](?=:| \S+ corosync)/, "").replace(/ \| .*/, "").replace(/\s+(notice:?\s+)?/g, " ");
+
+/** Create the caption. `onSelect` receives the position of an event, or the number of events for the result. */
 export function createCaption({ onSelect, onReplay }) {
-  const element = createElement("div", "hasim-caption"), headline = createElement("div", "hasim-headline");
-  const clock = createElement("time", "hasim-clock"), disclosure = createElement("details", "hasim-caption-events");
-  const toggle = createElement("summary", ""), overlay = createElement("div", "hasim-event-list"), list = createElement("ol", "");
-  const replay = createButton("hasim-replay", "", () => { close(); onReplay(); });
-  overlay.append(list, replay);
-  disclosure.append(toggle, overlay);
-  element.append(headline, clock, disclosure);
-  let animationId = "", isOnScreen = false, current = 0, played = 0;
-
-  function close() {
-    if (overlay.contains(document.activeElement)) toggle.focus();
-    disclosure.open = false;
-  }
-
-  function closeOnOutsideEvent(event) {
-    if (!disclosure.contains(event.target)) disclosure.open = false;
-  }
+  let animationId = "", isOnScreen = false, position = 0, count = 0, labels = {};
+  const headline = createElement("div", "hasim-headline"), logLine = createElement("samp", "hasim-log-line");
+  const clock = createElement("time", "hasim-clock"), counter = createElement("span", "hasim-step-counter");
+  const select = (wanted) => { if (count && wanted >= 0 && wanted <= count) onSelect(wanted); };
+  const back = createButton("hasim-step-back", "", () => select(position - 1));
+  const next = createButton("hasim-step-next", "", () => select(position < count ? position + 1 : 0));
+  const replay = createButton("hasim-replay", "", () => count && onReplay());
+  const scrubber = Object.assign(createElement("input", "hasim-scrubber"), { type: "range", min: 0, oninput: () => select(scrubber.valueAsNumber) });
+  const text = createBox("hasim-caption-text", headline, logLine), stepper = createBox("hasim-stepper", back, next, scrubber, counter, replay, clock);
+  const element = createBox("hasim-caption", text, stepper);
+  stepper.setAttribute("role", "group");
 
   function handleKey(event) {
-    if (!disclosure.contains(event.target)) return;
-    const isDismissal = event.key === "Escape" && disclosure.open;
-    if (isDismissal) close();
+    if (!stepper.contains(event.target) || event.shiftKey || event.ctrlKey || event.altKey || event.metaKey) return;
+    const offset = ARROW_OFFSETS[event.key];
     // JupyterLab and the Board have their own shortcuts for these keys.
-    if (isDismissal || (!event.shiftKey && ["Enter", " "].includes(event.key))) event.stopImmediatePropagation();
+    if (offset || ["Enter", " ", "Home", "End"].includes(event.key)) event.stopImmediatePropagation();
+    if (!offset) return;
+    event.preventDefault();
+    select(position + offset);
   }
 
   // The cell output also contains the headline, so that it is saved with the notebook. Hide that copy while this one is on screen.
@@ -38,54 +40,50 @@ export function createCaption({ onSelect, onReplay }) {
   }
   const observer = new IntersectionObserver((entries) => { isOnScreen = entries.at(-1).isIntersecting; hideDuplicate(); });
   observer.observe(element);
-  const listeners = new AbortController(), options = { capture: true, signal: listeners.signal };
-  window.addEventListener("keydown", handleKey, options);
-  for (const type of ["pointerdown", "focusin"]) window.addEventListener(type, closeOnOutsideEvent, options);
+  window.addEventListener("keydown", handleKey, { capture: true });
 
-  function createItem(frame, index) {
-    const item = createElement("li", ""), button = createButton("", "", () => onSelect(index));
-    button.dataset.frame = index;
-    for (const event of frame.events?.length ? frame.events : [frame])
-      button.append(createElement("time", "", event.clock), " ", createElement("span", "", event.text), " ");
-    item.append(button);
-    return item;
-  }
-
-  function markItems() {
-    for (const [index, item] of [...list.children].entries()) {
-      item.firstChild.setAttribute("aria-current", index === current ? "step" : "false");
-      item.classList.toggle("upcoming", index > played);
-    }
+  /** Update the controls. The buttons are never `disabled`, because they would lose the focus. */
+  function showPosition(shown, time) {
+    position = Math.min(shown, count);
+    clock.textContent = time;
+    counter.textContent = !count ? "" : position < count ? `${position + 1}/${count}` : labels.now;
+    Object.assign(scrubber, { max: count, value: position, disabled: !count });
+    scrubber.setAttribute("aria-valuetext", `${counter.textContent} ${time}`);
+    for (const [button, isEnabled] of [[back, position > 0], [next, count > 0], [replay, count > 0]]) button.setAttribute("aria-disabled", !isEnabled);
+    next.title = count && position === count ? labels.start : "";
   }
 
   return {
     element,
 
-    /** List the events of a new animation. */
-    update({ frames, labels, question, animation_id: id, from_cell: isFromCell }) {
-      const hasEvents = !question && frames.some((frame) => frame.text);
-      if (!hasEvents || list.contains(document.activeElement)) close();
-      disclosure.hidden = !hasEvents;
-      list.replaceChildren(...(hasEvents ? frames.map(createItem) : []));
-      markItems();
-      replay.hidden = frames.length < 2;
-      [toggle.textContent, replay.textContent] = [labels.events, labels.replay];
-      animationId = isFromCell ? id : ""; // changing a style sheet is slow
+    /** Prepare the controls for an animation with `eventCount` events. */
+    update(data, eventCount) {
+      [labels, count] = [data.labels, eventCount];
+      [back.textContent, next.textContent, replay.textContent] = [labels.back, labels.next, labels.replay];
+      for (const control of [stepper, scrubber]) control.setAttribute("aria-label", labels.events);
+      animationId = data.from_cell ? data.animation_id : ""; // changing a style sheet is slow
       hideDuplicate();
     },
 
-    /** Show the text of one frame, or the headline if `isResult`. The events of frames after `lastPlayed` are hidden. */
-    show(data, index, { isResult, lastPlayed, hint }) {
-      const frame = data.frames[index], text = (isResult && data.summary) || frame.text || data.summary || hint;
-      clock.textContent = frame.clock;
-      headline.replaceChildren(data.question ? createElement("strong", "hasim-question", data.question) : text);
-      if (isResult && data.translation) headline.append(createElement("p", "", data.translation));
-      [current, played] = [index, lastPlayed];
-      markItems();
+    /** Show the text of a frame or the headline of the result, unless a question replaces it. */
+    showFrame(frame) {
+      text.setAttribute("aria-live", "off"); // the cluster view announces only the result
+      headline.replaceChildren(frame.question ? createElement("strong", "hasim-question", frame.question) : frame.text);
+      if (frame.translation) headline.append(createElement("p", "", frame.translation));
+      logLine.textContent = "";
+      showPosition(frame.position, frame.clock);
+    },
+
+    /** Show the caption and the log line of the event at `eventPosition`. */
+    showEvent(event, eventPosition) {
+      text.setAttribute("aria-live", "polite");
+      headline.textContent = event.text;
+      Object.assign(logLine, { textContent: shortenLogLine(event.log), title: event.log });
+      showPosition(eventPosition, event.clock);
     },
 
     dispose() {
-      listeners.abort();
+      window.removeEventListener("keydown", handleKey, { capture: true });
       observer.disconnect();
       duplicateStyle.remove();
     },

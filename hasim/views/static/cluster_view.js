@@ -4,6 +4,7 @@
 import { createCaption } from "./caption.js";
 import { createElement } from "./dom.js";
 import { createRenderer } from "./renderer.js";
+import { collectSlots, listEvents, locateFrame } from "./steps.js";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -13,16 +14,14 @@ function render({ model, el }) {
   root.tabIndex = 0;
   root.setAttribute("role", "region");
   const [viewport, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
-  const caption = createCaption({
-    onSelect: (index) => { stop(); drawFrame(index, measureResources(), index === data.frames.length - 1); },
-    onReplay: () => play(),
-  });
+  const caption = createCaption({ onSelect: showEvent, onReplay: () => play() });
   announcement.setAttribute("role", "status");
   root.append(caption.element, viewport, announcement);
   el.append(root);
   const hiddenResultStyle = document.head.appendChild(document.createElement("style"));
   let data = model.get("view_data"), current = -1, timer = 0, isSkipped = false;
-  let lastPlayed = 0; // the captions of later frames are hidden in the frame list
+  let events = [], slots = null;
+  let currentEvent = null; // the event that the learner has stepped to
   let isResultShown = false;
   const isPlaying = () => root.dataset.hasimPlaying === "true";
   const isLarge = () => root.closest(".hasim-large") !== null;
@@ -34,11 +33,11 @@ function render({ model, el }) {
     root.focus({ preventScroll: true });
   }
 
-  /** Return the RenderContext of a frame. The scores apply only to the last frame of a completed step. */
-  function createContext(index, isResult) {
-    const frame = data.frames[index], scores = model.get("scores");
-    const isIncomplete = data.incomplete, hasScores = !isIncomplete && index === data.frames.length - 1;
-    return { frame, labels: data.labels, moved: isResult ? data.moved : {}, scores, hasScores, hideScores, isResult, isIncomplete };
+  /** Return the RenderContext of a frame or event. The scores apply only to the last frame of a completed step. */
+  function createContext(frame, isResult) {
+    const isIncomplete = data.incomplete, hasScores = !isIncomplete && frame === data.frames.at(-1);
+    const [moved, reserved] = isResult ? [data.moved, null] : [{}, slots];
+    return { frame, labels: data.labels, moved, slots: reserved, scores: model.get("scores"), hasScores, hideScores, isResult, isIncomplete };
   }
 
   // Replacing an element while the pointer is down on it would lose the click, so defer static frames until the release.
@@ -55,13 +54,14 @@ function render({ model, el }) {
     isDrawDeferred = isPressed && data.skip_animation;
     if (isDrawDeferred) return;
     if (data.placeholder) viewport.replaceChildren(createElement("div", "hasim-diagram-placeholder", data.placeholder));
-    else renderer.show(createContext(current, isResultShown), previousBoxes);
+    else renderer.show(createContext(currentEvent ?? data.frames[current], isResultShown), previousBoxes);
   }
 
-  /** Choose one scale for all frames. This is skipped while the step is still being computed. */
+  /** Choose one scale for all frames and events. This is skipped while the step is still being computed. */
   function rescale() {
-    const frames = data.placeholder || data.incomplete || data.frames.length < 2 ? [] : data.frames;
-    renderer.rescale(frames.map((_, index) => createContext(index, index === frames.length - 1)));
+    const isAnimated = !data.placeholder && !data.incomplete && (data.frames.length > 1 || events.length > 1);
+    const contexts = [...data.frames, ...events].map((frame) => createContext(frame, false));
+    renderer.rescale(isAnimated ? [...contexts, createContext(data.frames.at(-1), true)] : []);
   }
 
   function redraw() {
@@ -75,24 +75,36 @@ function render({ model, el }) {
 
   /** Draw a frame. `previousBoxes` is the result of `measureResources`, or null for no movement. */
   function drawFrame(index, previousBoxes, isResult = false) {
-    const frame = data.frames[index];
-    current = index;
-    root.dataset.hasimTime = frame.time;
-    caption.show(data, index, { isResult, lastPlayed, hint: data.placeholder || isLarge() ? "" : data.labels.hint });
-    isResultShown = isResult;
+    const frame = data.frames[index], hint = data.placeholder || isLarge() ? "" : data.labels.hint;
+    [current, currentEvent, isResultShown] = [index, null, isResult];
+    Object.assign(root.dataset, { hasimStepping: "false", hasimTime: frame.time });
+    caption.showFrame({
+      clock: frame.clock, text: (isResult && data.summary) || frame.text || data.summary || hint, question: data.question,
+      translation: isResult && data.translation, position: isResult ? events.length : locateFrame(data.frames, index),
+    });
+    drawDiagram(previousBoxes);
+  }
+
+  /** Stop the animation at an event. The position after the last event is the result. */
+  function showEvent(position) {
+    const previousBoxes = measureResources();
+    stop();
+    isSkipped = true;
+    if (position >= events.length) return drawFrame(data.frames.length - 1, previousBoxes, true);
+    [currentEvent, isResultShown] = [events[position], false];
+    Object.assign(root.dataset, { hasimStepping: "true", hasimTime: currentEvent.time });
+    caption.showEvent(currentEvent, position);
     drawDiagram(previousBoxes);
   }
 
   function stop() {
     clearTimeout(timer);
     timer = 0;
-    lastPlayed = data.frames.length - 1;
     root.dataset.hasimPlaying = String(data.incomplete);
     hiddenResultStyle.textContent = "";
   }
 
   function advance() {
-    lastPlayed = Math.max(lastPlayed, current + 1);
     if (current < data.frames.length - 1) drawFrame(current + 1, measureResources());
     scheduleNextFrame();
   }
@@ -101,8 +113,8 @@ function render({ model, el }) {
     clearTimeout(timer);
     if (current < data.frames.length - 1) timer = setTimeout(advance, data.frames[current].duration);
     else if (data.incomplete) timer = setTimeout(scheduleNextFrame, 200);
-    else if (renderer.getMoveTimeLeft() > 0) timer = setTimeout(showResult, renderer.getMoveTimeLeft());
-    else showResult();
+    else if (renderer.getMoveTimeLeft() > 0) timer = setTimeout(scheduleNextFrame, renderer.getMoveTimeLeft());
+    else showResult(measureResources());
   }
 
   function markPlaying() {
@@ -121,39 +133,41 @@ function render({ model, el }) {
   }
 
   /** Stop the animation and draw its last frame. */
-  function showResult() {
+  function showResult(previousBoxes = null) {
     stop();
-    drawFrame(data.frames.length - 1, null, true);
+    drawFrame(data.frames.length - 1, previousBoxes, true);
   }
 
-  /** Update the last frame to the time of the running clock, without changing the event list or the live region. */
+  /** Update the last frame to the time of the running clock, without changing the events or the live region. */
   function showPresent() {
     const { number, frame } = model.get("present") ?? {}, last = data.frames.length - 1;
     if (number !== data.number || frame.time < data.frames[last].time) return;
     Object.assign(data.frames[last], frame);
-    if (current === last && !isPlaying()) drawFrame(last, null, true);
+    if (current === last && !isPlaying() && !currentEvent) drawFrame(last, null, true);
   }
 
   function update(isFirst) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
     const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
-    if (!isContinuation) lastPlayed = 0;
+    events = data.question || data.incomplete ? [] : listEvents(data.frames);
+    slots = collectSlots([...data.frames, ...events]);
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;
     root.lang = data.lang;
     root.setAttribute("aria-label", data.labels.region);
-    caption.update(data);
+    caption.update(data, events.length);
     rescale();
     if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
     isSkipped = isSkipped && isContinuation;
     if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
-    else if (isContinuation) { current = Math.min(current, data.frames.length - 1); markPlaying(); scheduleNextFrame(); }
+    else if (isContinuation) { markPlaying(); drawFrame(Math.min(current, data.frames.length - 1), null); scheduleNextFrame(); }
     else play(previousBoxes);
   }
 
   function skip(event) {
-    if (!isPlaying() || (event.type === "keydown" && event.key !== "Escape")) return;
+    const isLeavingEvent = currentEvent && event.type === "keydown" && root.contains(event.target);
+    if (!(isPlaying() || isLeavingEvent) || (event.type === "keydown" && event.key !== "Escape")) return;
     if (event.type === "keydown") event.stopImmediatePropagation(); // this Escape must not close anything else
     if (event.type === "click" && !viewport.contains(event.target)) return;
     if (event.type === "click") event.stopPropagation();

@@ -5,12 +5,14 @@
 import { createBox, createElement, createText } from "./dom.js";
 import { createIcon } from "./icons.js";
 import { findPartition, listTopLevelNodes, usesGrid } from "./layout.js";
+import { fillSlots, needsFenceArrow } from "./steps.js";
 
 /**
  * @typedef {object} RenderContext
  * @property {object} frame The serialized cluster view.
  * @property {Object<string, string>} labels The translated labels.
  * @property {Object<string, string>} moved The previous node of each resource instance that has moved.
+ * @property {?object} slots The space to reserve for other frames of the animation; see `collectSlots`.
  * @property {object} scores The score overlay, or an empty object.
  * @property {boolean} hasScores Whether the scores apply to this frame.
  * @property {function} hideScores Called when the user closes the score legend.
@@ -38,26 +40,35 @@ function createCountdown(countdown) {
   return element;
 }
 
-function createResource({ id, key, kind, role, note, clone, selection, css_class: cssClass }, context) {
+const createMessage = (kind, text) => createText(`hasim-message ${kind}`, text);
+const findMessage = (frame, kind, node, resource = "") =>
+  frame.messages?.find((message) => message.kind === kind && message.node === node && message.resource === resource)?.text;
+
+/** Create an invisible element that has the size of a resource. */
+const createVacancy = ({ id, kind, clone }) =>
+  createBox(`hasim-vacancy ${clone ? "clone" : ""}`, createIcon(kind), createText("", id));
+
+function createResource({ id, key, kind, role, note, clone, selection, css_class: cssClass }, node, context) {
   const origin = context.moved[key], isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = context.frame.monitors[selection] || (context.hasScores && context.scores.monitors?.[selection]);
   const flags = { clone, promoted: isPromoted, moved: origin, selected: context.scores.members?.includes(id) };
   const element = createBox(["hasim-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
     createIcon(kind), createText("hasim-resource-id", id), createText("hasim-tag", clone && `${context.labels.clone} ${role && clone}`), createText("hasim-resource-role", role),
-    createText("hasim-previous-node", origin && `← ${origin}`), createElement("span", "hasim-resource-note", note), createCountdown(monitor));
+    createText("hasim-previous-node", origin && `← ${origin}`), createElement("span", "hasim-resource-note", note), createCountdown(monitor),
+    createMessage("monitor", findMessage(context.frame, "monitor", node, id)));
   element.dataset.key = key;
   element.title = [id, origin && `← ${origin}`, note].filter(Boolean).join(" ");
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
 
-function createResources(resources, context) {
+function createResources(node, context) {
   const container = createBox("hasim-resources"), groups = new Map();
-  for (const resource of resources) {
+  for (const resource of fillSlots(node, context.slots)) {
     if (resource.group && !groups.has(resource.group)) {
       const label = createBox("hasim-group-name", createText("hasim-tag", `${context.labels.group} `), resource.group);
       groups.set(resource.group, container.appendChild(createBox("hasim-group", label)));
     }
-    (groups.get(resource.group) || container).append(createResource(resource, context));
+    (groups.get(resource.group) || container).append(resource.isVacant ? createVacancy(resource) : createResource(resource, node.name, context));
   }
   return container;
 }
@@ -90,6 +101,13 @@ function createPartitionLabel(frame, index) {
   return createElement("b", `hasim-partition-label series-${index % 4}`, String.fromCharCode(65 + index));
 }
 
+/** Create the labels of the token that a node is missing and of the fencing that it has requested. */
+function createNodeMessages({ name }, { frame }) {
+  const requests = frame.fencing.filter(({ origin, request }) => origin === name && request);
+  const messages = [createMessage("token", findMessage(frame, "token", name)), ...requests.map(({ request }) => createMessage("fence", request))];
+  return messages.some(Boolean) && createBox("hasim-node-messages", ...messages);
+}
+
 function createNode(node, context) {
   const { frame } = context, isGrid = usesGrid(frame), index = findPartition(frame, node.name);
   const partition = !isGrid && frame.partitions?.[index], score = context.scores.nodes?.[node.name];
@@ -99,9 +117,9 @@ function createNode(node, context) {
   const footer = createBox("hasim-node-footer", ...(frame.facts[node.name] || []).map(createFact), createCountdown(partition?.countdown),
     createVotes(partition?.votes), score && createScore(score, context));
   const card = createBox(`hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
-    makeSelectable(header, node.selection, `${node.name}: ${node.label}`), createResources(node.resources, context),
+    makeSelectable(header, node.selection, `${node.name}: ${node.label}`), createResources(node, context),
     ...node.restrictions.map(createRestriction),
-    ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)), footer);
+    ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)), footer, createNodeMessages(node, context));
   card.dataset.node = node.name;
   card.dataset.hasimDefaultSelection = node.selection;
   return card;
@@ -187,7 +205,7 @@ export function createDiagram(context) {
   const client = frame.client && createBox(`hasim-client ${frame.client.served ? "served" : "refused"}`,
     createIcon("client"), createElement("b", "", labels.client), createText("", frame.client.label));
   const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hasim-device missing", createIcon("fence"), frame.warning)].filter(Boolean);
-  const hasFenceArrow = frame.fencing.some(({ via }) => !via || usesGrid(frame));
+  const hasFenceArrow = context.slots?.hasFenceArrow || needsFenceArrow(frame);
   const deviceList = devices.length && createBox(`hasim-devices ${devices.length > 4 ? "dense" : ""}`, ...devices);
   const footer = usesGrid(frame) && frame.partitions ? createBox("hasim-diagram-footer", createNetwork(context), deviceList) : deviceList;
   return createBox(`hasim-diagram ${hasFenceArrow ? "with-fence-arrow" : ""}`, client, createNodes(context), footer, createInactive(context), createLegend(context));

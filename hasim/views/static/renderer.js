@@ -30,20 +30,28 @@ function drawWires(diagram, frame) {
   diagram.append(layer); // prepending would restyle all siblings
 }
 
-/** Apply a scale, and return whether the diagram then fits in the viewport. */
-function applyScale(viewport, diagram, { density, size }) {
+/** Apply a scale, and return whether all diagrams then fit in the viewport. They are laid out in one pass. */
+function applyScale(viewport, diagrams, { density, size }) {
   const { clientWidth: width, clientHeight: height } = viewport;
-  const columns = countColumns(diagram.querySelectorAll(".grid > .hasim-node").length, width, height);
-  const style = { "font-size": `${size}px`, "--hasim-columns": `${columns}`, "--hasim-viewport-height": `${height}px`, transform: "" };
-  // Setting a value restyles the whole diagram, even if the value is unchanged.
-  if (diagram.dataset.density !== DENSITIES[density].name) diagram.dataset.density = DENSITIES[density].name;
-  for (const [name, value] of Object.entries(style)) if (diagram.style.getPropertyValue(name) !== value) diagram.style.setProperty(name, value);
-  return diagram.offsetHeight <= viewport.clientHeight && diagram.scrollWidth <= width;
+  for (const diagram of diagrams) {
+    const columns = countColumns(diagram.querySelectorAll(".grid > .hasim-node").length, width, height);
+    const style = { "font-size": `${size}px`, "--hasim-columns": `${columns}`, "--hasim-viewport-height": `${height}px`, transform: "", "min-height": "" };
+    // Setting a value restyles the whole diagram, even if the value is unchanged.
+    if (diagram.dataset.density !== DENSITIES[density].name) diagram.dataset.density = DENSITIES[density].name;
+    for (const [name, value] of Object.entries(style)) if (diagram.style.getPropertyValue(name) !== value) diagram.style.setProperty(name, value);
+  }
+  return diagrams.every((diagram) => diagram.offsetHeight <= viewport.clientHeight && diagram.scrollWidth <= width);
 }
 
-/** Return the functions that draw frames in the `viewport` element. During an animation, the scale only decreases. */
+/** Return a string that is the same for contexts with the same diagram. */
+function getContentKey({ frame: { time, clock, text, log, duration, events, ...content }, moved, slots, scores, hasScores }) {
+  return JSON.stringify([content, moved, slots, scores, hasScores]);
+}
+
+/** Return the functions that draw frames in the `viewport` element. All frames of an animation share one scale and height. */
 export function createRenderer(viewport) {
   let scale = null, contentKey = "", viewportKey = "", layoutKey = "", moveEndTime = 0;
+  let shared = null; // the scale and height of the current animation
   const getMaxSize = () => getMaxFontSize(viewport.closest(".hasim-large") !== null, innerHeight);
   const measureResources = () => new Map([...viewport.querySelectorAll("[data-key]")].map((element) => {
     const { x, y } = element.getBoundingClientRect();
@@ -52,7 +60,7 @@ export function createRenderer(viewport) {
 
   function fit(diagram) {
     scale ??= { density: 0, size: getMaxSize() };
-    if (viewport.clientHeight) scale = findScale((candidate) => applyScale(viewport, diagram, candidate), scale, getMaxSize());
+    if (viewport.clientHeight) scale = findScale((candidate) => applyScale(viewport, [diagram], candidate), scale, getMaxSize());
   }
 
   /** Reset the scale if the viewport's width or mode has changed. Otherwise keep it, because each search step forces a layout. */
@@ -61,26 +69,29 @@ export function createRenderer(viewport) {
     if (current !== viewportKey) [scale, viewportKey] = [null, current];
   }
 
-  /** Reduce the scale until all `contexts` fit. The caller must call `show` afterward. */
+  /** Choose the scale and height at which all `contexts` fit. The caller must call `show` afterward. */
   function rescale(contexts) {
-    if (contexts.length) resetIfResized();
-    for (const context of contexts) {
-      const diagram = viewport.appendChild(createDiagram(context));
-      diagram.classList.add("measuring");
-      fit(diagram);
-      diagram.remove();
-    }
+    shared = null;
+    if (!contexts.length || !viewport.clientHeight) return;
+    resetIfResized();
+    const diagrams = [...new Map(contexts.map((context) => [getContentKey(context), context])).values()].map(createDiagram);
+    for (const diagram of diagrams) diagram.classList.add("measuring");
+    viewport.append(...diagrams);
+    const tryScale = (candidate) => applyScale(viewport, diagrams, candidate);
+    if (!scale || canEnlarge(tryScale, scale, getMaxSize())) scale = { density: 0, size: getMaxSize() };
+    scale = findScale(tryScale, scale, getMaxSize());
+    shared = { scale, height: Math.min(viewport.clientHeight, Math.max(...diagrams.map((diagram) => diagram.offsetHeight))) };
+    for (const diagram of diagrams) diagram.remove();
   }
 
-  /** Reset the scale if earlier frames have made the diagram much smaller than the final frame requires. */
+  /** Reset the scale if it is much smaller than the diagram requires. */
   function resetIfTooSmall(diagram) {
-    if (scale && canEnlarge((candidate) => applyScale(viewport, diagram, candidate), scale, getMaxSize())) scale = null;
+    if (scale && canEnlarge((candidate) => applyScale(viewport, [diagram], candidate), scale, getMaxSize())) scale = null;
   }
 
   /** Draw a frame, and animate the resources from `previousBoxes`. The elements are reused if the content is unchanged. */
   function show(context, previousBoxes) {
-    const { time, clock, text, duration, events, ...content } = context.frame;
-    const key = JSON.stringify([content, context.moved, context.scores, context.hasScores]);
+    const key = getContentKey(context);
     const previous = viewport.querySelector(".hasim-diagram");
     if (key !== contentKey || !previous) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => viewport.querySelector(selector)?.dataset.hasimSelection);
@@ -97,17 +108,21 @@ export function createRenderer(viewport) {
       [contentKey, layoutKey] = [key, ""];
     }
     resetIfResized();
-    const getLayoutKey = () => JSON.stringify([scale, viewport.clientHeight, context.isResult]);
+    const getLayoutKey = () => JSON.stringify([scale, shared, viewport.clientHeight, context.isResult]);
     if (layoutKey === getLayoutKey()) return; // most clock ticks do not change the layout
     const diagram = viewport.firstChild, isPreview = context.isIncomplete && scale && viewport.clientHeight;
-    if (isPreview) applyScale(viewport, diagram, scale);
+    // The result stays on screen, so it shows the names of the resources even if the animation had no room for them.
+    const isShared = shared && !(context.isResult && DENSITIES[shared.scale.density].name === "minimal");
+    if (isPreview) applyScale(viewport, [diagram], scale);
     else {
-      if (context.isResult) resetIfTooSmall(diagram);
+      if (isShared) scale = shared.scale;
+      else if (context.isResult) resetIfTooSmall(diagram);
       fit(diagram);
+      if (isShared) diagram.style.minHeight = `${shared.height}px`;
     }
     layoutKey = isPreview ? "" : getLayoutKey();
     const zoom = isPreview ? Math.min(viewport.clientHeight / diagram.offsetHeight, viewport.clientWidth / diagram.scrollWidth) : 1;
-    const moves = previousBoxes && zoom >= 1 ? findMoves(previousBoxes) : [];
+    const moves = previousBoxes && zoom >= 1 ? findMoves(previousBoxes, context.isResult) : [];
     drawWires(diagram, context.frame);
     // Shrink the first frame of a step with a transform, which is faster than searching for a scale.
     if (zoom < 1) diagram.style.transform = `scale(${zoom})`;
@@ -116,11 +131,11 @@ export function createRenderer(viewport) {
     if (moves.length) moveEndTime = performance.now() + MOVE_DURATION_MS;
   }
 
-  /** Return each resource that has moved to another node, with the transform to its previous position. */
-  function findMoves(previousBoxes) {
+  /** Return each resource that has moved to another node or closes a gap, with the transform to its previous position. */
+  function findMoves(previousBoxes, isResult) {
     return [...measureResources()].flatMap(([key, to]) => {
       const from = previousBoxes.get(key);
-      return from && from.node !== to.node ? [[to.element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
+      return from && (from.node !== to.node || (isResult && from.y !== to.y)) ? [[to.element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
     });
   }
 

@@ -53,49 +53,32 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     check_panels(lab_page)
 
 
-PLAYBACK_STATE = """() => {
-  const lines = [...document.querySelectorAll('.hasim-event-list li button')];
-  const seen = lines.filter((each) => !each.closest('.upcoming'));
-  const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
-  return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
-}"""
-"""JavaScript that returns the playback state, the current frame index, and the number of visible events."""
-PLAYING = f"""() =>
+PLAYING = """() =>
   document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hasim-resource.dead[data-key=httpd]')
-  && document.querySelector('.hasim-event-list li:nth-child(3)')
-  && [({PLAYBACK_STATE})(), document.querySelector('.hasim-viewport').getBoundingClientRect().top
-    - document.querySelector('.hasim-caption').getBoundingClientRect().top]"""
-"""JavaScript that returns the playback state and caption height while the animation shows the failed resource."""
+  && document.querySelector('.hasim-step-next[aria-disabled=false]')
+  && document.querySelector('.hasim-caption').offsetHeight"""
+"""JavaScript that returns the height of the caption while the animation shows the failed resource."""
 
 
 @pytest.mark.exhaustive
-def test_animation_can_be_skipped_and_replayed(lab_page: Any) -> None:
+def test_animation_can_be_skipped_replayed_and_stepped_through(lab_page: Any) -> None:
     page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
     lab_page.open_lab()
     lab_page.wait_for_board()
-    (_, at, listed), height = lab_page.click_and_observe(".hasim-action-kill", PLAYING)
-    assert listed == at + 1  # Future events are not listed yet.
+    height = lab_page.click_and_observe(".hasim-action-kill", PLAYING)
     page.keyboard.press("Escape")
-    playing, at, listed = page.evaluate(PLAYBACK_STATE)
-    assert playing == "false"
-    assert listed == at + 1 >= 3
+    assert page.get_attribute("[data-hasim-stage]", "data-hasim-playing") == "false"
     lab_page.wait_for_resource("httpd", "node1", "1/3")
-    assert not page.locator(".hasim-event-list").is_visible()
-    page.focus(".hasim-caption-events summary")
-    page.keyboard.press("Enter")
-    page.wait_for_selector(".hasim-event-list li time")
-    caption, view = (page.locator(selector).bounding_box() for selector in (".hasim-caption", ".hasim-viewport"))
-    assert view["y"] - caption["y"] == pytest.approx(height, abs=1)  # The events overlay the diagram.
-    page.keyboard.press("Tab")
-    page.keyboard.press("Escape")
-    page.wait_for_selector(".hasim-caption-events:not([open]) summary:focus")
-    page.keyboard.press("Space")
     lab_page.click_and_observe(".hasim-replay", PLAYING)
     lab_page.wait_for_resource("httpd", "node1", "1/3")  # Wait for the animation to finish.
-    page.click(".hasim-caption-events summary")
-    page.click(".hasim-event-list [data-frame='0']")
+    page.click(".hasim-step-next")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hasim-resource.dead[data-key=httpd]")
+    page.click(".hasim-step-next", click_count=2)
+    page.wait_for_selector(".hasim-resource[data-key=httpd] .hasim-message.monitor")
+    lab_page.wait_for_text(".hasim-log-line", "Result of monitor operation for httpd")
+    assert page.locator(".hasim-caption").bounding_box()["height"] == pytest.approx(height, abs=1)
+    lab_page.save_screenshot("failed-monitor")
 
 
 @pytest.mark.parametrize(("front_end", "lang"), [("notebook_7", "en"), ("voila", "ja")])

@@ -43,7 +43,7 @@ def test_scene_can_be_shown_hidden_revealed_and_undone(lab_page: Any) -> None:
     page.wait_for_selector(".hasim-question")
     lab_page.save_screenshot("teach-hidden")
     lab_page.wait_for_resource("httpd", "node1")  # The previous state is still shown.
-    assert page.query_selector(".hasim-event-list li") is None
+    assert page.get_attribute(".hasim-step-next", "aria-disabled") == "true"
     page.click(".hasim-lecture-reveal")
     lab_page.wait_for_resource("httpd", "node2")
     lab_page.save_screenshot("teach-revealed")

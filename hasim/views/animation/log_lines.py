@@ -1,0 +1,73 @@
+"""Find the log line that reports the event of a caption."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from hasim.cluster import World
+from hasim.linux.time_formats import to_local_time
+from hasim.views.animation.captions import START_KEYS, Caption
+
+_RESULT: Final = r"Result of \w+ operation for {resource} on {node}: "
+_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
+    **dict.fromkeys(START_KEYS, (r"Result of (start|migrate_from) operation for {resource} on {node}: ok",)),
+    **dict.fromkeys(("detected", "failed"), (_RESULT + "(?!ok|Cancelled)",)),
+    **dict.fromkeys(("split", "contact_lost", "node_left"), (r"Node \S+ state is now lost",)),
+    **dict.fromkeys(("joined", "cluster_formed"), (r"Node {node} state is now member",)),
+    "attribute": (r"Setting {name}\[{node}\]",),
+    "dc_elected": (r" {node} .*S_ELECTION -> S_INTEGRATION",),
+    "fenced": (r"Peer {node} was terminated", r"Operation '\w+' targeting {node} by"),
+    "fenced.alive": (r" {node} .*We were allegedly just fenced",),
+    "fencing": (r"Delaying '\w+' action targeting {node} ", r"wants to fence \(\w+\) '?{node}\b"),
+    "fencing.failed": (r"Operation '\w+' targeting {node} by",),
+    "promoted": (r"Result of promote operation for {resource} on {node}: ok",),
+    "quorum.lost": (r" {node} .*Quorum lost",),
+    "reset": (r" {node} sbd\b",),
+    "stops": (r"Initiating stop operation {resource}_stop_0 (locally )?on {node}\b",),
+    "token_lost": (r" {node} .*A processor failed",),
+}
+"""The log messages for each caption key or its first part, most informative first."""
+_CLOCK: Final = re.compile(r"\d\d:\d\d:\d\d")
+_SEARCH_OFFSETS_MS: Final = (0, 1000, -1000)
+"""A daemon may log an event in the second before or after the event is recorded."""
+
+
+def format_clock(world: World, time: int) -> str:
+    """Format a time, in milliseconds since the start of the session, as the machines' clocks show it."""
+    return f"{to_local_time(world.now - (world.time - time) / 1000, world.timezone):%H:%M:%S}"
+
+
+class LogIndex:
+    """The lines that the machines added to their journals and Corosync logs between two states."""
+
+    def __init__(self, before: World, after: World) -> None:
+        self._world = after
+        self._lines: dict[str, list[str]] = {}
+        for line in _read_new_lines(before, after):
+            if clock := _CLOCK.search(line):
+                self._lines.setdefault(clock[0], []).append(line)
+
+    def find_line(self, caption: Caption) -> str:
+        """Return the line that reports a caption's event, or "" if there is none."""
+        names = {"resource": caption.resources, "node": caption.nodes, "name": (str(caption.values.get("name")),)}
+        fields = {field: f"({'|'.join(map(re.escape, values))})" for field, values in names.items()}
+        for pattern in _PATTERNS.get(caption.key) or _PATTERNS.get(caption.key.partition(".")[0], ()):
+            search = re.compile(pattern.format(**fields)).search
+            for offset in _SEARCH_OFFSETS_MS:
+                lines = self._lines.get(format_clock(self._world, caption.time + offset), ())
+                if line := next(filter(search, lines), ""):
+                    return line
+        return ""
+
+
+def _read_new_lines(before: World, after: World) -> Iterator[str]:
+    rings = (stack.corosync for world in (before, after) for stack in world.stacks.values())
+    paths = sorted({ring.conf.logfile for ring in rings if ring and ring.conf.logfile})
+    for name, machine in after.machines.items():
+        old = before.machines.get(name, machine)
+        yield from str(machine.journal).removeprefix(str(old.journal)).splitlines()
+        for path in filter(machine.files.is_file, paths):
+            known = old.files.read(path) if old.files.is_file(path) else ""
+            yield from machine.files.read(path).removeprefix(known).splitlines()

@@ -1,0 +1,76 @@
+"""Browser tests for stepping through the events of a step."""
+
+from typing import Any
+
+import pytest
+
+from tests.support import ROOT
+from tests.support.fence_race import FENCE_RACE_SETUP
+
+pytestmark = pytest.mark.browser
+
+FENCE_RACE = f"""from hasim import Session
+from hasim.lab import Board
+session = Session("tutorial")
+session.run("node1", {FENCE_RACE_SETUP!r})
+session.settle()
+Board(session)"""
+READ_STEP = """() => {
+  const view = document.querySelector('[data-hasim-stage]'), diagram = view.querySelector('.hasim-diagram');
+  const locate = (element) => ['x', 'y'].map((axis) => Math.round(element.getBoundingClientRect()[axis]));
+  return {
+    caption: view.querySelector('.hasim-headline').textContent,
+    log: view.querySelector('.hasim-log-line').textContent,
+    messages: [...view.querySelectorAll('.hasim-message')].map(
+      (each) => `${each.closest('[data-node]').dataset.node} ${each.textContent}`),
+    time: Number(view.dataset.hasimTime),
+    form: [diagram.dataset.density, diagram.style.fontSize, ...[...view.querySelectorAll('.hasim-node')].map(locate)],
+  };
+}"""
+"""JavaScript that returns what the cluster view shows, and the scale and positions of its nodes."""
+
+
+def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lab(FENCE_RACE)
+    lab_page.wait_for_board()
+    lab_page.choose("link:node1|node2", "cut")
+    lab_page.wait_for_text(".hasim-headline", "node2 was fenced")
+    page.wait_for_selector(".hasim-step-next[aria-disabled=false]")
+    result = page.evaluate(READ_STEP)
+    page.focus("[data-hasim-stage]")
+    for _ in range(2):
+        page.keyboard.press("Tab")
+    steps = []
+    for number in range(int(page.get_attribute(".hasim-scrubber", "max"))):
+        page.keyboard.press("Enter")
+        steps.append(page.evaluate(READ_STEP))
+        lab_page.save_screenshot(f"fence-race-{number + 1}")
+    expected = [
+        ("The link between node1 and node2 failed.", "", []),
+        ("The Corosync token did not reach", "token timed out", ["node1 ✕ token lost", "node2 ✕ token lost"]),
+        ("A network partition separated", "state is now lost", []),
+        ("node1 requested fencing of node2.", "wants to fence", ["node1 request: fence node2"]),
+        ("node2 requested fencing of node1.", "for 15s", ["node1 request: fence node2", "node2 request: fence node1"]),
+        ("node2 was fenced.", "Peer node2 was terminated", []),
+    ]
+    guide = (ROOT / "docs" / "how-to" / "use-the-board.md").read_text(encoding="utf-8")
+    assert "".join(f"{number}. {step['caption']}\n" for number, step in enumerate(steps, 1)) in guide
+    remaining = iter(steps)
+    for caption, log, messages in expected:
+        step = next(step for step in remaining if step["caption"].startswith(caption))
+        assert log in step["log"]
+        assert step["messages"] == messages
+    assert all(step["form"] == result["form"] for step in steps)
+    assert [step["time"] for step in steps] == sorted(step["time"] for step in steps)
+
+    page.keyboard.press("Space")
+    assert page.evaluate(READ_STEP) == result
+    page.keyboard.press("ArrowLeft")
+    assert page.evaluate(READ_STEP) == steps[-1]
+    page.keyboard.press("Tab")
+    page.keyboard.press("Home")
+    assert page.evaluate(READ_STEP) == steps[0]
+    page.keyboard.press("Escape")
+    assert page.evaluate(READ_STEP) == result
