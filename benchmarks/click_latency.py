@@ -5,7 +5,7 @@ python benchmarks/click_latency.py [--clicks N] [--memory N]
 Each action is timed on the tutorial cluster and on 16 nodes with 100 resources, and then undone. The time from the
 click to the first changed frame is split into three phases: until the step starts in the kernel, until the kernel sends
 the first frame, and until the page draws it. The baseline is a plain ipywidgets button that changes its label, which
-measures one round trip to the kernel.
+measures one round trip to the kernel. The time from the click until the new plot is shown is reported separately.
 
 Typing in the terminal is timed from the key press to the next render, and must not send messages to the kernel.
 """
@@ -87,6 +87,14 @@ CLICK_BASELINE = """(button) => new Promise((resolve) => {
   button.click();
   requestAnimationFrame(poll);
 })"""
+WATCH_PLOT = """(plot) => {
+  window.plotTime = null;
+  new MutationObserver((_, observer) => {
+    window.plotTime = performance.timeOrigin + performance.now();
+    observer.disconnect();
+  }).observe(plot, { childList: true });
+}"""
+"""JavaScript that records when the plot is next replaced, in milliseconds since the epoch."""
 REACTION_TIME_MS = 250
 """The pause before each click, which mimics a user. The page may still be painting the previous change."""
 CLICK_REPEATEDLY = """async ([buttons, times]) => {
@@ -118,7 +126,7 @@ def main() -> None:
         (folder / "work").mkdir()
         with (
             browser.serve_lab(folder / "work", folder / "settings") as server,
-            browser.open_page(folder / "chromium", 1440, 900) as page,
+            browser.open_page(folder / "chromium", 1366, 680) as page,
         ):
             for index, (title, (cell, target)) in enumerate(CLUSTERS.items()):
                 browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE_CELL, BASELINE_CELL)
@@ -156,7 +164,9 @@ def click_action(page: Any, action: str) -> dict[str, float]:
         button = f"[data-hasim-menu-item='{action}']"
     page.wait_for_selector(button)
     page.wait_for_timeout(REACTION_TIME_MS)
-    return browser.click(page, button, skip=True)
+    page.locator(".hasim-plot").evaluate(WATCH_PLOT)
+    timings = browser.click(page, button, skip=True)
+    return timings | {"plot": page.wait_for_function("window.plotTime").json_value() - timings["at"]}
 
 
 def time_action(page: Any, action: str, clicks: int, baseline: float) -> list[float]:
@@ -177,7 +187,7 @@ def time_action(page: Any, action: str, clicks: int, baseline: float) -> list[fl
 
 
 def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]], baseline: float) -> None:
-    """Print the median, the maximum, the ratio to the baseline, and the medians of the three phases."""
+    """Print the median, the maximum, the ratio to the baseline, and the medians of the phases and the plot."""
     rows = [
         (click["ms"], start - click["at"], sent - start, click["at"] + click["ms"] - sent)
         for click, (start, sent) in zip(clicks, steps, strict=True)
@@ -187,7 +197,8 @@ def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]],
         f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)}, "
         f"{total / baseline:.1f} times the baseline "
         f"(request {before:.0f}, kernel {within:.0f}, render {after:.0f}), "
-        f"blank frames {sum(click['blank'] for click in clicks):.0f}",
+        f"blank frames {sum(click['blank'] for click in clicks):.0f}, "
+        f"plot {statistics.median(click['plot'] for click in clicks):.0f} ms",
         flush=True,
     )
 

@@ -105,7 +105,7 @@ class NotebookServer:
 
 @contextmanager
 def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
-    """Serve a folder with JupyterLab and Notebook 7 on loopback, with isolated settings."""
+    """Serve a folder with JupyterLab and Notebook 7 on loopback, with only the settings of ``hasim lab``."""
     port, token = find_free_port(), secrets.token_hex(16)
     apputils = settings / "lab" / "@jupyterlab" / "apputils-extension"
     apputils.mkdir(parents=True)
@@ -144,6 +144,8 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
+    if command[0] == "jupyterlab":
+        environment["JUPYTER_CONFIG_PATH"] = str(lab.SETTINGS)
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:

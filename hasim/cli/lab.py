@@ -22,7 +22,7 @@ from hasim.importers import ConfigImportError, parse_config
 from hasim.tools.equivalents.verbs import CRM, PCS
 
 SETTINGS = Path(__file__).with_name("settings")
-"""JupyterLab settings that disable the news and update notifications."""
+"""JupyterLab settings that leave the window to the lesson: no status bar, debugger, or news."""
 LABEXTENSIONS = Path(__file__).parents[1] / "lab" / "labextensions"
 LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
 """The option that loads the extension from the package. In a checkout, an installed copy may be outdated."""

@@ -70,7 +70,8 @@ class BoardView:
         split = widgets.VBox([self.cluster_widget, splitter, self.panels.widget]).add_class("hasim-split")
         autosave = [self._autosave_bar.widget] if self._autosave_bar else []
         self._note.add_class("hasim-note-bar")
-        rows = [self.toolbar.widget, *autosave, self._note, self._lecture_bar.widget, split, self._log, self._listener]
+        status = widgets.HBox([self._log, *autosave]).add_class("hasim-status-bar")
+        rows = [self.toolbar.widget, self._note, self._lecture_bar.widget, split, status, self._listener]
         return widgets.VBox(rows).add_class("hasim-controls").add_class(f"hasim-{self.name}")
 
     def _create_panel(self, key: str) -> BoardPanel:
@@ -165,10 +166,12 @@ class BoardView:
         controller, resource = self.controller, self._score_subject.resource
         if not resource:
             self.cluster_widget.scores = {}
+            self.plots.show_scores("")
         elif not controller.has_hidden_steps:
             from hasim.views.score_overlay import build_score_overlay  # not needed for the first view
 
             self.cluster_widget.scores = build_score_overlay(controller.session.world, resource, controller.lang)
+            self.plots.show_scores(resource)
 
     def _on_selected(self, change: dict[str, Any]) -> None:
         self._score_subject.follow_selection(change)

@@ -73,6 +73,7 @@ class BoardDock:
                 "model": view.widget.model_id,
                 "lang": view.controller.lang,
                 "cell": view.cell_id,
+                "terminal": view.controller.terminal_open and not view.controller.dialog,
             }
             for key, view in self._views.items()
             if view.widget.comm is not None  # Skip closed Boards.

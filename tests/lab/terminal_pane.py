@@ -24,7 +24,7 @@ READ_EDITOR = """async (pane) => {
 
 @dataclass(frozen=True, slots=True)
 class PaneDriver:
-    """A page object for the left (0) or right (1) pane of the visible Terminal tab."""
+    """A page object for a pane of the visible terminal. Pane 1 is shown only in a very wide window."""
 
     page: Any
     index: int = 0
@@ -37,6 +37,12 @@ class PaneDriver:
     def focus(self) -> None:
         """Put the keyboard focus on the input line."""
         self.root.locator(".hasim-terminal-input").focus()
+
+    def select(self, node: str) -> None:
+        """Switch to the tab of a node."""
+        tab = self.root.locator(".hasim-terminal-node", has_text=node)
+        tab.click()
+        tab.and_(self.page.locator("[aria-pressed=true]")).wait_for()
 
     def wait_for_mode(self, *modes: str) -> None:
         """Wait until the kernel has replied and the terminal is in one of the given modes."""

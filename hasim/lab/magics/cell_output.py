@@ -1,6 +1,7 @@
 """The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook.
 
-``caption.js`` hides a caption while the live diagram shows the same headline.
+``caption.js`` hides a caption while the live diagram shows the same headline, and ``dock.js`` hides a figure that
+the docked Board showed when the cell ran.
 """
 
 from __future__ import annotations
@@ -90,9 +91,11 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
 
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
     display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
+    view = kernel.CURRENT.views_by_session.get(id(session))
+    is_on_board = view is not None and view.plots.shows_overview
 
     def publish(source: Session, *, update: bool) -> None:
-        data, metadata = _build_bundle(change, source, lang, with_plot=with_plot)
+        data, metadata = _build_bundle(change, source, lang, with_plot=with_plot, is_on_board=is_on_board)
         display_output(data, metadata=metadata, display_id=display_id, update=update)
         for mirror in mirrors:
             display_output(data, metadata=metadata, display_id=mirror, update=True)
@@ -104,7 +107,7 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
 
 
 def _build_bundle(
-    change: ShownAnimation, session: Session, lang: str, *, with_plot: bool
+    change: ShownAnimation, session: Session, lang: str, *, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
     sentence, status = change.animation.summary, get_plot_status(lang)
@@ -118,4 +121,5 @@ def _build_bundle(
     clock = change.animation.frames[-1].view.clock
     caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
+    attributes += " data-hasim-on-board" if is_on_board else ""
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata

@@ -78,6 +78,12 @@ class BoardController(ObservableBoardState):
             self.large = False
         self.dialog, self.expanded = "", False
 
+    def close_terminal(self) -> None:
+        """Hide the terminal. Its shells and their scrollback are kept."""
+        if self.tab == "terminal":
+            self.tab = "plots"
+        self.terminal_open = False
+
     def pause(self) -> None:
         """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types."""
         session = self.session

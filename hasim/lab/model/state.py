@@ -38,6 +38,8 @@ class ObservableBoardState(HasTraits):
     """Whether the toolbar and the tabs are shown in large mode, which normally hides them."""
     tab = Unicode("plots")
     """The selected tab: "plots", "terminal", "explain", "configuration" or "history"."""
+    terminal_open = Bool()
+    """Whether the Terminal tab has been opened and not closed. Under a notebook, it stays open beside other tabs."""
     dialog = Unicode()
     """The panel that is shown in place of the tabs, or ""."""
     selected = Unicode()
@@ -55,6 +57,7 @@ class ObservableBoardState(HasTraits):
         """Whether the current change comes from the running clock and not from the user."""
         self.observe(lambda _: setattr(self, "explained", ""), "selected")
         self.observe(lambda _: setattr(self, "expanded", False), "large")
+        self.observe(lambda _: setattr(self, "terminal_open", self.terminal_open or self.tab == "terminal"), "tab")
         self.observe(self._on_mode_change, ["hidden", "large"])
 
     @property

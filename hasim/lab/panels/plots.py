@@ -17,17 +17,17 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import STATIC, ObservingView, create_button, set_disabled, set_options, update_traits
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, RenderedPlot, encode_figure, open_figure, render_plot
+from hasim.plotting.rendering import RENDER_LOCK, RenderedPlot, render_overview, render_plot
 from hasim.views.palette import DARK, LIGHT, Palette
 
 if TYPE_CHECKING:
     from hasim.session import Session
 
-TIMELINES: Final = "timelines"
-"""The name of the default plot, which shows placement above the fail counts and is sized to fit the tab."""
+OVERVIEW: Final = "overview"
+"""The name of the default plot, which shows the placement and the fail counts and is sized to fit the tab."""
 FILE_FORMATS: Final = ("png", "svg")
-SAVED_SIZE: Final = (8.0, 4.0)
-"""The size of the default plot in a file, in inches."""
+SAVED_SIZE_PIXELS: Final = (800, 320)
+"""The size of the default plot in a file."""
 
 
 class PlotWidget(anywidget.AnyWidget):
@@ -44,9 +44,10 @@ class PlotsPanel(ObservingView):
         super().__init__(controller)
         lang = controller.lang
         self._source = (controller.session, controller.session.fork())
+        self._scores_of = ""
         self.plot = PlotWidget().add_class("hasim-plot")
         self.plot.on_msg(lambda _, content, __: self._send_plot(content["plot"]))
-        kinds = [(translate(f"plot.name.{kind}", lang), kind) for kind in (TIMELINES, *PLOT_KINDS)]
+        kinds = [(translate(f"plot.name.{kind}", lang), kind) for kind in (OVERVIEW, *PLOT_KINDS)]
         self._kind = widgets.Dropdown(options=kinds, description=translate("panel.plots.choice", lang))
         self._kind.add_class("hasim-plot-kind").add_class("hasim-unlabeled")
         self._transition = widgets.Dropdown(description=translate("plot.name.transition", lang))
@@ -66,6 +67,18 @@ class PlotsPanel(ObservingView):
         """The state to plot. The session is preferred to its snapshot, because it caches the timeline."""
         session, snapshot = self._source
         return session if session.world is snapshot.world else snapshot
+
+    @property
+    def shows_overview(self) -> bool:
+        """Whether the Board shows the placement and the fail counts. An open terminal does not replace them."""
+        controller = self._controller
+        return self._kind.value == OVERVIEW and controller.tab in ("plots", "terminal") and not controller.dialog
+
+    def show_scores(self, resource: str) -> None:
+        """Add the scores of a resource to the overview while there are no failures. "" removes them."""
+        if resource != self._scores_of:
+            self._scores_of = resource
+            self._invalidate()
 
     def refresh(self) -> None:
         """Take a snapshot of the session if it has changed and its result may be shown."""
@@ -98,7 +111,7 @@ class PlotsPanel(ObservingView):
         self.plot.send({"plot": request, **reply})
 
     def _create_reply(self, request: dict[str, Any]) -> dict[str, object]:
-        size = (request["width"] / CSS_DPI, request["height"] / CSS_DPI)
+        size = (request["width"], request["height"])
         try:
             plot = self._render(size, DARK if request["dark"] else LIGHT, "png", request["ratio"])
         except Exception as error:  # Otherwise the previous image would be mistaken for the current one.
@@ -106,17 +119,21 @@ class PlotsPanel(ObservingView):
         return {
             "src": plot.to_uri(),
             "alt": plot.alt_text,
-            "width": None if self._kind.value == TIMELINES else plot.width,
+            "width": None if self._kind.value == OVERVIEW else plot.width,
         }
 
     def _render(self, size: tuple[float, float], palette: Palette, file_format: str, ratio: float) -> RenderedPlot:
-        from hasim.plotting.overview import plot_timelines
-
         kind, lang = self._kind.value, self._controller.lang
-        if kind == TIMELINES:
-            with open_figure(size, palette) as figure:
-                plot_timelines(self._session.timeline(), figure=figure, lang=lang, recent=True)
-                return encode_figure(figure, file_format, ratio)
+        if kind == OVERVIEW:
+            return render_overview(
+                self._session,
+                lang,
+                size,
+                palette=palette,
+                pixel_ratio=ratio,
+                file_format=file_format,
+                scores_of=self._scores_of,
+            )
         args = (self._transition.value,) if kind == "transition" and self._transition.value is not None else ()
         return render_plot(
             kind, self._session, *args, lang=lang, file_format=file_format, pixel_ratio=ratio, palette=palette
@@ -124,7 +141,7 @@ class PlotsPanel(ObservingView):
 
     def _save(self, file_format: str) -> None:
         name = f"hasim-{self._kind.value}-{self._session.time:.0f}s.{file_format}"
-        self.plot.send({"download": name, "src": self._render(SAVED_SIZE, LIGHT, file_format, 2).to_uri()})
+        self.plot.send({"download": name, "src": self._render(SAVED_SIZE_PIXELS, LIGHT, file_format, 2).to_uri()})
 
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:

@@ -47,7 +47,7 @@ class PanelArea:
         self._panels = dict(shared)
         self._permanent = {*shared, *DIALOGS}
         self._pages = {key: widgets.VBox().add_class("hasim-page").add_class(f"hasim-page-{key}") for key in PANELS}
-        self._message = widgets.HTML().add_class("hasim-page-message")
+        self._messages: dict[str, widgets.HTML] = {}
         self._subtabs = {tab: self._create_subtabs(keys) for tab, keys in TABS.items() if len(keys) > 1}
         self._tabs = widgets.Tab(
             [self._subtabs.get(tab) or self._pages[tab] for tab in TABS],
@@ -108,7 +108,7 @@ class PanelArea:
             dispose(self._panels.pop(key).widget)
 
     def refresh(self) -> None:
-        """Update the visible panel, or show the reason why it cannot be updated."""
+        """Update the selected panel, and the plots and the terminal, which the page may show beside it."""
         controller, key = self._controller, self.current
         update_traits(self._tabs, selected_index=list(TABS).index(controller.tab))
         update_traits(self._tabs.layout, display="none" if controller.dialog else None)
@@ -117,6 +117,12 @@ class PanelArea:
             update_traits(self._title, value=f"<b>{escape(translate(f'panel.{key}', controller.lang))}</b>")
             for other in DIALOGS:
                 update_traits(self._pages[other].layout, display=None if other == key else "none")
+        for visible in dict.fromkeys(("plots", key, "terminal" if controller.terminal_open else key)):
+            self._refresh_panel(visible)
+
+    def _refresh_panel(self, key: str) -> None:
+        """Update a panel, or show the reason why it cannot be updated."""
+        controller = self._controller
         if controller.hidden and key not in SPOILER_FREE_PANELS:
             self._show_message(key, escape(translate("disabled.hidden", controller.lang)))
             return
@@ -130,5 +136,7 @@ class PanelArea:
             update_traits(self._pages[key], children=(self._panels[key].widget,))
 
     def _show_message(self, key: str, html: str) -> None:
-        update_traits(self._message, value=html)
-        update_traits(self._pages[key], children=(self._message,))
+        if key not in self._messages:
+            self._messages[key] = widgets.HTML().add_class("hasim-page-message")
+        update_traits(self._messages[key], value=html)
+        update_traits(self._pages[key], children=(self._messages[key],))

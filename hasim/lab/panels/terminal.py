@@ -1,4 +1,4 @@
-"""The Terminal tab, which has two panes. Each is logged in to a node that the learner selects."""
+"""The terminal, which has a tab for each node."""
 
 from dataclasses import asdict
 from typing import Any
@@ -18,7 +18,7 @@ LABELS = (
     "node",
     "keys",
     "running_keys",
-    "widen",
+    "close",
     "save",
     "cancel",
     "editor_keys",
@@ -97,6 +97,8 @@ class TerminalPane(anywidget.AnyWidget):
                 self._node = node
             case {"type": "complete", "line": str(line), "cursor": int(cursor)}:
                 return self._complete(line, cursor)
+            case {"type": "close"}:
+                self._controller.close_terminal()
             case {"type": "clear"}:
                 terminal.clear()
             case {"type": "submit", "text": str(text)}:
@@ -128,7 +130,7 @@ class TerminalPane(anywidget.AnyWidget):
 
 
 class TerminalPanel:
-    """A panel with two terminal panes side by side, initially on the first two nodes."""
+    """A panel with two terminal panes. The page shows the second one only if both have room for 80 columns."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller = controller
@@ -146,9 +148,9 @@ class TerminalPanel:
             pane.refresh()
 
     def focus(self) -> None:
-        """Move the keyboard focus to the left pane as soon as it is visible."""
+        """Move the keyboard focus to the first pane as soon as it is visible."""
         self.panes[0].wants_focus = True
 
     def _on_tick(self, _: object) -> None:
-        if self._controller.tab == "terminal" and not self._controller.hidden:
+        if self._controller.terminal_open and not self._controller.hidden:
             self.refresh()

@@ -277,7 +277,9 @@ class XtermScreen {
     if (frame === this.drawn) return;
     // Appending text, or rewriting the last line or the screen, leaves wrapping and character widths to xterm.js.
     const isAppended = !after && !isFullScreen && this.written !== null && before.startsWith(this.written);
-    const { viewportY, baseY } = term.buffer.active, keepsScroll = viewportY < baseY && isFullScreen;
+    // A full-screen program starts at its first line, and then stays where the user has scrolled to.
+    const firstRow = this.wasFullScreen ? term.buffer.active.viewportY : 0;
+    this.wasFullScreen = isFullScreen;
     const erase = !isFullScreen && above === this.above && this.formatLineErasure();
     const data = isAppended ? before.slice(this.written.length) : erase ? erase + lastLine : frame;
     this.above = isFullScreen ? null : above;
@@ -286,7 +288,7 @@ class XtermScreen {
     term.write(data, () => {
       this.isWriting = false;
       if (this.widget.isDisposed) return;
-      if (keepsScroll) term.scrollToLine(viewportY);
+      if (isFullScreen) term.scrollToLine(firstRow);
       else if (!isAppended) term.scrollToBottom();
       this.draw(this.display);
     });
@@ -352,14 +354,16 @@ class PlainScreen {
       field.value = input.line;
       field.setSelectionRange(input.cursor, input.cursor);
     }
-    if (isAtBottom) this.scrollToBottom();
+    if (display.isFullScreen && !this.wasFullScreen) box.scrollTop = 0;
+    else if (!display.isFullScreen && (isAtBottom || this.wasFullScreen)) this.scrollToBottom();
+    this.wasFullScreen = display.isFullScreen;
   }
 
   hasSelection() { return this.field.selectionStart !== this.field.selectionEnd || String(getSelection()) !== ""; }
   scrollLines(count) { this.box.scrollTop += count * this.field.offsetHeight; }
   scrollPages(count) { this.box.scrollTop += count * this.box.clientHeight; }
   scrollToBottom() { this.box.scrollTop = this.box.scrollHeight; }
-  fit() { this.scrollToBottom(); }
+  fit() { if (!this.wasFullScreen) this.scrollToBottom(); }
   dispose() {}
 }
 
@@ -455,7 +459,7 @@ class Editor {
   }
 }
 
-/** One view of the widget: the node selector above the screen or the editor. */
+/** One view of the widget: the tabs of the nodes above the screen or the editor. */
 class Pane {
   constructor(model, el, input) {
     const labels = model.get("labels");
@@ -464,15 +468,15 @@ class Pane {
     el.dataset.lmSuppressShortcuts = "true";
     el.tabIndex = -1;
     el.setAttribute("role", "group");
-    this.selector = createElement("select", "hasim-terminal-node", {}, { "aria-label": labels.node });
-    this.selector.append(...model.get("nodes").map((node) => new Option(node, node)));
-    this.selector.onchange = () => input.select(this.selector.value);
+    const nodes = createElement("div", "hasim-terminal-nodes", {}, { role: "group", "aria-label": labels.node });
+    this.tabs = model.get("nodes").map((node) => createElement("button", "hasim-terminal-node",
+      { type: "button", textContent: node, onclick: () => this.selectNode(node) }));
+    nodes.append(...this.tabs);
     this.hint = createElement("span", "hasim-terminal-hint");
-    const widen = createElement("button", "hasim-terminal-widen", { type: "button", title: labels.widen, textContent: "↔" },
-      { "aria-label": labels.widen, "aria-pressed": "false" });
-    widen.onclick = () => widen.setAttribute("aria-pressed", el.classList.toggle("hasim-terminal-wide"));
+    const close = createElement("button", "hasim-terminal-close",
+      { type: "button", title: labels.close, textContent: "×", onclick: () => input.enqueue({ type: "close" }, { first: true }) }, { "aria-label": labels.close });
     const header = createElement("div", "hasim-terminal-header");
-    header.append(this.selector, this.hint, widen);
+    header.append(nodes, this.hint, close);
     this.host = createElement("div", "hasim-terminal-screen");
     this.body = createElement("div", "hasim-terminal-body");
     this.body.append(this.host);
@@ -509,7 +513,7 @@ class Pane {
     const { el, input, labels, screen } = this, { state } = input;
     const hint = { editor: state.title, running: labels.running_keys }[state.mode] ?? labels.keys;
     if (this.hint.title !== hint) Object.assign(this.hint, { textContent: hint, title: hint });
-    if (!input.isBusy && this.selector.value !== state.node) this.selector.value = state.node;
+    for (const tab of this.tabs) tab.setAttribute("aria-pressed", tab.textContent === state.node);
     el.setAttribute("aria-label", state.label);
     if (!screen) return;
     screen.field.setAttribute("aria-label", state.label);
@@ -521,6 +525,11 @@ class Pane {
       this.model.save_changes();
       if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus(); // the user may already have focused a pane
     }
+  }
+
+  selectNode(node) {
+    if (node !== this.input.state.node || this.input.isBusy) this.input.select(node);
+    this.focus();
   }
 
   updateEditor() {
@@ -552,7 +561,7 @@ class Pane {
     else if (key in SCROLL_KEYS && input.state.mode === "running" && !input.sent) screen.scrollLines(SCROLL_KEYS[key]);
     else if (key in SHELL_KEYS || (!screen.editsLine && (key in MOVE_KEYS || key in DELETE_KEYS))) {
       screen.readLine?.();
-      screen.scrollToBottom();
+      if (!screen.wasFullScreen) screen.scrollToBottom();
       input.press(key);
       if (key === "Enter" && !screen.editsLine) screen.field.value = ""; // xterm.js leaves some typed characters there
     } else return;

@@ -11,4 +11,4 @@ class Splitter(anywidget.AnyWidget):
 
     _esm = STATIC / "splitter.js"
     label = traitlets.Unicode().tag(sync=True)
-    share = traitlets.Int(55).tag(sync=True)
+    share = traitlets.Int(58).tag(sync=True)

@@ -163,10 +163,11 @@ class AutosaveBar(ObservingView):
         text = "<br>".join(map(escape, lines))
         update_traits(
             self._text,
-            value=f'<div role="status" lang="{self._lang}" style="{NOTE_STYLE}">{text}</div>' if text else "",
+            value=f'<div role="status" lang="{self._lang}" tabindex="0">{text}</div>' if text else "",
         )
         update_traits(self._buttons.layout, display=None if buttons else "none")
         update_traits(self.widget.layout, display=None if text else "none")
+        (self.widget.add_class if buttons else self.widget.remove_class)("hasim-offer")
 
     def _resume(self) -> None:
         def progress(done: int, of: int) -> None:

@@ -3,9 +3,9 @@
 
 /** The levels of detail, from highest to lowest. `minFontRatio` is a fraction of the default font size. */
 export const DENSITIES = [
-  { name: "full", minFontRatio: 0.72 },
-  { name: "compact", minFontRatio: 0.58 },
-  { name: "minimal", minFontRatio: 0.3 },
+  { name: "full", minFontRatio: 0.72, minFontSizePx: 11 },
+  { name: "compact", minFontRatio: 0.58, minFontSizePx: 11 },
+  { name: "minimal", minFontRatio: 0.3, minFontSizePx: 0 },
 ];
 const DEFAULT_FONT_SIZE_PX = 15;
 const FONT_SIZE_TOLERANCE_PX = 0.5;
@@ -32,7 +32,8 @@ export function countColumns(count, width, height) {
 
 export const getMaxFontSize = (isLargeMode, windowHeight) => (isLargeMode ? Math.round(windowHeight / LARGE_MODE_LINES) : DEFAULT_FONT_SIZE_PX);
 
-export const getMinFontSize = (density, maxSize) => DENSITIES[density].minFontRatio * Math.max(DEFAULT_FONT_SIZE_PX, 0.52 * maxSize);
+export const getMinFontSize = (density, maxSize) =>
+  Math.max(DENSITIES[density].minFontSizePx, DENSITIES[density].minFontRatio * Math.max(DEFAULT_FONT_SIZE_PX, 0.52 * maxSize));
 
 /**
  * Return the most detailed and largest scale that fits and does not exceed `limit`, or else the smallest scale.

@@ -72,7 +72,8 @@ def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     assert "httpd: node1;" in read_plot(lab_page)
     lab_page.page.locator(".hasim-predict-choice").first.click()
     lab_page.page.wait_for_selector(".hasim-predict [role=status]")
-    assert "node2" in lab_page.page.locator("figure.hasim-result img:visible").get_attribute("alt")
+    assert "node2" in lab_page.page.locator("figure.hasim-result img").first.get_attribute("alt")
+    assert lab_page.page.locator("figure.hasim-result img:visible").count() == 0  # The Board shows the figure.
     lab_page.wait_for_text(".hasim-headline", "moved to node2")
     # The caption is not shown twice.
     lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")

@@ -86,7 +86,7 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
 
 def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page = lab_page.page
-    page.set_viewport_size({"width": 1280, "height": 720})
+    page.set_viewport_size({"width": 2700, "height": 720})
     lab_page.open_lab(lang="ja")
     lab_page.wait_for_board()
     lab_page.open_tab("terminal")
@@ -96,8 +96,8 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     assert page.locator(".jp-Cell").count() == 1
 
     press(page, "Escape", "Tab")
-    right.root.locator("select:focus").wait_for()
-    press(page, "Tab", "Tab")
+    right.root.locator(".hasim-terminal-node:focus").wait_for()
+    press(page, "Tab", "Enter")
     page.keyboard.type("crm_mon\n")
     right.wait_for_text("Started node1")
     check_editor(lab_page, left)
@@ -107,7 +107,7 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
         page.wait_for_function(BACKGROUND, arg=True)
         page.wait_for_selector("#jupyterlab-splash", state="detached")
         lab_page.save_screenshot("terminal-editor")
-        assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") > 30
+        assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") >= 80
         assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
@@ -172,5 +172,6 @@ def test_article_commands_work_in_browser_terminal(lab_page: LabPage) -> None:
     for step in article.STEPS:
         if isinstance(step, article.Interrupt):
             lab_page.save_screenshot("terminal-article")
-        perform(step, PaneDriver(page, step.pane))
+        PaneDriver(page).select(f"node{step.pane + 1}")
+        perform(step, PaneDriver(page))
     lab_page.wait_for_resource("httpd", "node2")

@@ -58,5 +58,5 @@ def test_plot_can_be_saved(board: Board, file_format: str, signature: bytes) -> 
     with patch.object(board.view.plots.plot, "send") as send:
         board.view.plots._save(file_format)
     (message,) = send.call_args.args
-    assert message["download"] == f"hasim-timelines-0s.{file_format}"
+    assert message["download"] == f"hasim-overview-0s.{file_format}"
     assert b64decode(message["src"].partition(",")[2]).startswith(signature)

@@ -7,6 +7,8 @@ const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
 const MIN_SIDE_BY_SIDE_WIDTH_PX = 900; // in a narrower notebook, the dock is above the text
 const MIN_FILE_BROWSER_WIDTH_PX = 1200; // in a narrower notebook, the file browser is collapsed
+const TERMINAL_SHARE = 0.55; // of the notebook's height
+const MIN_TERMINAL_HEIGHT_PX = 340; // 20 lines and the tabs of the nodes
 const RETRY_DELAY_MS = 500;
 
 const getStatus = (renderer) => (renderer.widgets.length ? "" : renderer.node.textContent); // ipywidgets reports it only as text
@@ -35,7 +37,7 @@ export function computeDockLayout(notebookWidth) {
     : { orientation: "horizontal", dockIndex: 1, sizes: [50, 50] };
 }
 
-export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
+export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
   /** The text that replaces a docked Board in the output of its cell. */
   class Placeholder extends Widget {
     constructor() { super(); this.addClass("hasim-dock-placeholder"); }
@@ -69,10 +71,23 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       BoxLayout.setStretch(this.split, 1);
       this.hasUserSize = false; // whether the user has dragged the splitter
       this.split.handleMoved.connect(() => { this.hasUserSize = true; });
-      this.split.addWidget(panel.content);
+      this.split.addClass("hasim-dock-split");
+      this.notebook = new BoxPanel({ spacing: 0 });
+      this.notebook.addWidget(panel.content);
+      BoxLayout.setStretch(panel.content, 1);
+      // The terminal remains part of its Board. The drawer only reserves the space, over which board.css positions it.
+      this.drawer = new Widget();
+      this.drawer.hide();
+      this.column = new SplitPanel({ orientation: "vertical", spacing: 5 });
+      for (const widget of [this.notebook, this.drawer]) this.column.addWidget(widget);
+      this.split.addWidget(this.column);
       this.split.addWidget(this.sidebar);
-      this.resizeObserver = new ResizeObserver(() => this.updateOrientation());
-      this.resizeObserver.observe(panel.node);
+      this.resizeObserver = new ResizeObserver((entries) => {
+        if (entries.some(({ target }) => target === panel.node)) this.updateOrientation();
+        const { offsetWidth: width, offsetHeight: height } = this.drawer.node;
+        if (height) for (const [name, size] of Object.entries({ width, height })) this.sidebar.node.style.setProperty(`--hasim-drawer-${name}`, `${size}px`);
+      });
+      for (const { node } of [panel, this.drawer]) this.resizeObserver.observe(node);
       panel.disposed.connect(() => { this.resizeObserver.disconnect(); this.setFullscreen(false); });
       panel.content.rendermime.addFactory(
         { safe: true, mimeTypes: [PLACEHOLDER_MIME], defaultRank: -100, createRenderer: () => new Placeholder() }, -100);
@@ -89,6 +104,30 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
         this.hasUserSize = false;
       }
       if (!this.hasUserSize) this.split.setRelativeSizes(sizes);
+      this.updateDrawer();
+    }
+
+    /** Show the front Board's terminal under the notebook if it is open. In other layouts, it is one of the Board's tabs. */
+    updateDrawer() {
+      const isOpen = !!this.boards.get(this.front)?.terminal && this.layout.orientation === "horizontal" && !this.isFullscreen && !this.isDisconnected;
+      const height = this.panel.node.clientHeight;
+      if (isOpen !== this.drawer.isHidden || !height) return;
+      if (!isOpen && document.activeElement?.closest(".hasim-terminal-close")) this.panel.content.activate();
+      const task = isOpen && this.findVisibleTask();
+      this.drawer.setHidden(!isOpen);
+      this.sidebar.toggleClass("hasim-drawer-open", isOpen);
+      const share = Math.min(0.75, Math.max(TERMINAL_SHARE, MIN_TERMINAL_HEIGHT_PX / height));
+      if (isOpen) this.column.setRelativeSizes([1 - share, share]);
+      if (task) requestAnimationFrame(() => requestAnimationFrame(() => task.scrollIntoView({ block: "nearest" })));
+    }
+
+    /** Return the output of the last step or exercise on the screen, which the terminal should not cover. */
+    findVisibleTask() {
+      const { node } = this.panel.content, view = node.getBoundingClientRect();
+      return [...node.querySelectorAll(".hasim-step, .hasim-exercise")].map((task) => task.closest(".jp-Cell-outputArea")).findLast((output) => {
+        const box = output?.getBoundingClientRect();
+        return box?.height && box.bottom > view.top && box.top < view.bottom;
+      });
     }
 
     /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
@@ -107,11 +146,13 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 
     update({ boards, front, large, focus }) {
       this.sidebar.removeClass("hasim-disconnected");
+      this.panel.toggleClass("hasim-connected", boards.length > 0);
       const keys = new Set(boards.map((board) => board.key));
       for (const [key, board] of this.boards) if (!keys.has(key)) { board.view?.dispose(); this.boards.delete(key); }
       for (const board of boards) this.boards.set(board.key, { ...this.boards.get(board.key), ...board });
       this.show(front);
       this.setFullscreen(large);
+      this.updateDrawer();
       if (focus) this.focusTerminal(this.boards.get(focus), this.lastRun);
     }
 
@@ -180,6 +221,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (!this.sidebar.isHidden) return;
       this.panel.addClass("hasim-docked");
       if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH_PX) this.app.shell.collapseLeft?.();
+      this.notebook.insertWidget(0, this.panel.toolbar); // the Board gets the full height
       this.sidebar.show();
       this.updateOrientation();
     }
@@ -203,6 +245,8 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (!this.boards.size && !placeholders.length) return;
       this.isDisconnected = true;
       this.setFullscreen(false);
+      this.updateDrawer();
+      this.panel.removeClass("hasim-connected");
       this.lang = placeholders[0]?.lang || this.lang;
       const messages = MESSAGES[this.lang] || MESSAGES.en, button = createElement("button", "hasim-restore", messages.restore);
       button.type = "button";
@@ -313,6 +357,8 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 
 const STYLE = `
 .hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
+.hasim-dock-split { contain: strict; }
+.hasim-dock.hasim-drawer-open { contain: size style !important; } /* lets the terminal extend beyond the dock */
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
 .hasim-dock .hasim-controls.widget-vbox { height: 100%; border: 0; }
 .hasim-dock-bar:empty { display: none; }
@@ -328,4 +374,6 @@ const STYLE = `
 .hasim-disconnected .jupyter-widgets-disconnected::before { display: none !important; }
 .hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
 .hasim-docked .jp-OutputArea .hasim-controls { display: none; }
+/* A cell keeps its figure for export, but does not repeat what the Board shows. */
+@media screen { .hasim-connected .hasim-result[data-hasim-on-board] > img { display: none; } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }`;
