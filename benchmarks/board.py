@@ -25,8 +25,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from hasim import Session
 from hasim.lab import Board
-from hasim.lab.magics.cell_output import render_overview
-from hasim.plotting.rendering import render_plot
+from hasim.plotting.rendering import render_overview, render_plot
 
 CLICKS = 20
 WARM_UP_CLICKS = 4

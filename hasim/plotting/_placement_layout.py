@@ -107,7 +107,7 @@ class PlacementLayout:
             if legend and state in used
         }
         widths = [
-            measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL_FONT_SCALE) + LEFT + RIGHT + 1.6
+            measure_text(e.resource.id, 1) + measure_text(e.badge, SMALL_FONT_SCALE) + LEFT + RIGHT + 1.9
             for e in entries
         ]
         widths += [measure_text(node.name, 1, bold=True) + 1.5 for node in view.nodes]

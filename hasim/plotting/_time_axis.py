@@ -25,6 +25,7 @@ from hasim.plotting._axes import (
     get_small_font_size,
     measure_text,
     select_fonts,
+    shorten_text,
 )
 from hasim.replay.errors import check_name
 from hasim.replay.replay import Replay
@@ -81,9 +82,12 @@ def add_label(ax: Axes, y: float, text: str = "", **style: Any) -> Text:
     return ax.text(0, y, text, size=get_small_font_size(), in_layout=False, **style)
 
 
-def place_label(ax: Axes, label: Text, left: float | None) -> None:
+def place_label(ax: Axes, label: Text, left: float | None, text: str = "") -> None:
     """Move a label to `left` points from the left edge of the Axes, or hide it if `left` is None."""
     label.set_visible(left is not None)
+    if text:
+        label.set_text(text)
+        select_fonts([label])
     if left is not None:
         label.set_x(ax.get_xlim()[0] + left / get_points_per_second(ax))
 
@@ -144,25 +148,27 @@ def _arrange_actions(ax: Axes, times: list[float], names: list[str], texts: list
     pending = [index for index, x in enumerate(positions) if 0 <= x <= limit]
     for text in texts:
         text.set_visible(False)
+    placed: tuple[int, float] | None = None
     while pending:
         first = last = pending.pop()
         while True:
             label = _join_actions(names[first : last + 1])
             width = measure_text(label, size)
             left = (positions[first] + positions[last] - width) / 2
-            previous = measure_text(names[first - 1], size)
-            if pending:  # Shift the label to the right if that leaves space for the previous label.
+            if label.startswith("…"):  # Keep the last name above its marker.
+                left = positions[last] + measure_text(names[last], size) / 2 - width
+            elif pending:  # Shift the label to the right if that leaves space for the previous label.
+                previous = measure_text(names[first - 1], size)
                 left = max(left, min(positions[first], max(previous + 2, positions[first - 1] + previous / 2) + 7))
             left = max(2, min(left, limit - width))
-            if not pending or (positions[first - 1] < left - 5 and previous + 8.99 <= left):
+            if placed and left + width > limit + 0.01:  # There is no space left, so extend the label to the right.
+                (last, limit), placed = placed, None
+            elif pending and positions[first - 1] >= left - 5:
+                first = pending.pop()
+            else:
                 break
-            first = pending.pop()
-        if left + width > limit + 0.01:
-            label, left = "…", max(0, min(positions[last] - size / 2, limit - size))
-        texts[last].set_text(label)
-        select_fonts([texts[last]])
-        place_label(ax, texts[last], left if limit >= size else None)
-        limit = left - 7
+        place_label(ax, texts[last], left, shorten_text(label, limit - 1, size))
+        placed, limit = (last, limit), left - 7
 
 
 def _join_actions(names: list[str]) -> str:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import replace
+from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from hasim.replay.errors import check_name
@@ -29,7 +30,8 @@ class PlotAccessor:
     ``history``, ``constraints``, ``transition``, and ``scores`` draw one plot each. All of them follow ``rcParams``
     and return an Axes that you can edit. They accept ``lang`` ("en" or "ja") and these keywords of pandas plots:
     ``figsize``, ``title``, ``legend``, ``grid``, ``fontsize`` (of the tick labels), ``xlabel``, ``ylabel``,
-    ``xticks``, ``yticks``, ``xlim``, and ``ylim``.
+    ``xticks``, ``yticks``, ``xlim``, and ``ylim``. The label of the Axes is a description for use as alternative
+    text. If some items do not fit, a note shows how many.
 
     Parameters
     ----------
@@ -64,6 +66,8 @@ class PlotAccessor:
     ) -> Figure:
         """Plot the current placement and the fail-count timeline.
 
+        While all fail counts are zero, their plot is a strip below the placement history.
+
         Parameters
         ----------
         figsize : (float, float), optional
@@ -89,6 +93,9 @@ class PlotAccessor:
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot the nodes and the resources that currently run on them.
 
+        The lines are the edges of ``Session.placement_graph()``. The plot also shows fail counts, bans, and instances
+        that the cluster incorrectly reports as running. Scissors mark the hosts that a node cannot reach.
+
         Parameters
         ----------
         ax : matplotlib.axes.Axes, optional
@@ -96,21 +103,24 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.placement.plot_placement`.
+            The common keywords of `PlotAccessor`, and ``highlight``, a list of items to outline, such as
+            ``"node:node1"``, ``"resource:httpd@node1"``, or ``"link:node1|node2"``.
 
         Returns
         -------
         matplotlib.axes.Axes
+            The patch of each running instance has the gid ``running:RESOURCE@NODE``.
         """
-        from hasim.plotting.placement import plot_placement
-
         view = build_cluster_view(self._session)
         if (names := self._find_primitives(resource)) is not None:
             view = replace(view, resources=tuple(item for item in view.resources if item.id in names))
-        return self._draw(plot_placement, view, ax, **kwargs)
+        return self._draw("placement", view, ax, **kwargs)
 
     def failcounts(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot fail counts, migration thresholds, outages, and actions over time.
+        """Plot the fail count of each resource on each node over time.
+
+        Dashed lines show ``migration-threshold``, bands show outages, and triangles mark actions and fencing. If the
+        Axes already shows a session, the new lines get other colors, and the bands and triangles are left out.
 
         Parameters
         ----------
@@ -119,18 +129,23 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.failcounts.plot_failcounts`.
+            The common keywords of `PlotAccessor`, ``label`` (the name of the session in the legend), and properties of
+            the lines, such as ``color``.
 
         Returns
         -------
         matplotlib.axes.Axes
+            x is in simulated seconds and y is the fail count. INFINITY, and a threshold far above all counts, have
+            labeled levels above a break in the axis. Each line has the gid ``failcount:RESOURCE@NODE``.
         """
-        from hasim.plotting.failcounts import plot_failcounts
-
-        return self._draw(plot_failcounts, self._select_timeline(resource), ax, **kwargs)
+        return self._draw("failcounts", self._select_timeline(resource), ax, **kwargs)
 
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot where each resource ran over time.
+        """Plot where each primitive actually ran over time.
+
+        A bar has the color of its node. It is gray for a clone on several nodes, and red for any other resource that
+        is active more than once. If the rows do not fit, resources with the same history share a row, and those that
+        the last action affected are kept.
 
         Parameters
         ----------
@@ -139,36 +154,33 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.history.plot_history`.
+            The common keywords of `PlotAccessor`. ``votes=True`` adds a row for each node with its votes and quorum.
 
         Returns
         -------
         matplotlib.axes.Axes
+            x is in simulated seconds, and y is the row number, from 0 at the top.
         """
-        from hasim.plotting.history import plot_history
-
-        return self._draw(plot_history, self._select_timeline(resource), ax, **kwargs)
+        return self._draw("history", self._select_timeline(resource), ax, **kwargs)
 
     def constraints(self, ax: Axes | None = None, **kwargs: Any) -> Axes:
-        """Plot the location, colocation, ordering, and ticket constraints.
+        """Plot the location, colocation, ordering, and ticket constraints as labeled arrows.
 
         Parameters
         ----------
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.constraints.plot_constraints`.
+            The common keywords of `PlotAccessor`.
 
         Returns
         -------
         matplotlib.axes.Axes
         """
-        from hasim.plotting.constraints import plot_constraints
-
-        return self._draw(plot_constraints, self._session, ax, **kwargs)
+        return self._draw("constraints", self._session, ax, **kwargs)
 
     def transition(self, ax: Axes | None = None, *, number: int | None = None, **kwargs: Any) -> Axes:
-        """Plot the actions of a transition and their order.
+        """Plot the actions of a transition in one lane per node, with their order and results.
 
         Parameters
         ----------
@@ -176,19 +188,18 @@ class PlotAccessor:
             The Axes to draw on. By default, a new figure is created.
         number : int, optional
             The transition. Defaults to the one in progress, or else the most recent one with actions.
+            A number that is not in the log raises ValueError.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.transition.plot_transition`.
+            The common keywords of `PlotAccessor`.
 
         Returns
         -------
         matplotlib.axes.Axes
         """
-        from hasim.plotting.transition import plot_transition
-
-        return self._draw(plot_transition, self._session, ax, number=number, **kwargs)
+        return self._draw("transition", self._session, ax, number=number, **kwargs)
 
     def scores(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot the score of each resource on each node.
+        """Plot the allocation and promotion scores of each resource on each node, and outline the chosen nodes.
 
         Parameters
         ----------
@@ -197,15 +208,13 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, and those of :func:`hasim.plotting.scores.plot_scores`.
+            The common keywords of `PlotAccessor`.
 
         Returns
         -------
         matplotlib.axes.Axes
         """
-        from hasim.plotting.scores import plot_scores
-
-        return self._draw(plot_scores, self._session, ax, primitives=self._find_primitives(resource), **kwargs)
+        return self._draw("scores", self._session, ax, primitives=self._find_primitives(resource), **kwargs)
 
     def _find_primitives(self, resource: _Names) -> set[str] | None:
         if resource is None:
@@ -220,17 +229,18 @@ class PlotAccessor:
         timeline, names = self._session.timeline(), self._find_primitives(resource)
         return timeline if names is None else select_primitives(timeline, names)
 
-    def _draw(self, plot: Callable[..., Axes], source: object, ax: Axes | None, **kwargs: Any) -> Axes:
+    def _draw(self, kind: str, source: object, ax: Axes | None, **kwargs: Any) -> Axes:
         from hasim.plotting._axes import finish_axes, get_title, prepare_axes
 
+        plot = getattr(import_module(f"hasim.plotting.{kind}"), f"plot_{kind}")
         properties = {name: value for name in _AXES_PROPERTIES if (value := kwargs.pop(name, None)) is not None}
         title, grid, fontsize = (kwargs.pop(name, None) for name in ("title", "grid", "fontsize"))
         with prepare_axes(ax, kwargs.pop("figsize", None)) as target:
-            ax = plot(source, ax=target, lang=kwargs.pop("lang", None) or self._session.lang, **kwargs)
-        ax.set(**properties)
-        finish_axes(ax, get_title(ax) if title is None else title, str(ax.get_label()))
+            result: Axes = plot(source, ax=target, lang=kwargs.pop("lang", None) or self._session.lang, **kwargs)
+        result.set(**properties)
+        finish_axes(result, get_title(result) if title is None else title, str(result.get_label()))
         if grid is not None:
-            ax.grid(grid)
+            result.grid(grid)
         if fontsize is not None:
-            ax.tick_params(labelsize=fontsize)
-        return ax
+            result.tick_params(labelsize=fontsize)
+        return result

@@ -48,32 +48,7 @@ class _Hyperedge(NamedTuple):
 def plot_constraints(
     source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
 ) -> Axes:
-    """Plot the location, colocation, ordering, and ticket constraints.
-
-    Each constraint is a labeled arrow. Members of groups and clones are listed in the box of their parent.
-
-    Parameters
-    ----------
-    source : Session, World or Cib
-        The cluster to plot.
-    ax : matplotlib.axes.Axes, optional
-        The Axes to draw on. By default, a new figure is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to explain the arrows below the diagram.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        Its label is the alternative text. A note shows how many constraints do not fit.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> plot_constraints(Session("tutorial")).get_title()
-    'Constraints'
-    """
+    """Plot the constraints of a session, world or CIB. See `PlotAccessor.constraints`."""
     lang = lang or get_language(source)
     graph = build_constraint_graph(source)
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)

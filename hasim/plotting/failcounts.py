@@ -79,43 +79,7 @@ def plot_failcounts(
     label_actions: bool = True,
     **style: Any,
 ) -> Axes:
-    """Plot the fail count of each resource on each node over time.
-
-    Dashed lines show ``migration-threshold`` while it is set, bands show service outages, and triangles mark user
-    actions and fencing. If the Axes already shows a session, the lines are added in other colors, and the bands and
-    triangles are left out because they would be ambiguous.
-
-    Parameters
-    ----------
-    source : Session or Timeline
-        The history to plot.
-    ax : matplotlib.axes.Axes, optional
-        The Axes to draw on. By default, a new figure is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to show the legend.
-    label : str, optional
-        The name of the session in the legend.
-    label_actions : bool, default True
-        Whether to name the actions above the plot.
-    **style
-        Properties of the lines, such as ``color`` or ``linewidth``.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        x is in simulated seconds and y is the fail count. INFINITY, and a threshold far above all counts, have their
-        own labeled levels above a break in the axis. Each line has the gid ``failcount:RESOURCE@NODE``.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> session = Session("tutorial")
-    >>> session.kill("httpd")
-    >>> plot_failcounts(session).lines[0].get_label()
-    'httpd on node1'
-    """
+    """Plot the fail counts of a session or timeline. See `PlotAccessor.failcounts`."""
     timeline, lang = resolve_source(source, lang)
     style = normalize_kwargs(style, Line2D)
     Line2D([], [], **style)  # Fail before a figure is created.

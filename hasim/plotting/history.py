@@ -26,7 +26,6 @@ from hasim.plotting._axes import (
     get_size,
     get_small_font_size,
     measure_text,
-    select_fonts,
     shorten_text,
     show_message,
 )
@@ -79,36 +78,7 @@ def plot_history(
     legend: bool = True,
     votes: bool = False,
 ) -> Axes:
-    """Plot where each primitive actually ran over time.
-
-    Bars have the color of their node, and the current placement is written after the last bar. A bar is gray for a
-    clone on several nodes, and red for any other resource that is active more than once. If the rows do not fit,
-    resources with the same history share a row, and those that the last action affected are kept.
-
-    Parameters
-    ----------
-    source : Session or Timeline
-        The history to plot.
-    ax : matplotlib.axes.Axes, optional
-        The Axes to draw on. By default, a new figure is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to show a legend for the outage bands.
-    votes : bool, default False
-        Whether to add a row for each node that shows its votes, its quorum state, and when it was off.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        x is in simulated seconds, and y is the row number, from 0 at the top.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> [label.get_text() for label in plot_history(Session("tutorial")).get_yticklabels()]
-    ['vip', 'httpd', 'ping']
-    """
+    """Plot where each primitive ran over time. See `PlotAccessor.history`."""
     timeline, lang = resolve_source(source, lang, LEAD_IN_FRACTION)
     ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
     title = translate("plot.history.title", lang)
@@ -206,11 +176,8 @@ def _arrange_labels(ax: Axes, labels: list[tuple[Text, _Bar]]) -> None:
         size = float(text.get_fontsize())
         left, right = max(0, convert_to_points(ax, bar.start)), min(width, convert_to_points(ax, bar.end))
         label = _fit_label(bar.labels, right - left - (4 if bar.color else -4), size)
-        if label:
-            text.set_text(label)
-            select_fonts([text])
         x = (left + right - measure_text(label, size)) / 2 if bar.color else left + 4
-        place_label(ax, text, x if label else None)
+        place_label(ax, text, x if label else None, label)
 
 
 def _format_lane(lane: _Lane, size: float) -> str:

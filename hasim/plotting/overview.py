@@ -1,11 +1,9 @@
-"""The two-plot figures that are shown after each step.
+"""The figure that is shown after each step.
 
-They set their margins directly, because a layout engine would draw everything twice.
+It sets its margins directly, because a layout engine would draw everything twice.
 """
 
 from __future__ import annotations
-
-from collections.abc import Collection
 
 import matplotlib as mpl
 from matplotlib.axes import Axes
@@ -21,6 +19,7 @@ from hasim.plotting._axes import (
     select_fonts,
 )
 from hasim.plotting._placement_layout import PlacementLayout
+from hasim.plotting._sugiyama import Point
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import STRIP_HEIGHT, plot_failcounts
 from hasim.plotting.history import LEAD_IN_FRACTION, MAX_LABEL_WIDTH, plot_history
@@ -33,10 +32,7 @@ from hasim.views.timeline_series import crop_to_recent
 
 # These lengths are multiples of the font size.
 _WIDTH, _PADDING, _ROW_HEIGHT = 52, 0.4, 1.6
-_MIN_COUNT_HEIGHT, _COUNT_HEIGHT, _MIN_TIME_WIDTH, _MAX_PLACEMENT_HEIGHT = 10, 14, 23, 100
-
-_Box = tuple[float, float, float, float]
-"""The left, bottom, right and top edges in points."""
+_MIN_COUNT_HEIGHT, _COUNT_HEIGHT, _MIN_TIME_WIDTH, _MAX_PLACEMENT_HEIGHT = 10, 14, 21, 100
 
 
 def plot_overview(
@@ -51,40 +47,11 @@ def plot_overview(
     recent: bool = False,
     scores_of: str = "",
 ) -> Figure:
-    """Plot the current placement and the fail-count timeline, side by side or stacked.
+    """Plot the current placement and the fail-count timeline. See `PlotAccessor.__call__`.
 
-    While all fail counts are zero, their plot is a strip below the placement history or the scores. Items that do not
-    fit are counted in a note, and text keeps its size.
-
-    Parameters
-    ----------
-    session : Session
-        The session to plot.
-    figure : matplotlib.figure.Figure, optional
-        An empty figure. By default, a new one is created.
-    width, height : float, optional
-        The size in inches. A missing length fits the cluster, but if both are missing, `figure` keeps its size.
-    title : str, optional
-        A title above both plots.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to show the legends.
-    recent : bool, default False
-        Whether to limit the timeline to the last 12 actions.
-    scores_of : str, optional
-        A resource whose scores replace the placement history.
-
-    Returns
-    -------
-    matplotlib.figure.Figure
-        The first Axes shows the placement, and the last one shows the fail counts.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> plot_overview(Session("tutorial"), width=6, height=3).axes[0].get_title()
-    'Resource placement'
+    `width` and `height` are in inches. A missing length fits the cluster, but if both are missing, `figure` keeps its
+    size. `recent` limits the timeline to the last actions. `scores_of` names a resource whose scores replace the
+    placement history.
     """
     timeline, lang = resolve_source(session, lang, 0.04 if session.timeline().fail_counts else LEAD_IN_FRACTION)
     timeline = crop_to_recent(timeline) if recent else timeline
@@ -94,17 +61,16 @@ def plot_overview(
     if figure and not (width or height):
         width, height = figure.get_figwidth(), figure.get_figheight()
     width = 72 * width if width else max(_WIDTH, layout.suggest_size()[0] + 1) * em
-    time_height = _COUNT_HEIGHT * em if timeline.fail_counts else _measure_history(timeline) + (STRIP_HEIGHT + 1) * em
-    time_height += 2 * em if focus and not timeline.fail_counts else 0
     banner = 1.3 * header if title else 0
-    time_height += header + _measure_bottom_margin()
+    quiet_height = _measure_history(timeline) + (STRIP_HEIGHT + (3 if focus else 1)) * em
+    time_height = header + (_COUNT_HEIGHT * em if timeline.fail_counts else quiet_height) + _measure_bottom_margin()
 
     def measure_placement(available: float, *, compact: bool = False) -> float:
-        return (
-            min(layout.measure_height((available - padding) / em, compact=compact), _MAX_PLACEMENT_HEIGHT) * em + header
-        )
+        needed = layout.measure_height((available - padding) / em, compact=compact)
+        return min(needed, _MAX_PLACEMENT_HEIGHT) * em + header
 
-    widest = max(0.4 * width, min(0.6 * width, width - _MIN_TIME_WIDTH * em))
+    spare = width - _MIN_TIME_WIDTH * em - _measure_labels(_list_count_labels(timeline))
+    widest = max(0.4 * width, min(0.6 * width, spare))
     one_row = max(0.36 * width, len(view.nodes) * layout.column_width * em + padding + 1)
     split, stacked = min(one_row, widest), measure_placement(width - padding)
     if height:
@@ -121,96 +87,40 @@ def plot_overview(
     figure.set_size_inches(width / 72, (height + banner) / 72)
     if title:
         select_fonts([figure.suptitle(title, y=1 - padding / (height + banner))])
-    cards = (
-        (padding, height - stacked, width - padding, height - header)
-        if is_stacked
-        else (padding, 0, split, height - header)
-    )
+    bottom, right = (height - stacked, width - padding) if is_stacked else (0, split)
     with keep_font_size():
-        plot_placement(view, ax=_add_axes(figure, *cards), lang=lang, legend=legend)
-        box = (0, 0, width, height - stacked) if is_stacked else (split, 0, width, height)
-        _draw_timelines(figure, box, timeline, lang, legend=legend, scores=(session, focus) if focus else None)
-    return figure
-
-
-def plot_timelines(
-    source: Replay | Timeline, *, figure: Figure | None = None, lang: str | None = None, recent: bool = False
-) -> Figure:
-    """Plot placement over time above the fail counts, on a shared time axis.
-
-    Parameters
-    ----------
-    source : Session or Timeline
-        The history to plot.
-    figure : matplotlib.figure.Figure, optional
-        An empty figure, whose size is kept. By default, a new one is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    recent : bool, default False
-        Whether to show only the last 12 actions.
-
-    Returns
-    -------
-    matplotlib.figure.Figure
-        The Axes drawn by `plot_history` and `plot_failcounts`. A low figure shows only nonzero fail counts.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> upper, lower = plot_timelines(Session("tutorial")).axes
-    >>> upper.get_xlim() == lower.get_xlim()
-    True
-    """
-    timeline, lang = resolve_source(source, lang, LEAD_IN_FRACTION)
-    timeline = crop_to_recent(timeline) if recent else timeline
-    em = get_font_size()
-    height = _measure_history(timeline) + _COUNT_HEIGHT * em + 2 * _measure_title() + _measure_bottom_margin()
-    figure = figure or create_figure((6.0, height / 72), layout="none")
-    width, height = 72 * figure.get_size_inches()
-    _draw_timelines(figure, (0, 0, width, height), timeline, lang)
+        plot_placement(view, ax=_add_axes(figure, padding, bottom, right, height - header), lang=lang, legend=legend)
+        left, top = (0, bottom - header) if is_stacked else (split, height - header)
+        _draw_timelines(figure, (left, top), timeline, lang, (session, focus), legend=legend)
     return figure
 
 
 def _draw_timelines(
-    figure: Figure,
-    box: _Box,
-    timeline: Timeline,
-    lang: str,
-    *,
-    legend: bool = True,
-    scores: tuple[Replay, Collection[str]] | None = None,
+    figure: Figure, corner: Point, timeline: Timeline, lang: str, scores: tuple[Replay, list[str]], *, legend: bool
 ) -> None:
-    """Draw the fail counts, and the scores or the history in the space that they leave."""
-    em, title, votes = get_font_size(), _measure_title(), _has_vote_changes(timeline)
-    bottom, right, top = box[1] + _measure_bottom_margin(), box[2] - 1.3 * em, box[3] - title
-    labels = _list_count_labels(timeline) if timeline.fail_counts else ["0"]
-    left = (
-        box[0]
-        + _measure_labels(labels)
-        + bool(timeline.fail_counts) * (get_font_size(mpl.rcParams["axes.labelsize"]) + 5)
-    )
+    """Draw the fail counts, and the scores or the history in the space that they leave, below and right of `corner`."""
+    em, header, votes, (edge, top) = get_font_size(), _measure_title(), _has_vote_changes(timeline), corner
+    bottom, right = _measure_bottom_margin(), 72 * figure.get_figwidth() - 1.3 * em
     if timeline.fail_counts:
-        split = max(bottom + _COUNT_HEIGHT * em, top - _measure_history(timeline) - title)
-        upper_bottom, scores = split + title, None
+        left = edge + _measure_labels(_list_count_labels(timeline)) + get_font_size(mpl.rcParams["axes.labelsize"]) + 5
+        split, gap = max(bottom + _COUNT_HEIGHT * em, top - _measure_history(timeline) - header), header
     else:
-        split = bottom + STRIP_HEIGHT * em
-        upper_bottom = split + _PADDING * em
-    upper = None
-    if scores:
-        upper = _add_axes(figure, box[0] + em, split + 2, box[2], top)
+        left, split, gap = edge + _measure_labels(["0"]), bottom + STRIP_HEIGHT * em, _PADDING * em
+    upper, rows_height = None, top - split - gap - get_action_height()
+    if scores[1] and not timeline.fail_counts:
+        upper = _add_axes(figure, edge + em, split + 2, right + em, top)
         plot_scores(scores[0], ax=upper, lang=lang, legend=False, focus=scores[1])
-    elif top - upper_bottom >= get_action_height() + 3 * em:
+    elif rows_height >= 3 * em:
         names = [*timeline.primitives, *(timeline.nodes if votes else ())]
-        is_crowded = top - upper_bottom < get_action_height() + 1.3 * em * len(names)
-        left = max(left, box[0] + _measure_labels([f"{name} +0" if is_crowded else name for name in names]))
-        upper = _add_axes(figure, left, upper_bottom, right, top)
+        suffix = " +00" if rows_height < 1.3 * em * len(names) else ""
+        left = max(left, edge + _measure_labels([name + suffix for name in names]))
+        upper = _add_axes(figure, left, split + gap, right, top)
         plot_history(timeline, ax=upper, lang=lang, legend=False, votes=votes)
         upper.xaxis.set_visible(False)
     lower = _add_axes(figure, left, bottom, right, split if upper else top)
-    has_history = upper is not None and upper.axison
-    if upper and has_history:
+    if upper and upper.axison:
         lower.sharex(upper)
-    plot_failcounts(timeline, ax=lower, lang=lang, legend=legend, label_actions=not (has_history or scores))
+    plot_failcounts(timeline, ax=lower, lang=lang, legend=legend, label_actions=upper is None)
     if upper and not timeline.fail_counts:
         lower.set_title("")
 

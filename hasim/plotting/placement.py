@@ -74,41 +74,7 @@ def plot_placement(
     legend: bool = True,
     highlight: Collection[str] = (),
 ) -> Axes:
-    """Plot the nodes and the resources on them.
-
-    A line connects each node to the resources that actually run on it: the edges of ``Session.placement_graph()``.
-    The plot also shows fail counts, bans, and instances that the cluster incorrectly reports as running. Scissors
-    mark the hosts that a node cannot reach. If the Axes is too small, the plot shows how many items were omitted.
-
-    Parameters
-    ----------
-    source : Session, World, Cib or ClusterView
-    ax : matplotlib.axes.Axes, optional
-        By default, a figure of a suitable size is created.
-    lang : {"en", "ja"}, optional
-        Defaults to the language of the session.
-    legend : bool, default True
-        Whether to show the legend.
-    highlight : collection of str, optional
-        The items to outline, such as ``"node:node1"``, ``"resource:httpd@node1"``, or ``"link:node1|node2"``.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        The patch of each running instance has the gid ``running:RESOURCE@NODE``.
-
-    Raises
-    ------
-    ValueError
-        If an item of `highlight` is malformed.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> ax = plot_placement(Session("tutorial"))
-    >>> "running:httpd@node1" in [patch.get_gid() for patch in ax.patches]
-    True
-    """
+    """Plot the nodes and resources of a session, world, CIB or view. See `PlotAccessor.placement`."""
     view, lang = build_cluster_view(source), lang or get_language(source)
     selections = {Selection.parse(item) for item in highlight}
     if ax is None:

@@ -50,36 +50,7 @@ def plot_scores(
     primitives: Collection[str] | None = None,
     focus: Collection[str] = (),
 ) -> Axes:
-    """Plot the final allocation score of each resource on each node, and the node that it is assigned to.
-
-    A promotable clone has an additional row with its promotion scores.
-
-    Parameters
-    ----------
-    source : Session, World or Cib
-        The cluster to plot.
-    ax : matplotlib.axes.Axes, optional
-        The Axes to draw on. By default, a new figure is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to explain the symbols below the table.
-    primitives : collection of str, optional
-        The primitives to show. Defaults to all.
-    focus : collection of str, optional
-        The primitives to keep if some rows do not fit.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        Its label is the alternative text. A note shows how many resources and nodes do not fit.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> "httpd is assigned to node1" in plot_scores(Session("tutorial")).get_label()
-    True
-    """
+    """Plot the scores of `primitives`, keeping those in `focus` if some rows do not fit. See `PlotAccessor.scores`."""
     lang = lang or get_language(source)
     matrix = build_score_matrix(source)
     if matrix and primitives is not None:

@@ -37,40 +37,7 @@ def plot_transition(
     lang: str | None = None,
     legend: bool = True,
 ) -> Axes:
-    """Plot the actions of a transition in one lane per node, with their order and results.
-
-    Parameters
-    ----------
-    source : Session, World or Cib
-        The cluster to plot.
-    number : int, optional
-        The transition number in the log. Defaults to the running transition, then to the one that the scheduler
-        would start now, then to the most recent one that had actions.
-    ax : matplotlib.axes.Axes, optional
-        The Axes to draw on. By default, a new figure is created.
-    lang : {"en", "ja"}, optional
-        The language of the labels. Defaults to the session's language.
-    legend : bool, default True
-        Whether to explain the arrows below the diagram.
-
-    Returns
-    -------
-    matplotlib.axes.Axes
-        Its label is the alternative text. A note shows how many actions do not fit.
-
-    Raises
-    ------
-    ValueError
-        If no transition with this number was recorded.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> session = Session("tutorial")
-    >>> _ = session.run("node1", "crm node standby node1"), session.settle()
-    >>> "start httpd on node2" in plot_transition(session).get_label()
-    True
-    """
+    """Plot a transition of a session, world or CIB. See `PlotAccessor.transition`."""
     lang = lang or get_language(source)
     graph = simplify_transition(build_transition_graph(source, number))
     ax = create_axes(_compute_size(graph, lang)) if ax is None else check_axes(ax)

@@ -14,18 +14,8 @@ from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 class ScoreRow:
     """The final scores of a primitive or clone instance, or the promotion scores of a clone.
 
-    Attributes
-    ----------
-    resource : str
-    primitives : frozenset of str
-        The configured primitives that the row is about.
-    scores : mapping of str to int
-        The score by node, where INFINITY is 1000000. Nodes that were not candidates are absent.
-    chosen : tuple of str
-        The assigned node, if any, or the nodes chosen for promotion.
-    implied : frozenset of str
-        The nodes that score -INFINITY only because the rest of the group is elsewhere or another instance is there.
-    is_promotion : bool
+    `scores` omits the nodes that were not candidates. `chosen` holds the assigned node or the promoted nodes. `implied`
+    holds the nodes that score -INFINITY only because the rest of the group is elsewhere or another instance is there.
     """
 
     resource: str

@@ -17,7 +17,7 @@ from hasim.plotting.overview import plot_overview
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
 from tests.plotting.inspection import find_defects
 
-BOARD_SIZE_PIXELS = (650, 210)
+BOARD_SIZE_PIXELS = (645, 204)
 MIN_TEXT_PIXELS = 11
 MIN_COUNT_AXES_PIXELS = 110
 RECORDED_LESSONS = [lesson.name for lesson in LESSONS if get_builtin_path(lesson.name, "crm").exists()]

@@ -12,7 +12,7 @@ from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.failcounts import plot_failcounts
-from hasim.plotting.overview import plot_timelines
+from hasim.plotting.overview import plot_overview
 from hasim.plotting.rendering import render_overview
 from hasim.replay.timeline import ActionMarker, Timeline
 from hasim.views.palette import LIGHT
@@ -70,7 +70,7 @@ def test_recent_view_keeps_earlier_fail_counts() -> None:
     for _ in range(13):
         session.wait(20)
         session.fault("plug", node="node1")
-    ax = plot_timelines(session, recent=True).axes[-1]
+    ax = plot_overview(session, recent=True).axes[-1]
     assert ax.get_xlim()[0] > session.failcounts()["time"].max()
     assert read_failcounts(ax) == {"httpd@node1": "3"}
 
@@ -80,7 +80,7 @@ def test_recent_view_keeps_earlier_fail_counts() -> None:
 @pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])
 def test_figures_have_no_layout_defects(name: str, lang: str) -> None:
     assert find_defects(get_sample_session(name).plot(lang=lang)) == []
-    assert find_defects(plot_timelines(get_sample_session(name), lang=lang)) == []
+    assert find_defects(get_sample_session(name).plot(figsize=(5, 8), lang=lang)) == []
 
 
 @pytest.mark.parametrize("kind", PLOT_KINDS)
@@ -150,7 +150,7 @@ def test_outage_total_includes_outages_before_recent_view() -> None:
         session.wait(20)
         session.fault("plug", node="node1")
     total = session.downtime()["seconds"].sum()
-    (label,) = [text for text in read_texts(plot_timelines(session, recent=True)) if text.startswith("outage")]
+    (label,) = [text for text in read_texts(plot_overview(session, recent=True)) if text.startswith("outage")]
     assert float(label.split()[1]) == pytest.approx(total, abs=0.5)
 
 
