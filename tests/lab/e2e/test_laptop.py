@@ -95,7 +95,9 @@ def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, less
     for cell in steps if EXHAUSTIVE else steps[:SAMPLED_CELLS]:
         lab_page.run_cell(cell["id"])
         problems[cell["id"]] = check_board(page)
-        lab_page.save_screenshot(f"laptop-{lesson}-{cell['id']}")
+        if problems[cell["id"]]:
+            lab_page.save_screenshot(f"laptop-{lesson}-{cell['id']}")
+    lab_page.open_tab("terminal")  # The lesson may have opened another Board.
     check_live_status(page)
     problems["crm_mon"] = check_board(page)
     lab_page.save_screenshot(f"laptop-{lesson}")
