@@ -121,5 +121,5 @@ def _build_bundle(
     clock = change.animation.frames[-1].view.clock
     caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
-    attributes += " data-hasim-on-board" if is_on_board else ""
+    attributes += ' data-hasim-on-board="true"' if is_on_board else ""
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata
