@@ -38,6 +38,11 @@ export function computeDockLayout(notebookWidth) {
 }
 
 export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
+  function setSizes(split, sizes) {
+    split.processMessage(Widget.Msg.FitRequest); // until then, a child that was just shown counts as hidden
+    split.setRelativeSizes(sizes);
+  }
+
   /** The text that replaces a docked Board in the output of its cell. */
   class Placeholder extends Widget {
     constructor() { super(); this.addClass("hasim-dock-placeholder"); }
@@ -103,7 +108,7 @@ export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
         this.split.insertWidget(dockIndex, this.sidebar);
         this.hasUserSize = false;
       }
-      if (!this.hasUserSize) this.split.setRelativeSizes(sizes);
+      if (!this.hasUserSize) setSizes(this.split, sizes);
       this.updateDrawer();
     }
 
@@ -117,7 +122,7 @@ export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
       this.drawer.setHidden(!isOpen);
       this.sidebar.toggleClass("hasim-drawer-open", isOpen);
       const share = Math.min(0.75, Math.max(TERMINAL_SHARE, MIN_TERMINAL_HEIGHT_PX / height));
-      if (isOpen) this.column.setRelativeSizes([1 - share, share]);
+      if (isOpen) setSizes(this.column, [1 - share, share]);
       if (task) requestAnimationFrame(() => requestAnimationFrame(() => task.scrollIntoView({ block: "nearest" })));
     }
 
@@ -141,7 +146,7 @@ export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
       if (enabled) return void Widget.attach(this.sidebar, document.body);
       if (this.split.isDisposed) return this.sidebar.dispose();
       this.split.insertWidget(this.layout.dockIndex, this.sidebar);
-      this.split.setRelativeSizes(this.layout.sizes);
+      setSizes(this.split, this.layout.sizes);
     }
 
     update({ boards, front, large, focus }) {
@@ -177,8 +182,10 @@ export default ({ Widget, Panel, SplitPanel, BoxPanel, BoxLayout }) => {
     focusTerminal(board, run) {
       if (run !== this.lastRun || run.length !== 1 || run[0] !== (board?.cell || run[0]) || !board?.view?.isVisible) return;
       const input = [...board.view.node.querySelectorAll(".hasim-page-terminal textarea")].find((field) => field.offsetParent);
-      if (input) input.focus({ preventScroll: true });
-      else requestAnimationFrame(() => this.focusTerminal(board, run));
+      if (!input) return void requestAnimationFrame(() => this.focusTerminal(board, run));
+      input.focus({ preventScroll: true });
+      const notebook = this.panel.content, index = notebook.widgets.findIndex((cell) => cell.model.id === run[0]);
+      if (index >= 0) notebook.scrollToItem(index, "start").catch(() => {}); // keep the task above the terminal
     }
 
     show(key) {
