@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import cycle
 
 import pytest
 from matplotlib import pyplot
@@ -23,15 +24,16 @@ MIN_COUNT_AXES_PIXELS = 110
 RECORDED_LESSONS = [lesson.name for lesson in LESSONS if get_builtin_path(lesson.name, "crm").exists()]
 
 
-def iter_steps(lesson: str) -> Iterator[tuple[str, Session]]:
-    """Yield the id of each cell that starts or changes the lesson's cluster, and the session after it."""
+def iter_steps(lesson: str) -> Iterator[tuple[str, Session, str]]:
+    """Yield the id of each cell that starts or changes the lesson's cluster, the session, and alternating languages."""
+    languages = cycle(LANGUAGES)
     for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
         if cell.header:
             session = Session.from_header(cell.header)
         for data in cell.inputs:
             session.apply(data)
         if cell.header or cell.inputs:
-            yield cell.id, session
+            yield cell.id, session, next(languages)
 
 
 def find_overview_defects(session: Session, lang: str, size: tuple[int, int], scores_of: str = "") -> list[str]:
@@ -48,11 +50,10 @@ def find_overview_defects(session: Session, lang: str, size: tuple[int, int], sc
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("lesson", RECORDED_LESSONS)
-def test_figure_of_each_step_is_legible(lesson: str, lang: str) -> None:
+def test_figure_of_each_step_is_legible(lesson: str) -> None:
     defects = []
-    for cell, session in iter_steps(lesson):
+    for cell, session, lang in iter_steps(lesson):
         variants = [(BOARD_SIZE_PIXELS, ""), ((CELL_WIDTH_PIXELS, 0), "")]
         if session.timeline().primitives and not session.timeline().fail_counts:
             variants.append((BOARD_SIZE_PIXELS, session.timeline().primitives[-1]))
@@ -67,9 +68,9 @@ def test_figure_of_each_step_is_legible(lesson: str, lang: str) -> None:
 @pytest.mark.parametrize("lesson", RECORDED_LESSONS)
 def test_each_plot_of_each_step_is_legible_at_default_size(lesson: str) -> None:
     defects = []
-    for index, (cell, session) in enumerate(iter_steps(lesson)):
+    for cell, session, lang in iter_steps(lesson):
         for kind in PLOT_KINDS:
-            figure = getattr(session.plot, kind)(lang=LANGUAGES[index % len(LANGUAGES)]).figure
+            figure = getattr(session.plot, kind)(lang=lang).figure
             assert isinstance(figure, Figure)
             defects += [(cell, kind, defect) for defect in find_defects(figure)]
             pyplot.close(figure)

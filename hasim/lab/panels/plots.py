@@ -44,7 +44,7 @@ class PlotsPanel(ObservingView):
         super().__init__(controller)
         lang = controller.lang
         self._source = (controller.session, controller.session.fork())
-        self._scores_of = ""
+        self.scores_of = ""
         self.plot = PlotWidget().add_class("hasim-plot")
         self.plot.on_msg(lambda _, content, __: self._send_plot(content["plot"]))
         kinds = [(translate(f"plot.name.{kind}", lang), kind) for kind in (OVERVIEW, *PLOT_KINDS)]
@@ -76,8 +76,8 @@ class PlotsPanel(ObservingView):
 
     def show_scores(self, resource: str) -> None:
         """Add the scores of a resource to the overview while there are no failures. "" removes them."""
-        if resource != self._scores_of:
-            self._scores_of = resource
+        if resource != self.scores_of:
+            self.scores_of = resource
             self._invalidate()
 
     def refresh(self) -> None:
@@ -132,7 +132,7 @@ class PlotsPanel(ObservingView):
                 palette=palette,
                 pixel_ratio=ratio,
                 file_format=file_format,
-                scores_of=self._scores_of,
+                scores_of=self.scores_of,
             )
         args = (self._transition.value,) if kind == "transition" and self._transition.value is not None else ()
         return render_plot(
