@@ -201,6 +201,16 @@ class ClientView:
         return self.result == "ok"
 
 
+@dataclass(frozen=True, slots=True)
+class MoveConstraintView:
+    """A location constraint that a move or ban command has left behind. It prefers `node` unless it `is_ban`."""
+
+    id: str
+    resource: str
+    node: str
+    is_ban: bool
+
+
 @dataclass(frozen=True)
 class ClusterView:
     """The state of a cluster at one time. Views of the same state at different times compare equal.
@@ -225,6 +235,7 @@ class ClusterView:
         The same time, formatted for display.
     mechanisms : Mechanisms
         Votes, links, fencing, storage and timers.
+    move_constraints : tuple of MoveConstraintView
     """
 
     nodes: tuple[NodeView, ...]
@@ -237,6 +248,7 @@ class ClusterView:
     time: int = field(default=0, compare=False)
     clock: str = field(default="", compare=False)
     mechanisms: Mechanisms = field(default_factory=Mechanisms, compare=False)
+    move_constraints: tuple[MoveConstraintView, ...] = field(default=(), compare=False)
 
     @cached_property
     def instances(self) -> tuple[InstanceView, ...]:

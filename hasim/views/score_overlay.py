@@ -92,20 +92,26 @@ def _format_signed(score: int, plus: str = "") -> str:
 def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> dict[str, Any]:
     causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban.
-        causes = [cause for cause in causes if cause.score <= -INFINITY][:1]
+        causes = sorted((cause for cause in causes if cause.score <= -INFINITY), key=_is_group_colocation)[:1]
+        if causes and _is_group_colocation(causes[0]):  # The node is usable. The member just has no choice of its own.
+            return {"total": "", "negative": False, "chosen": chosen, "terms": [["", _describe_term(causes[0], lang)]]}
     terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
     return {"total": _format_signed(record.score), "negative": record.score < 0, "chosen": chosen, "terms": terms}
 
 
+def _is_group_colocation(cause: ScoreCause) -> bool:
+    """Return whether a cause is the implicit constraint between two members of a group."""
+    return cause.kind is CauseKind.COLOCATION and cause.id.startswith("#")
+
+
 def _describe_term(cause: ScoreCause, lang: str) -> str:
     if cause.kind is CauseKind.DEPENDENT:
         return translate("diagram.scores.dependent", lang, resource=cause.resource)
-    is_colocation = cause.kind is CauseKind.COLOCATION
-    if is_colocation and cause.id.startswith("#"):  # The implicit constraint of a group.
+    if _is_group_colocation(cause):
         return translate("diagram.scores.group", lang, resource=cause.resource)
-    if is_colocation and cause.score <= -INFINITY and cause.detail is None:
+    if cause.kind is CauseKind.COLOCATION and cause.score <= -INFINITY and cause.detail is None:
         return translate("diagram.scores.elsewhere", lang, resource=cause.resource, id=cause.id)
     return describe_score_cause(cause, lang)
 

@@ -21,6 +21,8 @@ def get_labels(lang: str) -> dict[str, str]:
     labels |= {name: translate(f"diagram.step.{name}", lang) for name in ("back", "next", "start", "events", "now")}
     return labels | {
         "link": translate("diagram.link", lang, number="#"),
+        "clear": translate("diagram.clear", lang),
+        "unmove": translate("board.unmove", lang),
         "score_rule": translate("diagram.scores.rule", lang),
         "hide_scores": translate("diagram.scores.hide", lang),
     }

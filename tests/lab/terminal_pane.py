@@ -69,8 +69,7 @@ class PaneDriver:
         """Add text to a file with vi."""
         self.run(f"vi {path}")
         self.wait_for_mode("editor")
-        self.page.keyboard.press("ControlOrMeta+End")
-        self.page.keyboard.type(text)
+        self.page.keyboard.type("GA" + text)
         self.type_editor_command(":wq")
         self.wait_for_mode("prompt")
 
@@ -122,8 +121,14 @@ def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> No
     """Edit a file and print it in the open Terminal tab."""
     pane = PaneDriver(page)
     pane.append_to_file("/root/note", "first line\n")
-    pane.run("wc -c /root/note")
-    pane.wait_for_text("11 /root/note")
+    pane.run("vi /root/note")
+    pane.wait_for_mode("editor")
+    page.keyboard.type("ohello")
+    page.keyboard.press("Escape")
+    page.keyboard.type("ggddxu:wq\n")
+    pane.wait_for_mode("prompt")
+    pane.run('echo "<$(cat /root/note)>"')
+    pane.wait_for_text("<hello>")
     pane.run("vi /root/note")
     pane.root.locator(".cm-editor" if uses_jupyterlab_components else ".hasim-editor textarea").wait_for()
     assert pane.root.locator(".xterm").count() == uses_jupyterlab_components

@@ -62,10 +62,22 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
 def test_forced_move_creates_ban_and_unmove_clears_it(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert where(board, "httpd") == ["node2"]
-    assert get_restrictions(board) == {"node1": ["web: banned by cli-ban-web-on-node1"]}
+    assert get_restrictions(board) == {
+        "node1": ["web: banned by cli-ban-web-on-node1"],
+        "node2": ["web: pinned by cli-prefer-web"],
+    }
     board.unmove("web")
     assert get_restrictions(board) == {}
     assert where(board, "httpd") == ["node2"]
+
+
+@pytest.mark.parametrize("resource", ["web", "httpd"])
+def test_move_constraint_can_be_cleared_from_its_row(board: Board, resource: str) -> None:
+    board.move(resource, "node2")
+    assert get_restrictions(board) == {"node2": [f"{resource}: pinned by cli-prefer-{resource}"]}
+    (row,) = board.view.cluster_widget.view_data["frames"][-1]["nodes"][1]["restrictions"]
+    board.view.run_menu_item(row["selection"], "unmove")
+    assert get_restrictions(board) == {}
 
 
 def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:

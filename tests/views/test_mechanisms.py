@@ -185,3 +185,13 @@ def test_overlay_shows_scores_and_constraints() -> None:
     assert {item["text"] for item in overlay["constraints"]} == {"app runs with db (INF)", "first db, then app"}
     assert build_score_overlay(world, "app", "en")["nodes"]["node1"]["total"] == "−INF"
     assert build_score_overlay(world, "unknown", "en") == {}
+
+
+def test_group_member_has_negative_score_only_where_it_cannot_run() -> None:
+    session = Session("tutorial")
+    healthy = build_score_overlay(session.world, "httpd", "en")["nodes"]["node2"]
+    assert healthy == {"total": "", "negative": False, "chosen": False, "terms": [["", "follows vip in its group"]]}
+    session.move("web", "node2", force=True)
+    banned = build_score_overlay(session.world, "httpd", "en")["nodes"]["node1"]
+    assert (banned["total"], banned["negative"]) == ("−INF", True)
+    assert "cli-ban-web-on-node1" in banned["terms"][0][1]

@@ -1,5 +1,6 @@
 """Cell magics: `%%on node1 node2` runs a cell's commands on nodes, `%%write node1 /path` saves it there as a file."""
 
+import re
 from typing import Any
 
 from IPython.core.error import UsageError
@@ -70,17 +71,22 @@ def post_run_cell(result: Any = None) -> None:
     try:
         kernel.refresh_stale_boards()
         cell_output.display_results()
-        if result is not None and result.error_before_exec is not None:
-            _suggest_on_magic(result.info.raw_cell)
+        if result is not None:
+            _suggest_on_magic(result)
     finally:
         CELL.is_running = False
 
 
-def _suggest_on_magic(cell: str) -> None:
-    """Suggest ``%%on`` if a cell that is not valid Python starts with a shell command."""
+def _suggest_on_magic(result: Any) -> None:
+    """Suggest ``%%on`` if a cell has failed because it starts with a shell command."""
+    cell = result.info.raw_cell if result.info else ""
     lines = [line.split() for line in cell.splitlines() if line.strip() and not line.lstrip().startswith("#")]
     session, words = kernel.CURRENT.session, lines[0] if lines else [""]
-    if session is not None and not "".join(words[1:2]).startswith("=") and lookup(words[0]) is not None:
+    # Commands such as `crm_mon -1` and `corosync-cfgtool -s` are valid Python with an undefined name.
+    error = result.error_in_exec
+    is_undefined = isinstance(error, NameError) and error.name == re.split(r"\W", words[0])[0]
+    has_failed = result.error_before_exec is not None or is_undefined
+    if session is not None and has_failed and not "".join(words[1:2]).startswith("=") and lookup(words[0]) is not None:
         print(translate("magic.shell_command", session.lang, usage=f"%%on {session.nodes[0]}"))
 
 

@@ -96,11 +96,9 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     for target in session.nodes:
         if target != node:
             yield from _iter_move_items(controller, top_level_id, target)
-    if any(
-        constraint.id.startswith("cli-") and constraint.get("rsc") == top_level_id
-        for constraint in cib.constraints.children
-    ):
-        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(top_level_id))
+    constrained = {item.get("rsc") for item in cib.constraints.children if item.id.startswith("cli-")}
+    if moved := next((name for name in (resource, top_level_id) if name in constrained), None):
+        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
 
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:

@@ -22,6 +22,8 @@ LABELS = (
     "save",
     "cancel",
     "editor_keys",
+    "editor_normal",
+    "editor_insert",
     "editor_command",
     "editor_unsaved",
     "editor_unknown",

@@ -3,6 +3,7 @@
 
 const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
+const ACTION = "[data-hasim-action]"; // a button that runs a menu item of the selection in `data-hasim-target`
 const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab], .hasim-stepper";
@@ -148,6 +149,7 @@ function initialize({ model }) {
     // The focused diagram was just replaced, or the Board fills the window.
     const isFocusLost = target === document.body && (focused !== null || findView()?.closest(".hasim-fullscreen"));
     if (!target || !(isFocusLost || target.closest(boardSelector))) return;
+    if (target.closest(ACTION) && event.key === "Enter") return event.stopImmediatePropagation(); // the notebook would edit a cell
     const selectable = target.closest(SELECTABLE);
     if (selectable && (event.key === "Enter" || event.key === " ")) {
       consume(event);
@@ -168,8 +170,9 @@ function initialize({ model }) {
     if (menu && !menu.box.contains(target)) closeMenu(false);
     if (target?.closest(`.hasim-${board} .hasim-action-more`) && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
     if (target?.closest(`.hasim-${board} .hasim-dialog-close`)) leaveDialog();
-    const clicked = target?.closest(CLICKABLE);
-    if (clicked?.closest(viewSelector))
+    const clicked = target?.closest(CLICKABLE), shortcut = target?.closest(ACTION);
+    if (shortcut?.closest(viewSelector)) model.send({ item: shortcut.dataset.hasimAction, selection: shortcut.dataset.hasimTarget });
+    else if (clicked?.closest(viewSelector))
       model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
   }
 

@@ -367,14 +367,55 @@ class PlainScreen {
   dispose() {}
 }
 
-/** Add a CodeMirror editor to `parent`, or a textarea if CodeMirror is unavailable. */
+const VI_PREFIXES = /^([1-9]\d*)?[dygZ]?$/;
+const VI_ALIASES = { ArrowLeft: "h", Backspace: "h", ArrowDown: "j", ArrowUp: "k", ArrowRight: "l", " ": "l", Enter: "+", Home: "0", End: "$", Delete: "x" };
+
+/**
+ * Apply a command of vi's normal mode, such as "3dd", to `{text, cursor, register}`. The register holds whole lines.
+ * Return the changed fields, with `isInserting` if the command starts insert mode, or null if the command is unknown.
+ */
+export function runViCommand(keys, { text, cursor, register = [] }) {
+  const [, digits, command] = keys.match(/^([1-9]\d*)?(.*)$/), count = Number(digits ?? 1);
+  const ending = text.endsWith("\n") ? "\n" : "", lines = text.slice(0, text.length - ending.length).split("\n");
+  const before = text.slice(0, Math.min(cursor, text.length - ending.length)).split("\n");
+  const row = before.length - 1, line = lines[row], column = Math.min(before[row].length, Math.max(0, line.length - 1));
+  const clamp = (value, max) => Math.max(0, Math.min(value, max));
+  /** Return the state with the cursor at a position, which defaults to the first character that is not blank. */
+  function go(wantedRow, wantedColumn, isInserting = false) {
+    const target = clamp(wantedRow, lines.length - 1), content = lines[target] ?? "";
+    const offset = clamp(wantedColumn ?? content.search(/\S|$/), content.length - (isInserting ? 0 : 1));
+    const start = lines.slice(0, target).reduce((sum, each) => sum + each.length + 1, 0);
+    return { text: lines.length ? lines.join("\n") + ending : "", cursor: start + offset, isInserting };
+  }
+  const splice = (start, length, ...added) => { lines.splice(start, length, ...added); return start; };
+  const commands = {
+    h: () => go(row, column - count), l: () => go(row, column + count), k: () => go(row - count, column), j: () => go(row + count, column),
+    0: () => go(row, 0), "^": () => go(row), $: () => go(row, Infinity), "+": () => go(row + count),
+    gg: () => go(count - 1), G: () => go(digits ? count - 1 : Infinity),
+    i: () => go(row, column, true), a: () => go(row, column + 1, true), I: () => go(row, null, true), A: () => go(row, Infinity, true),
+    o: () => go(splice(row + 1, 0, ""), 0, true), O: () => go(splice(row, 0, ""), 0, true),
+    x: () => go(splice(row, 1, line.slice(0, column) + line.slice(column + count)), column),
+    D: () => go(splice(row, 1, line.slice(0, column)), column),
+    dd: () => ({ register: lines.splice(row, count), ...go(row) }), yy: () => ({ register: lines.slice(row, row + count) }),
+    p: () => (register.length ? go(splice(row + 1, 0, ...register)) : {}), P: () => (register.length ? go(splice(row, 0, ...register)) : {}),
+  };
+  return Object.hasOwn(commands, command) ? commands[command]() : null;
+}
+
+/** Add a CodeMirror editor to `parent`, or a textarea if CodeMirror is unavailable. `write` replaces its text and moves its cursor. */
 function createTextField(modules, parent, text, label, onChange) {
   if (!modules) {
     const area = createElement("textarea", "", { value: text, spellcheck: false }, { "aria-label": label });
     area.addEventListener("input", () => onChange(area.value));
     area.setSelectionRange(0, 0);
     parent.append(area);
-    return { focus: () => area.focus({ preventScroll: true }), destroy() {} };
+    function write({ text: value, cursor }) {
+      if (value !== area.value) onChange(Object.assign(area, { value }).value);
+      area.setSelectionRange(cursor, cursor);
+      const lineHeight = area.scrollHeight / Math.max(1, value.split("\n").length), top = lineHeight * (value.slice(0, cursor).split("\n").length - 1);
+      area.scrollTop = Math.min(top, Math.max(area.scrollTop, top + lineHeight - area.clientHeight));
+    }
+    return { read: () => ({ text: area.value, cursor: area.selectionStart }), write, focus: () => area.focus({ preventScroll: true }), destroy() {} };
   }
   const [{ EditorView, keymap, lineNumbers }, { history, historyKeymap, standardKeymap, insertNewline }] = modules;
   const extensions = [
@@ -383,7 +424,12 @@ function createTextField(modules, parent, text, label, onChange) {
     EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
     EditorView.updateListener.of((update) => { if (update.docChanged) onChange(update.state.doc.toString()); }),
   ];
-  return new EditorView({ doc: text, parent, extensions });
+  const view = new EditorView({ doc: text, parent, extensions });
+  const read = () => ({ text: view.state.doc.toString(), cursor: view.state.selection.main.head });
+  const write = ({ text: insert, cursor }) => view.dispatch({
+    changes: insert === read().text ? [] : { from: 0, to: view.state.doc.length, insert }, selection: { anchor: cursor }, scrollIntoView: true,
+  });
+  return { read, write, focus: () => view.focus(), destroy: () => view.destroy() };
 }
 
 /** The unsaved text of an editor, which survives a reload if the browser allows storage. */
@@ -393,11 +439,11 @@ const drafts = {
   remove(key) { try { sessionStorage.removeItem(key); } catch {} },
 };
 
-/** A text field with buttons, and a command line for vi commands such as `:wq`. */
+/** A text field with buttons. If it is modal, it has vi's normal mode, insert mode and command line. */
 class Editor {
   constructor(parent, input, labels, modules) {
-    const { title, text, key } = input.state;
-    Object.assign(this, { input, labels, key, original: text, text: drafts.get(key) ?? text, isUntouched: true });
+    const { title, text, key, is_modal: isModal } = input.state;
+    Object.assign(this, { input, labels, key, original: text, text: drafts.get(key) ?? text, isModal, pendingKeys: "", undoStack: [] });
     this.node = createElement("div", "hasim-editor");
     const body = createElement("div", "hasim-editor-text"), footer = createElement("div", "hasim-editor-footer");
     this.error = createElement("pre", "hasim-editor-error", { tabIndex: 0, hidden: true }, { role: "alert" });
@@ -412,36 +458,64 @@ class Editor {
       this.text = changed;
       drafts.set(key, changed);
     });
-    body.addEventListener("focusin", () => this.showCommandLine(false));
+    body.addEventListener("focusin", () => { if (this.mode === "command") this.setMode("normal"); });
     this.node.addEventListener("keydown", (event) => this.onKey(event, body.contains(event.target)), { capture: true });
-    this.showCommandLine(false);
+    this.setMode(isModal ? "normal" : "insert");
   }
 
-  showCommandLine(isShown, text = "") {
-    Object.assign(this.command, { hidden: !isShown, value: text });
-    this.hint.textContent = isShown ? this.labels.editor_command : this.labels.editor_keys;
-    if (isShown) this.command.focus({ preventScroll: true });
+  setMode(mode, hint = this.labels[this.isModal ? `editor_${mode}` : "editor_keys"]) {
+    [this.mode, this.node.dataset.mode, this.pendingKeys, this.hint.textContent] = [mode, mode, "", hint];
+    if (mode !== "command" && document.activeElement === this.command) this.focus();
+    Object.assign(this.command, { hidden: mode !== "command", value: ":" });
+    if (mode === "command") this.command.focus({ preventScroll: true });
   }
 
   onKey(event, isInText) {
-    if (event.isComposing || ["Shift", "Control", "Alt", "Meta"].includes(event.key)) return;
-    const key = getKeyName(event), isInCommand = event.target === this.command, isFirstKey = this.isUntouched;
-    this.isUntouched = false;
+    if (event.isComposing || ["Shift", "Control", "Alt", "Meta", "AltGraph", "CapsLock"].includes(event.key)) return;
+    const key = getKeyName(event), viKey = VI_ALIASES[event.key] ?? event.key;
+    const isShortcut = event.metaKey || (event.ctrlKey && !event.altKey); // AltGr is reported as Ctrl+Alt
     if (["Ctrl+s", "Meta+s", "Ctrl+o"].includes(key)) this.save();
-    else if (key === "Escape") this.showCommandLine(true);
-    else if (isInText && isFirstKey && event.key === ":") this.showCommandLine(true, ":");
-    else if (isInCommand && !this.command.value && /^([iao]|Shift\+[iao]|Arrow.*)$/.test(key)) this.focus();
-    else if (isInCommand && this.command.value + event.key === "ZZ") this.save();
-    else if (isInCommand && key === "Enter") this.runCommand(this.command.value.trim());
+    else if (key === "Escape") this.escape();
+    else if (event.target === this.command && key === "Enter") this.runCommand(this.command.value.trim());
+    else if (isInText && this.mode === "normal" && viKey.length === 1 && !isShortcut) this.pressNormalKey(viKey);
     else return;
     consume(event);
   }
 
+  /** Return to normal mode. As in vi, leaving insert mode puts the cursor on the last inserted character. */
+  escape() {
+    if (!this.isModal) return;
+    const { text, cursor } = this.field.read();
+    if (this.mode === "insert" && cursor && text[cursor - 1] !== "\n") this.field.write({ text, cursor: cursor - 1 });
+    this.setMode("normal");
+  }
+
+  pressNormalKey(key) {
+    const keys = this.pendingKeys + key, before = this.field.read();
+    this.setMode(key === ":" ? "command" : "normal");
+    if (key === ":") return;
+    if (VI_PREFIXES.test(keys)) this.pendingKeys = keys;
+    else if (keys === "ZZ") this.save();
+    else if (keys === "u") this.field.write(this.undoStack.pop() ?? before);
+    else this.applyViCommand(keys, before);
+  }
+
+  applyViCommand(keys, before) {
+    const result = runViCommand(keys, { ...before, register: this.register });
+    if (!result) return this.setMode("normal", this.labels.editor_unknown);
+    const after = { ...before, register: this.register, ...result };
+    if (after.isInserting || after.text !== before.text) this.undoStack.push(before);
+    this.register = after.register;
+    this.field.write(after);
+    if (after.isInserting) this.setMode("insert");
+  }
+
   runCommand(command) {
-    this.showCommandLine(true);
+    this.setMode("normal");
     if (/^:(wq?|x)!?$/.test(command)) this.save();
     else if (command === ":q!" || (command === ":q" && this.text === this.original)) this.cancel();
-    else if (command) this.hint.textContent = command === ":q" ? this.labels.editor_unsaved : this.labels.editor_unknown;
+    else if (/^:[1-9]\d*$/.test(command)) this.applyViCommand(`${command.slice(1)}G`, this.field.read());
+    else if (command.length > 1) this.hint.textContent = command === ":q" ? this.labels.editor_unsaved : this.labels.editor_unknown;
   }
 
   save() { this.input.enqueue({ type: "save", text: this.text }, { first: true }); }

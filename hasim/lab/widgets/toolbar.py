@@ -103,8 +103,9 @@ class Toolbar(ObservingView):
         finally:
             self._is_refreshing = False
         no_resource = "" if self._selected else translate("disabled.resource", lang)
-        for control in (self._resource, self._cleanup, self._move, self._node):
+        for control in (self._resource, self._cleanup, self._node):
             set_disabled(control, no_resource)
+        set_disabled(self._move, no_resource, tip=translate("toolbar.move.tip", lang))
         is_killable = find_kill_node(controller.session, self._selected) is not None
         no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
         set_disabled(self._kill, no_resource or no_process)

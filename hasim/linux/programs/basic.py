@@ -269,9 +269,15 @@ def clear(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-@command("vi", "view", "vim", "nano", "sudoedit")
-def editor(context: MachineContext, arguments: list[str]) -> int:
-    """Open each file in the terminal's editor (``vi``, ``vim``, ``nano``)."""
+@command("nano")
+def nano(context: MachineContext, arguments: list[str]) -> int:
+    """Open each file in the terminal's editor, without the modes of ``vi``."""
+    return editor(context, arguments, is_modal=False)
+
+
+@command("vi", "view", "vim", "sudoedit")
+def editor(context: MachineContext, arguments: list[str], is_modal: bool = True) -> int:
+    """Open each file in the terminal's editor (``vi``, ``vim``)."""
     paths = [context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))]
     if context.terminal is None:
         path = paths[0] if paths else "/FILE"
@@ -285,7 +291,7 @@ def editor(context: MachineContext, arguments: list[str]) -> int:
             lines.append(f"To change a part, run: sed -i 's/OLD/NEW/' {path} or echo 'LINE' >> {path}")
         return context.fail("\n".join(lines), 3)
     for path in paths or [""]:
-        edit_file(context, context.terminal, path)
+        edit_file(context, context.terminal, path, is_modal)
     return 0
 
 

@@ -8,10 +8,10 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.linux.shell.tty import EditRequest, Tty
 
 
-def edit_file(context: ProgramContext, terminal: Tty, path: str) -> None:
+def edit_file(context: ProgramContext, terminal: Tty, path: str, is_modal: bool = True) -> None:
     """Edit a new or existing file until the editor is saved or closed. Saving fails if the path is empty."""
     text = context.files.read(path) if path and context.files.exists(path) else ""
-    request = EditRequest(path or "[No Name]", text, text, path=path)
+    request = EditRequest(path or "[No Name]", text, text, path=path, is_modal=is_modal)
     while (edit := terminal.edit(request)) is not None:
         error = "E32: No file name"
         if path:

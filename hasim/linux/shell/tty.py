@@ -60,6 +60,8 @@ class EditRequest:
     error: str = ""
     path: str = ""
     """The path of the edited file, if saving has no effect other than writing that file."""
+    is_modal: bool = True
+    """Whether the editor starts in the normal mode of ``vi``. Otherwise, all keys insert text."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,6 +28,7 @@ class EditorMode:
     title: str
     text: str
     error: str = ""
+    is_modal: bool = True
 
 
 @dataclass(frozen=True, slots=True)

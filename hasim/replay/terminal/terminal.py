@@ -121,8 +121,8 @@ class Terminal:
         match state.job and state.job.wait and state.job.wait.request:
             case LineRequest(prompt, echo):
                 return PromptMode(to_plain_text(prompt).replace("\n", ""), echo)
-            case EditRequest(title, _, text, error):
-                return EditorMode(title, text, error)
+            case EditRequest(title, _, text, error, _, is_modal):
+                return EditorMode(title, text, error, is_modal)
             case FollowRequest(_, full_screen):
                 return RunningMode(self._live[2] if full_screen and self._live else None)
         prompt = "> " if state.unfinished else format_prompt(self.session.world, self.host)

@@ -97,11 +97,6 @@ def _serialize_node(
     ]
     positions = {item.id: position for position, item in enumerate(view.resources)}
     resources = [item | {"position": positions.get(item["id"], 0)} for item in resources]
-    allowed = {
-        item.id
-        for item in view.resources
-        if node.name in item.fail_counts and node.name not in item.banned and not item.has_reached_threshold(node.name)
-    }
     return {
         "name": node.name,
         "state": node.display_state,
@@ -114,16 +109,34 @@ def _serialize_node(
         "partition": node.partition,
         "selection": str(cluster.Selection("node", (node.name,))),
         "resources": sorted(resources, key=lambda item: item["position"]),
-        "restrictions": [
-            {
-                "id": name,
-                "note": note,
-                "allowed": name in allowed,
-                "selection": str(cluster.Selection("resource", (name, node.name))),
-            }
-            for name, note in list_restrictions(view, node.name, lang)
-        ],
+        "restrictions": _serialize_restrictions(view, node.name, lang),
     }
+
+
+def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[dict[str, Any]]:
+    """Serialize a node's rows for failures and bans. A move constraint always has a row, from which it is cleared."""
+    allowed = {
+        item.id
+        for item in view.resources
+        if node in item.fail_counts and node not in item.banned and not item.has_reached_threshold(node)
+    }
+    moves = {
+        translate("caption.banned" if move.is_ban else "diagram.preferred", lang, constraint=move.id): move
+        for move in view.move_constraints
+        if move.node == node
+    }
+    rows = [(name, note, name in allowed) for name, note in list_restrictions(view, node, lang) if note not in moves]
+    rows += [(move.resource, note, not move.is_ban) for note, move in moves.items()]
+    return [
+        {
+            "id": name,
+            "note": note,
+            "allowed": is_allowed,
+            "is_move": note in moves,
+            "selection": str(cluster.Selection("resource", (name, node))),
+        }
+        for name, note, is_allowed in rows
+    ]
 
 
 def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, Any]:

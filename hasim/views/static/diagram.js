@@ -2,7 +2,7 @@
 // Selectable elements have `data-hasim-selection`, and containers that forward clicks to one have
 // `data-hasim-default-selection`. input_listener.js handles their mouse and keyboard events.
 
-import { createBox, createElement, createText } from "./dom.js";
+import { createBox, createButton, createElement, createText } from "./dom.js";
 import { createIcon } from "./icons.js";
 import { findPartition, listTopLevelNodes, usesGrid } from "./layout.js";
 import { fillSlots, needsFenceArrow } from "./steps.js";
@@ -73,10 +73,15 @@ function createResources(node, context) {
   return container;
 }
 
-/** Create the row of a resource that has failed on a node or is banned from it. */
-const createRestriction = ({ id, note, allowed, selection }) => makeSelectable(
-  createBox(`hasim-restriction ${allowed ? "allowed" : ""}`, createText("", allowed ? id : `⊘ ${id}`), createText("hasim-resource-note", note)),
-  selection, `${id}: ${note}`);
+/** Create the row of a resource that has failed on a node or is banned from it. A move constraint has a button that clears it. */
+function createRestriction({ id, note, allowed, selection, is_move: isMove }, { labels }) {
+  const row = createBox(`hasim-restriction ${allowed ? "allowed" : ""}`, createText("", allowed ? id : `⊘ ${id}`), createText("hasim-resource-note", note));
+  makeSelectable(row, selection, `${id}: ${note}`);
+  if (!isMove) return row;
+  const clear = addTooltip(createButton("hasim-clear-move", labels.clear), `${labels.unmove}: ${id}`);
+  Object.assign(clear.dataset, { hasimAction: "unmove", hasimTarget: selection });
+  return createBox("hasim-move-constraint", row, clear);
+}
 
 const createFact = ({ icon, tone, text, countdown }) =>
   createBox(`hasim-fact ${icon} ${tone}`, createIcon(icon), createBox("", createText("hasim-fact-text", `${text} `), createCountdown(countdown)));
@@ -118,7 +123,7 @@ function createNode(node, context) {
     createVotes(partition?.votes), score && createScore(score, context));
   const card = createBox(`hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`), createResources(node, context),
-    ...node.restrictions.map(createRestriction),
+    ...node.restrictions.map((restriction) => createRestriction(restriction, context)),
     ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)), footer, createNodeMessages(node, context));
   card.dataset.node = node.name;
   card.dataset.hasimDefaultSelection = node.selection;

@@ -100,3 +100,18 @@ def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     assert lab_page.page.locator(".hasim-network > .hasim-link.cut").count() == 1
     assert lab_page.page.evaluate(NODE_BOXES) == before
     lab_page.save_screenshot("rooms")
+
+
+@pytest.mark.exhaustive
+def test_move_button_shows_its_command_and_constraints_can_be_cleared(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lab(lang="ja")
+    lab_page.wait_for_board()
+    lab_page.click(".hasim-action-move")
+    lab_page.wait_for_text(".hasim-log", "crm resource move web node2 force")
+    lab_page.wait_for_text("[data-node=node1] .hasim-move-constraint", "cli-ban-web-on-node1")
+    lab_page.save_screenshot("move-constraints")
+    page.locator("[data-node=node1] .hasim-clear-move").press("Enter")
+    page.wait_for_function("() => !document.querySelector('.hasim-move-constraint')")
+    assert page.locator(".hasim-menu").count() == 0

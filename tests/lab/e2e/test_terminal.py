@@ -74,13 +74,13 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     """Submit invalid text in the editor, and leave the editor open with an unsaved change."""
     page = lab_page.page
     pane.run("crm configure edit")
-    press(page, "ControlOrMeta+End")
-    page.keyboard.type("nonsense")
+    pane.wait_for_mode("editor")
+    page.keyboard.type("Gononsense")
     press(page, "Control+s")
     pane.root.locator(".hasim-editor-error", has_text="nonsense").wait_for()
     pane.type_editor_command(":q")
     pane.root.locator(".hasim-editor-hint", has_text="未保存").wait_for()
-    page.keyboard.type("i unsaved")
+    page.keyboard.type("a unsaved")
     pane.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
 
 

@@ -54,7 +54,16 @@ def test_boards_refresh_after_session_changes_in_cell(start: Session) -> None:
 
 @pytest.mark.parametrize(
     ("cell", "hinted"),
-    [("# again\ncrm node standby node1\n", True), ("date = session.clock(", False), ("1 + 1", False)],
+    [
+        ("# again\ncrm node standby node1\n", True),
+        ("crm_mon", True),
+        ("crm_mon -Af1", True),
+        ("corosync-cfgtool -s", True),
+        ("date = session.clock(", False),
+        ("date = undefined", False),
+        ("undefined", False),
+        ("1 + 1", False),
+    ],
 )
 def test_shell_command_in_python_cell_gets_hint(
     session: Session, capsys: pytest.CaptureFixture[str], cell: str, hinted: bool

@@ -190,7 +190,7 @@ def test_edit_keeps_changes_made_elsewhere(session: Session, terminal: Terminal)
 @pytest.mark.parametrize("editor", ["vi", "vim", "nano", "sudo vi"])
 def test_saved_file_is_recorded_as_write_input(session: Session, terminal: Terminal, editor: str) -> None:
     terminal.submit(f"{editor} notes\ncat notes")
-    assert terminal.mode == EditorMode("/root/notes", "")
+    assert terminal.mode == EditorMode("/root/notes", "", is_modal=editor != "nano")
     terminal.save("a")
     assert list_inputs(session)[0] == {"at": "node1", "write": "/root/notes", "text": "a\n"}
     assert terminal.text.endswith("cat notes\na\n")
