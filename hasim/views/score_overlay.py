@@ -42,6 +42,10 @@ def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
     top, members = leaves[0].top, list(dict.fromkeys(leaf.configured_id for leaf in leaves))
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
     records = _find_promotion_scores(decision, top) if top.promotable else _find_scores(decision, instances)
+    leaders = _find_scores(decision, [next(iter(leaf.parent.leaves())) for leaf in instances if leaf.parent])
+    for node, leader in leaders.items():
+        if leader.score <= -INFINITY and node in records and _follows_group(records[node]):
+            records[node] = leader  # A ban on a group is a score of its first member.
     online = {node.name for node in decision.cluster.nodes if node.online}
     winners = [leaf for leaf in instances if not top.promotable or leaf.next_role is Role.PROMOTED]
     chosen = {leaf.assigned.name for leaf in winners if leaf.assigned}
@@ -93,8 +97,8 @@ def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> dict[str, 
     causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban.
         causes = sorted((cause for cause in causes if cause.score <= -INFINITY), key=_is_group_colocation)[:1]
-        if causes and _is_group_colocation(causes[0]):  # The node is usable. The member just has no choice of its own.
-            return {"total": "", "negative": False, "chosen": chosen, "terms": [["", _describe_term(causes[0], lang)]]}
+    if _follows_group(record):  # The node is usable, but the member has no choice of its own.
+        return {"total": "", "negative": False, "chosen": chosen, "terms": [["", _describe_term(causes[0], lang)]]}
     terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
@@ -104,6 +108,12 @@ def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> dict[str, 
 def _is_group_colocation(cause: ScoreCause) -> bool:
     """Return whether a cause is the implicit constraint between two members of a group."""
     return cause.kind is CauseKind.COLOCATION and cause.id.startswith("#")
+
+
+def _follows_group(record: ScoreRecord) -> bool:
+    """Return whether a node is excluded only because the previous member of the group is not on it."""
+    bans = [cause for cause in record.causes if cause.score <= -INFINITY]
+    return record.score <= -INFINITY and bool(bans) and all(map(_is_group_colocation, bans))
 
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { locateCursor } from "../../hasim/lab/static/plot_panel.js";
 import { shortenLogLine } from "../../hasim/views/static/caption.js";
 import { collectSlots, fillSlots, listEvents, locateFrame } from "../../hasim/views/static/steps.js";
 
@@ -23,4 +24,10 @@ test("a resource that arrives later has a vacant slot in configuration order", (
 test("a shortened log line keeps its time, sender and message", () => {
   const line = "May 03 09:00:05 node1 pacemaker-attrd[1209]:  notice: Setting pingd[node1]: 1000 -> 0 | from node1";
   assert.equal(shortenLogLine(line), "09:00:05 node1 pacemaker-attrd: Setting pingd[node1]: 1000 -> 0");
+});
+
+test("the time cursor is placed on the axis of a centered image, and hidden outside it", () => {
+  const axis = { start: 10, end: 20, left: 0.5, right: 1, top: 0.25, bottom: 0.75 }, box = { left: 0, top: 0, width: 600, height: 200 };
+  assert.deepEqual(locateCursor(axis, 15, box, 2), { left: 400, top: 50, height: 100 });
+  assert.equal(locateCursor(axis, 9, box, 2), null);
 });

@@ -119,6 +119,7 @@ class PlotsPanel(ObservingView):
         return {
             "src": plot.to_uri(),
             "alt": plot.alt_text,
+            "axis": plot.time_axis,
             "width": None if self._kind.value == OVERVIEW else plot.width,
         }
 

@@ -8,9 +8,22 @@ const LEGIBLE_HEIGHT_PX = 200; // enlarging leaves the figure at least this high
 
 const getKey = ({ revision, width, height, ratio, dark }) => [revision, width, height, ratio, dark].join();
 
+/** Return the position in pixels of the line that marks a time, or null if the time is outside the axis. The image is centered in `box`. */
+export function locateCursor(axis, seconds, box, aspectRatio) {
+  const fraction = (seconds - axis.start) / (axis.end - axis.start);
+  if (!(fraction >= 0 && fraction <= 1)) return null;
+  const width = Math.min(box.width, box.height * aspectRatio), height = width / aspectRatio;
+  return {
+    left: box.left + (box.width - width) / 2 + width * (axis.left + fraction * (axis.right - axis.left)),
+    top: box.top + (box.height - height) / 2 + height * axis.top,
+    height: height * (axis.bottom - axis.top),
+  };
+}
+
 /** A new image replaces the old one once it is decoded. */
 function render({ model, el }) {
-  let requestedKey = "", timer = 0;
+  let requestedKey = "", timer = 0, timeAxis = null;
+  const cursor = Object.assign(document.createElement("div"), { className: "hasim-time-cursor", hidden: true });
   let box = { width: 0, height: 0 }; // cached, because measuring would force a layout before the first frame
   el.tabIndex = 0; // allow scrolling with the keyboard
   el.setAttribute("aria-busy", "true");
@@ -28,13 +41,23 @@ function render({ model, el }) {
       ratio: zoom * devicePixelRatio, dark: document.body.dataset.jpThemeLight === "false",
     };
     if (getKey(request) === requestedKey) return;
-    requestedKey = getKey(request);
+    [requestedKey, timeAxis, cursor.hidden] = [getKey(request), null, true];
     el.setAttribute("aria-busy", "true");
     clearTimeout(timer);
     timer = setTimeout(() => { if (!el.closest(".hasim-disconnected")) model.send({ plot: request }); }, delayMs);
   }
 
-  async function receive({ plot, retry, status, src, alt, width, download }) {
+  /** Mark the moment that the diagram shows, while it plays an animation or shows an earlier event. */
+  function moveCursor() {
+    const { hasimPlaying, hasimStepping, hasimTime } = el.closest(".hasim-controls")?.querySelector("[data-hasim-stage]")?.dataset ?? {};
+    const image = timeAxis && [hasimPlaying, hasimStepping].includes("true") && el.querySelector("img");
+    const imageBox = image && { left: image.offsetLeft, top: image.offsetTop, width: image.offsetWidth, height: image.offsetHeight };
+    const position = image && locateCursor(timeAxis, hasimTime / 1000, imageBox, image.naturalWidth / image.naturalHeight);
+    cursor.hidden = !position;
+    for (const [name, value] of Object.entries(position || {})) cursor.style[name] = `${value}px`;
+  }
+
+  async function receive({ plot, retry, status, src, alt, axis, width, download }) {
     if (download && el.offsetParent) Object.assign(document.createElement("a"), { href: src, download }).click();
     if (!plot || getKey(plot) !== requestedKey) return;
     if (retry) {
@@ -44,12 +67,17 @@ function render({ model, el }) {
     const content = src ? Object.assign(new Image(), { src, alt }, width ? { width } : {}) : new Text(status);
     if (src) await content.decode().catch(() => {});
     if (getKey(plot) !== requestedKey) return;
-    el.replaceChildren(content);
+    el.replaceChildren(content, cursor);
+    timeAxis = axis;
+    moveCursor();
+    const board = el.closest(".hasim-controls");
+    if (board) stageObserver.observe(board, { subtree: true, attributeFilter: ["data-hasim-time"] });
     el.setAttribute("aria-busy", "false");
   }
 
   const updateNow = () => update(0);
   const sizeObserver = new ResizeObserver(() => { box = { width: el.offsetWidth, height: el.offsetHeight }; update(RETRY_DELAY_MS); });
+  const stageObserver = new MutationObserver(moveCursor);
   const themeObserver = new MutationObserver(updateNow);
   sizeObserver.observe(el, { box: "border-box" });
   themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
@@ -57,7 +85,7 @@ function render({ model, el }) {
   model.on("msg:custom", receive);
   return () => {
     clearTimeout(timer);
-    for (const observer of [sizeObserver, themeObserver]) observer.disconnect();
+    for (const observer of [sizeObserver, stageObserver, themeObserver]) observer.disconnect();
     model.off("change:revision", updateNow);
     model.off("msg:custom", receive);
   };

@@ -80,7 +80,7 @@ export function createRenderer(viewport) {
     const tryScale = (candidate) => applyScale(viewport, diagrams, candidate);
     if (!scale || canEnlarge(tryScale, scale, getMaxSize())) scale = { density: 0, size: getMaxSize() };
     scale = findScale(tryScale, scale, getMaxSize());
-    shared = { scale, height: Math.min(viewport.clientHeight, Math.max(...diagrams.map((diagram) => diagram.offsetHeight))) };
+    shared = { scale, height: Math.min(viewport.clientHeight, Math.max(...diagrams.map((diagram) => diagram.getBoundingClientRect().height))) };
     for (const diagram of diagrams) diagram.remove();
   }
 

@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from scripts import browser
 from tests.support import ROOT
 from tests.support.fence_race import FENCE_RACE_SETUP
 
@@ -17,17 +18,19 @@ session.settle()
 Board(session)"""
 READ_STEP = """() => {
   const view = document.querySelector('[data-hasim-stage]'), diagram = view.querySelector('.hasim-diagram');
-  const locate = (element) => ['x', 'y'].map((axis) => Math.round(element.getBoundingClientRect()[axis]));
+  const locate = (element) => ['x', 'y'].map((axis) => element.getBoundingClientRect()[axis]);
   return {
     caption: view.querySelector('.hasim-headline').textContent,
     log: view.querySelector('.hasim-log-line').textContent,
     messages: [...view.querySelectorAll('.hasim-message')].map(
       (each) => `${each.closest('[data-node]').dataset.node} ${each.textContent}`),
     time: Number(view.dataset.hasimTime),
-    form: [diagram.dataset.density, diagram.style.fontSize, ...[...view.querySelectorAll('.hasim-node')].map(locate)],
+    cursor: document.querySelector('.hasim-time-cursor:not([hidden])')?.offsetLeft,
+    scale: [diagram.dataset.density, diagram.style.fontSize],
+    places: [...view.querySelectorAll('.hasim-node')].flatMap(locate),
   };
 }"""
-"""JavaScript that returns what the cluster view shows, and the scale and positions of its nodes."""
+"""JavaScript that returns what the cluster view shows, the time cursor, and the scale and places of the nodes."""
 
 
 def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None:
@@ -38,6 +41,7 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
     lab_page.choose("link:node1|node2", "cut")
     lab_page.wait_for_text(".hasim-headline", "node2 was fenced")
     page.wait_for_selector(".hasim-step-next[aria-disabled=false]")
+    page.wait_for_selector(browser.PLOT)
     result = page.evaluate(READ_STEP)
     page.focus("[data-hasim-stage]")
     for _ in range(2):
@@ -62,8 +66,13 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
         step = next(step for step in remaining if step["caption"].startswith(caption))
         assert log in step["log"]
         assert step["messages"] == messages
-    assert all(step["form"] == result["form"] for step in steps)
-    assert [step["time"] for step in steps] == sorted(step["time"] for step in steps)
+    for step in steps:
+        assert (step["scale"], step["places"]) == (result["scale"], pytest.approx(result["places"], abs=1))
+    for name in ("time", "cursor"):
+        values = [step[name] for step in steps]
+        assert values == sorted(values)
+        assert values[0] < values[-1]
+    assert result["cursor"] is None
 
     page.keyboard.press("Space")
     assert page.evaluate(READ_STEP) == result
