@@ -31,17 +31,17 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     page = lab_page.page
     lab_page.run_cell(next(iter(open_lesson(lab_page, "01", "en"))))
     images, box = {read_plot(lab_page, "src")}, page.locator(".hasim-plot").bounding_box()
-    for action, placement, counts in (
-        ("kill", "node1 → stopped → node1", "0 → 1"),
-        ("cleanup", "node1 → stopped → node1", "0 → 1 → 0"),
-        ("move", "node1 → stopped → node1 → stopped → node2", "0 → 1 → 0"),
+    for action, node, counts in (
+        ("kill", "node1", "0 → 1"),
+        ("cleanup", "node1", "0 → 1 → 0"),
+        ("move", "node2", "0 → 1 → 0"),
     ):
         lab_page.click(f".hasim-action-{action}")
         alt = read_plot(lab_page)
         lab_page.save_screenshot(f"plot-{action}")
-        assert f"httpd: {placement};" in alt
+        assert f"httpd runs on {node};" in alt
         assert f"httpd on node1: {counts};" in alt
-        assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == placement.split()[-1:]
+        assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == [node]
         query = "session.fork('').run('node1', 'crm_failcount -G -r httpd -N node1').stdout"
         assert f"value={counts[-1]}" in browser.evaluate_in_kernel(page, query)
         assert page.locator(".hasim-plot").bounding_box() == pytest.approx(box, abs=1)
@@ -57,7 +57,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
         "([plot, old]) => (document.querySelector(plot)?.src ?? old) !== old", arg=[browser.PLOT, light]
     )
     lab_page.click(".hasim-action-undo")
-    assert "httpd: node1 → stopped → node1;" in read_plot(lab_page)
+    assert "httpd runs on node1;" in read_plot(lab_page)
     page.select_option(".hasim-plot-kind select", label="Scores")
     page.wait_for_selector(f"{browser.PLOT}[width]")
     lab_page.save_screenshot("plot-scores")

@@ -86,7 +86,7 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
 
 def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page = lab_page.page
-    page.set_viewport_size({"width": 2700, "height": 720})
+    page.set_viewport_size({"width": 3000, "height": 720})  # wide enough for two panes
     lab_page.open_lab(lang="ja")
     lab_page.wait_for_board()
     lab_page.open_tab("terminal")
