@@ -7,8 +7,7 @@ from importlib import import_module
 
 from hasim.linux.programs.registry import list_programs
 from hasim.tools.common.options import Option, OptionArity
-from hasim.tools.common.tool_spec import ToolSpec
-from hasim.tools.common.tool_spec_registry import list_tools
+from hasim.tools.common.tool_spec import ToolSpec, list_tools
 from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands

@@ -14,7 +14,7 @@ from hasim.cluster.agents import list_agents
 from hasim.cluster.fencing.agents import FENCE_AGENTS
 from hasim.i18n import get_template, has_message
 from hasim.i18n.catalog import PO_FILES
-from hasim.tools.common.tool_spec_registry import list_tools
+from hasim.tools.common.tool_spec import list_tools
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT as CRM
 from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands

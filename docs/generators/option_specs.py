@@ -11,7 +11,7 @@ from pathlib import Path
 import hasim.linux.programs
 import hasim.tools.pcs
 from hasim.tools.common.options import Option, OptionArity
-from hasim.tools.common.tool_spec_registry import list_tools
+from hasim.tools.common.tool_spec import list_tools
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
 from hasim.tools.pcs.command_registry import NOUNS, list_commands
 

@@ -26,6 +26,18 @@ def split_toml(name: str) -> dict[str, str]:
     return dict(zip(parts[::2], parts[1::2], strict=True))
 
 
+@cache
+def load_table(name: str, key: str) -> dict[str, Any]:
+    """Parse only the ``["key"]`` table of ``NAME.toml``. Its arrays become tuples, for use in frozen dataclasses."""
+    return {field: _freeze(value) for field, value in tomllib.loads(split_toml(name)[key]).items()}
+
+
+def _freeze(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: _freeze(item) for key, item in value.items()}
+    return tuple(map(_freeze, value)) if isinstance(value, list) else value
+
+
 def read_rootfs(path: str, **values: str) -> str:
     """Return the text of a file in ``rootfs``, replacing each ``@NAME@`` with the keyword argument ``name``."""
     text = _read_text(f"rootfs{path}")

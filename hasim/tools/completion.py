@@ -16,8 +16,7 @@ from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.interpreter import BUILTINS
 from hasim.tools.common.options import Option, OptionArity
-from hasim.tools.common.tool_spec import ToolSpec
-from hasim.tools.common.tool_spec_registry import get_tool
+from hasim.tools.common.tool_spec import ToolSpec, get_tool
 from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.language.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.crm.root_level import ROOT

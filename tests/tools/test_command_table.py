@@ -7,8 +7,7 @@ import subprocess
 
 import pytest
 
-from hasim.tools.common.tool_spec import ParserStyle
-from hasim.tools.common.tool_spec_registry import list_tools
+from hasim.tools.common.tool_spec import ParserStyle, list_tools
 from tests.support import require_program
 
 

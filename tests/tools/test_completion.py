@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.tools.common.tool_spec_registry import get_tool, list_tools
+from hasim.tools.common.tool_spec import get_tool, list_tools
 from hasim.tools.completion import NodeCompletionSource, complete, get_help_at
 
 

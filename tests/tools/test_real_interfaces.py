@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from hasim.cluster import Simulation
-from hasim.tools.common.tool_spec_registry import TOOL_MODULES
+from hasim.tools.common.tool_spec import ParserStyle, list_tools
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.pcs.command_registry import find_command, list_next_words
@@ -76,7 +76,7 @@ def inspect_program(name: str, script: str) -> list:
 @pytest.mark.parametrize(
     ("name", "help_option"),
     [
-        *((name, "--help-all") for name in TOOL_MODULES if name not in ("crm_failcount", "crm_master", "crm_standby")),
+        *((tool.name, "--help-all") for tool in list_tools() if tool.parser_style is not ParserStyle.SCRIPT),
         *((name, "--help") for name in ("crm_failcount", "crm_standby", "crm", "pcs")),
         *((f"corosync-{name}", "-h") for name in ("cfgtool", "cmapctl", "keygen", "quorumtool")),
     ],

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from hasim.cib import Element, Unsupported
+from hasim.data import load_table
 from hasim.linux.programs.options import OptionArity, UsageError, read_options
 
 __all__ = [
@@ -13,7 +15,9 @@ __all__ = [
     "OptionArity",
     "ParsedArgs",
     "UsageError",
+    "build_options",
     "format_usage",
+    "load_options",
     "make_unsupported_options",
     "parse_args",
 ]
@@ -85,6 +89,24 @@ def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
         )
         for name, takes in names
     )
+
+
+def build_options(entries: Iterable[Any]) -> tuple[Option, ...]:
+    """Build options from the entries of a data file. ``data/options.toml`` describes the format."""
+    options: list[Option] = []
+    for entry in entries:
+        fields = load_table("options", "shared")[entry] if isinstance(entry, str) else entry
+        if "unsupported" in fields:
+            options += make_unsupported_options(*fields["unsupported"])
+        else:
+            takes = OptionArity(fields.get("takes", OptionArity.NOTHING))
+            options.append(Option(**{"name": fields.get("long"), **fields, "takes": takes}))
+    return tuple(options)
+
+
+def load_options(program: str) -> tuple[Option, ...]:
+    """Return the options of a program in ``data/options.toml``."""
+    return build_options(load_table("options", program)["options"])
 
 
 def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bool = False) -> ParsedArgs:

@@ -9,30 +9,28 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import cache
+from typing import Any
 
 from hasim.cib import Dialect, Unsupported
+from hasim.data import load_table, split_toml
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.options import OptionError
 from hasim.linux.programs.registry import Program, program
 from hasim.tools.common.exit_codes import describe_exit_status
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, UsageError, format_usage, parse_args
+from hasim.tools.common.options import (
+    Option,
+    ParsedArgs,
+    UsageError,
+    build_options,
+    format_usage,
+    parse_args,
+)
 from hasim.tools.common.shadow_cib import run_in_shadow
 from hasim.tools.common.version import build_version_element, format_version
 from hasim.tools.common.xml_output import render_xml_result
 
 _USAGE = 64
-VERSION = Option("version", "$", "version", help="show the version")
-VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", ignored=True)
-QUIET = Option("quiet", "q", "quiet", help="print less output")
-HELP = Option("help", "?", "help", help="show this help", aliases=("help-all",))
-FORMAT = (
-    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: text or xml"),
-    Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
-    Option("text-fancy", "", "text-fancy", help="text with additional colors", simulated=False),
-)
-"""The output format options that many tools share."""
-PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", simulated=True, ignored=True))
-"""The output options for tools that print no lists, where `--text-fancy` has no effect."""
 _EARLY_OPTIONS = {
     "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
     "crm_mon": "-C --snmp-community -F --mail-from -H --mail-host -P --mail-prefix -S --snmp-traps -T --mail-to",
@@ -86,6 +84,25 @@ class ToolSpec:
         if not dialect.accepts_legacy_options:
             return self.options
         return tuple(replace(option, aliases=option.aliases + option.legacy_aliases) for option in self.options)
+
+
+@cache
+def load_tool(name: str) -> ToolSpec:
+    """Return the definition of a tool in ``data/tools.toml``. Raises KeyError for any other program."""
+    table = load_table("tools", name)
+    fields: dict[str, Any] = {**table, "options": build_options(table["options"])}
+    fields["parser_style"] = ParserStyle(table.get("parser_style", ParserStyle.GLIB))
+    return ToolSpec(name, **fields)
+
+
+def list_tools() -> list[ToolSpec]:
+    """Return all tool definitions, sorted by name."""
+    return [load_tool(name) for name in sorted(split_toml("tools"))]
+
+
+def get_tool(name: str) -> ToolSpec | None:
+    """Return the definition of a tool, or None for a program that has none."""
+    return load_tool(name) if name in split_toml("tools") else None
 
 
 def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[str]) -> ParsedArgs | int:

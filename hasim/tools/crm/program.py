@@ -5,7 +5,12 @@ from __future__ import annotations
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.shell.tty import TERMINAL_HINT, TerminalWait
-from hasim.tools.common.options import Option, OptionArity, UsageError, make_unsupported_options, parse_args
+from hasim.tools.common.options import (
+    OptionArity,
+    UsageError,
+    load_options,
+    parse_args,
+)
 from hasim.tools.common.shadow_cib import list_shadow_names
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.interactive import run_interactively
@@ -13,18 +18,7 @@ from hasim.tools.crm.language.parser.tokenizer import split_logical_lines
 from hasim.tools.crm.levels import cib
 from hasim.tools.crm.shell import CrmShell, QuitShell
 
-OPTIONS = [
-    Option("file", "f", "file", OptionArity.VALUE, "read commands from a file (- for standard input)"),
-    Option("cib", "c", "cib", OptionArity.VALUE, "start with a shadow configuration"),
-    Option("display", "D", "display", OptionArity.VALUE, "output style: plain or color"),
-    Option("force", "F", "force", help="proceed without asking for confirmation"),
-    Option("no", "n", "no", help="answer no to every question"),
-    Option("wait", "w", "wait", help="wait for the cluster to become idle after each command"),
-    Option("opt", "o", "opt", OptionArity.VALUE, "set a preference: SECTION.NAME=VALUE"),
-    Option("help", "h", "help", help="show this help"),
-    Option("version", "", "version", help="show the version"),
-    *make_unsupported_options("d", "debug", "H=", "history=", "R", "regression-tests", "scriptdir=", "X="),
-]
+OPTIONS = load_options("crm")
 _VERSIONS = {Dialect.V1_1: "crm 2.1.9-1 (Build unknown)", Dialect.V2_1: "crm 4.4.0", Dialect.V3_0: "crm 4.6.0"}
 USAGE = """\
 usage: crm [-h|--help] [OPTIONS] [SUBCOMMAND ARGS...]

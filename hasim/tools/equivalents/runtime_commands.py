@@ -13,7 +13,7 @@ from functools import cache
 
 from hasim.cib import CibError, Dialect
 from hasim.tools.common.options import UsageError, parse_args
-from hasim.tools.common.tool_spec_registry import get_tool
+from hasim.tools.common.tool_spec import get_tool
 from hasim.tools.equivalents.language import CommandLanguage, ShellCommand, make_command
 from hasim.tools.equivalents.pcs_releases import adapt_pcs_command
 from hasim.tools.equivalents.verbs import get_verb, select_optional_parts

@@ -2,37 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from hasim.cib import Element
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 
-TOOL = ToolSpec(
-    "attrd_updater",
-    "Query and set transient node attributes.",
-    (
-        Option("name", "n", "name", OptionArity.VALUE, help="attribute name"),
-        Option("update", "U", "update", OptionArity.VALUE, help="set the value", legacy_aliases=("value",)),
-        Option("value", "v", "", OptionArity.VALUE, help="set the value"),
-        Option(
-            "update-both", "B", "update-both", OptionArity.VALUE, help="set the value and the dampening delay (with -d)"
-        ),
-        Option("update-delay", "Y", "update-delay", help="set the dampening delay (with -d)"),
-        Option("query", "Q", "query", help="show the value"),
-        Option("delete", "D", "delete", help="delete the attribute"),
-        Option("refresh", "R", "refresh", help="write all values to the CIB again"),
-        Option("delay", "d", "delay", OptionArity.VALUE, help="time to wait for further changes (dampening)"),
-        Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),
-        Option("all", "A", "all", help="show the values of all nodes (with -Q)"),
-        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="has no effect, as in the real tool", ignored=True),
-        *(replace(QUIET, ignored=True), VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
-        *make_unsupported_options("s=", "set=", "p", "private"),
-    ),
-)
+TOOL = load_tool("attrd_updater")
 
 
 @tool_program(TOOL)

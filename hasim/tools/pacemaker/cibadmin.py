@@ -19,53 +19,12 @@ from hasim.cib.edits.elements import (
 from hasim.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
-from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.version import get_feature_set, get_newest_schema
 from hasim.tools.crm.language.schema import SCHEMAS
 
-TOOL = ToolSpec(
-    "cibadmin",
-    "Show and edit the CIB as XML.",
-    (
-        Option("query", "Q", "query", help="show all or part of the CIB"),
-        Option("create", "C", "create", help="add elements"),
-        Option("modify", "M", "modify", help="modify elements by merging attributes and children"),
-        Option("replace", "R", "replace", help="replace an element"),
-        Option("delete", "D", "delete", help="remove the first element that matches"),
-        Option("delete-all", "d", "delete-all", help="remove all elements that match an XPath (with --force)"),
-        Option("erase", "E", "erase", help="erase the whole CIB (with --force)"),
-        Option("bump", "B", "bump", help="increase the epoch"),
-        Option("upgrade", "u", "upgrade", help="upgrade to the latest schema (with --force)"),
-        Option("patch", "P", "patch", help="apply a patch"),
-        Option("empty", "a", "empty", help="print an empty CIB"),
-        Option("scope", "o", "scope", OptionArity.VALUE, help="limit the operation to a section"),
-        Option("xpath", "A", "xpath", OptionArity.VALUE, help="XPath expression (with -Q, -D, -R, or -M)"),
-        Option("node-path", "e", "node-path", help="show the paths of the matches (with -Q and -A)"),
-        Option("no-children", "n", "no-children", help="omit child elements (with -Q)"),
-        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="XML to use"),
-        Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read the XML from a file"),
-        Option("xml-pipe", "p", "xml-pipe", help="read the XML from standard input"),
-        Option("allow-create", "c", "allow-create", help="create the element if it does not exist (with -M)"),
-        Option("force", "f", "force", help="force the action"),
-        Option("local", "l", "local", help="use the local copy of the CIB (always the case in hasim)", ignored=True),
-        Option("sync", "s", "sync-call", help="wait for the result (always the case in hasim)", ignored=True),
-        Option(
-            "timeout",
-            "t",
-            "timeout",
-            OptionArity.VALUE,
-            help="maximum time to wait (hasim responds immediately)",
-            ignored=True,
-        ),
-        Option("user", "U", "user", OptionArity.VALUE, help="act as this user (ACLs are not enforced)", ignored=True),
-        Option("md5-sum", "5", "md5-sum", help="print the on-disk digest of the XML"),
-        Option("md5-sum-versioned", "6", "md5-sum-versioned", help="print the on-the-wire digest of the XML"),
-        *(VERBOSE, VERSION, HELP),
-        *make_unsupported_options("S", "show-access", "N=", "node="),
-    ),
-    parser_style=ParserStyle.C,
-)
+TOOL = load_tool("cibadmin")
 _COMMANDS = (
     "query",
     "create",

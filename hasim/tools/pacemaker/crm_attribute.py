@@ -11,34 +11,11 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id
 
-_VALUE = OptionArity.VALUE
-_OPTIONS = (
-    Option("name", "n", "name", _VALUE, help="attribute name", aliases=("attr-name",)),
-    Option("pattern", "P", "pattern", _VALUE, help="select all attributes whose names match (with -N and -l reboot)"),
-    Option("query", "G", "query", help="show the value", aliases=("get-value",)),
-    Option("update", "v", "update", _VALUE, help="set the value", aliases=("attr-value",)),
-    Option("delete", "D", "delete", help="delete the attribute", aliases=("delete-attr",)),
-    Option("node", "N", "node", _VALUE, help="node that the attribute belongs to"),
-    Option("node", "U", "node-uname", _VALUE, help="node that the attribute belongs to (legacy option)"),
-    Option(
-        "type", "t", "type", _VALUE, help="section: crm_config, nodes, status, rsc_defaults, op_defaults, or tickets"
-    ),
-    Option("lifetime", "l", "lifetime", _VALUE, help="lifetime: forever or reboot"),
-    Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
-    Option("utilization", "z", "utilization", help="use a utilization attribute"),
-    Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
-    Option("id", "i", "id", _VALUE, help="ID of the attribute", aliases=("attr-id",)),
-    Option("quiet", "q", "quiet", help="print only the value", legacy_aliases=("Quiet",)),
-    Option("quiet", "Q", "", help="print only the value"),
-    Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", ignored=True),
-    Option("promotion", "p", "promotion", OptionArity.MAYBE, help="use the promotion score of this resource"),
-    *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
-)
-TOOL = ToolSpec("crm_attribute", "Query and set node attributes and cluster properties.", _OPTIONS)
+TOOL = load_tool("crm_attribute")
 _SCOPES = {"crm_config": "crm_config", "nodes": "nodes", "status": "status", "reboot": "status", "forever": "nodes"}
 _SCOPES |= {"rsc_defaults": "rsc_defaults", "op_defaults": "op_defaults"}
 _SCOPES |= {"tickets": "tickets"}

@@ -5,24 +5,10 @@ from __future__ import annotations
 from hasim.cib import CibError, Element, Unsupported, parse_xml, write_xml
 from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version, versioned_digest
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 
-TOOL = ToolSpec(
-    "crm_diff",
-    "Compare two configurations, or apply a patch to one.",
-    (
-        Option("original", "o", "original", OptionArity.VALUE, help="file with the original XML"),
-        Option("original-string", "O", "original-string", OptionArity.VALUE, help="original XML as a string"),
-        Option("new", "n", "new", OptionArity.VALUE, help="file with the new XML"),
-        Option("new-string", "N", "new-string", OptionArity.VALUE, help="new XML as a string"),
-        Option("patch", "p", "patch", OptionArity.VALUE, help="file with a patch to apply to the original"),
-        Option("cib", "c", "cib", help="compare as CIBs and include a digest of the result"),
-        Option("stdin", "s", "stdin", help="read the original XML from standard input"),
-        Option("no-version", "u", "no-version", help="omit version information"),
-        *(VERSION, VERBOSE, HELP),
-    ),
-)
+TOOL = load_tool("crm_diff")
 _EXIT_DATA_ERROR = 65
 _VERSION_2 = (3, 0, 9)
 """The first feature set that uses version 2 of the patch format."""

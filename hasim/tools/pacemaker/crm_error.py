@@ -7,20 +7,10 @@ import re
 from hasim.cib import Element
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.common.exit_codes import load_codes
-from hasim.tools.common.options import Option, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 
-TOOL = ToolSpec(
-    "crm_error",
-    "Look up the meaning of an error code.",
-    (
-        *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
-        Option("name", "n", "name", help="also show the name of the constant"),
-        Option("list", "l", "list", help="list all codes"),
-        Option("exit", "X", "exit", help="interpret the codes as exit statuses"),
-        Option("rc", "r", "rc", help="interpret the codes as function return codes"),
-    ),
-)
+TOOL = load_tool("crm_error")
 _NO_NUMBER = -(2**31)
 """The value used for a non-numeric argument."""
 

@@ -11,28 +11,11 @@ from hasim.cib.score import add, parse_score
 from hasim.core.failcount import format_name
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id
 
-TOOL = ToolSpec(
-    "crm_failcount",
-    "Query and clear fail counts.",
-    (
-        Option("query", "G", "query", help="show the fail count"),
-        Option("delete", "D", "delete", help="clear the fail count"),
-        Option("resource", "r", "resource", OptionArity.VALUE, help="resource name"),
-        Option("node", "N", "node", OptionArity.VALUE, help="node name"),
-        Option("operation", "n", "operation", OptionArity.VALUE, help="apply only to this operation"),
-        Option("interval", "I", "interval", OptionArity.VALUE, help="interval of the operation selected with -n"),
-        Option(
-            "update", "v", "update", OptionArity.VALUE, help="set the fail count; only 0 is allowed (same as --delete)"
-        ),
-        Option("quieter", "Q", "", help="print only the value"),
-        *(QUIET, VERBOSE, VERSION, HELP),
-    ),
-    parser_style=ParserStyle.SCRIPT,
-)
+TOOL = load_tool("crm_failcount")
 
 
 @tool_program(TOOL)

@@ -2,28 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from hasim.cib.cluster_connection import ClusterMember, NotConnectedError
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 
-TOOL = ToolSpec(
-    "crm_node",
-    "Show information about cluster nodes.",
-    (
-        Option("list", "l", "list", help="list all known nodes and their states"),
-        Option("partition", "p", "partition", help="list the nodes in this partition"),
-        Option("quorum", "q", "quorum", help="print 1 if this partition has quorum, otherwise 0"),
-        Option("name", "n", "name", help="show the local node's name"),
-        Option("cluster-id", "i", "cluster-id", help="show the local node's ID"),
-        Option("name-for-id", "N", "name-for-id", OptionArity.VALUE, help="show the name of the node with this ID"),
-        Option("remove", "R", "remove", OptionArity.VALUE, help="remove a node that has left the cluster permanently"),
-        Option("force", "f", "force", help="force the action"),
-        *(replace(QUIET, short="Q", ignored=True), VERBOSE, VERSION, HELP),
-    ),
-)
+TOOL = load_tool("crm_node")
 _INT32_MAX = 2**31 - 1
 _COMMANDS = ("list", "partition", "quorum", "name", "cluster-id", "name-for-id", "remove")
 

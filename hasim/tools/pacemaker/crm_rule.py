@@ -9,20 +9,10 @@ from hasim.cib import Cib, CibError, Element
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.dates import add_period, parse_date
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 
-TOOL = ToolSpec(
-    "crm_rule",
-    "Check whether rules in the configuration are in effect.",
-    (
-        *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
-        Option("check", "c", "check", help="check rules"),
-        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="use this configuration (- for standard input)"),
-        Option("date", "d", "date", OptionArity.VALUE, help="evaluate the rules at this date and time"),
-        Option("rule", "r", "rule", OptionArity.VALUE, help="rule ID (can be given more than once)"),
-    ),
-)
+TOOL = load_tool("crm_rule")
 _OK, _EXPIRED, _NOT_YET_IN_EFFECT, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3
 _STATUS_MESSAGES = {
     _EXPIRED: "is expired",

@@ -10,35 +10,12 @@ from hasim.cib import Cib, write_xml
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.patchset import create_patchset
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.shadow_cib import get_active_shadow, get_shadow_path
-from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.version import get_feature_set, get_newest_schema
 
-_VALUE = OptionArity.VALUE
-TOOL = ToolSpec(
-    "crm_shadow",
-    "Test changes on a copy of the configuration.",
-    (
-        Option("which", "w", "which", help="show the name of the active shadow copy"),
-        Option("display", "p", "display", help="show the contents of the active shadow copy"),
-        Option("diff", "d", "diff", help="show how the shadow copy differs from the live configuration"),
-        Option("file", "F", "file", help="show the path of the shadow copy"),
-        Option("create", "c", "create", _VALUE, help="create a shadow copy with this name"),
-        Option("create-empty", "e", "create-empty", _VALUE, help="create an empty shadow copy with this name"),
-        Option("commit", "C", "commit", _VALUE, help="replace the live configuration with a shadow copy (with -f)"),
-        Option("delete", "D", "delete", _VALUE, help="delete a shadow copy (with -f)"),
-        Option("reset", "r", "reset", _VALUE, help="re-create a shadow copy from the live configuration"),
-        Option("switch", "s", "switch", _VALUE, help="switch to another shadow copy"),
-        Option("force", "f", "force", help="force the action"),
-        Option("batch", "b", "batch", help="do not start a new shell (always the case in hasim)", ignored=True),
-        Option("all", "a", "all", help="also commit the status section (with -C)"),
-        Option("validate-with", "v", "validate-with", _VALUE, help="schema to use (with -e)"),
-        *(VERBOSE, VERSION, HELP),
-        *make_unsupported_options("E", "edit"),
-    ),
-    parser_style=ParserStyle.C,
-)
+TOOL = load_tool("crm_shadow")
 _COMMANDS = ("which", "display", "diff", "file", "create", "create-empty", "commit", "delete", "reset", "switch")
 _DANGER = (
     "The supplied command is considered dangerous.  To prevent accidental destruction of the cluster,"

@@ -5,27 +5,11 @@ from __future__ import annotations
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id, get_stored_value
 
-TOOL = ToolSpec(
-    "crm_standby",
-    "Put nodes in standby or take them out of it.",
-    (
-        Option("query", "G", "query", help="show the setting (the default)", ignored=True),
-        Option("update", "v", "update", OptionArity.VALUE, help="set standby to on or off"),
-        Option("delete", "D", "delete", help="remove the setting"),
-        Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),
-        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="lifetime: forever or reboot"),
-        Option("quieter", "Q", "", help="print only the value"),
-        Option("set-name", "s", "set-name", OptionArity.VALUE, help="ID of the attribute set"),
-        Option("id", "i", "id", OptionArity.VALUE, help="ID of the attribute"),
-        *(QUIET, VERBOSE, VERSION, HELP),
-    ),
-    parser_style=ParserStyle.SCRIPT,
-    usage_status=1,
-)
+TOOL = load_tool("crm_standby")
 
 
 @tool_program(TOOL)

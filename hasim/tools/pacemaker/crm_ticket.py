@@ -7,39 +7,12 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import Ticket
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.common.hash_order import sort_in_hash_order
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.working_set import add_constraints, unpack_working_set
 from hasim.tools.pacemaker.status_format.bans_and_tickets import sort_tickets
 
-_VALUE = OptionArity.VALUE
-TOOL = ToolSpec(
-    "crm_ticket",
-    "Query and modify cluster tickets.",
-    (
-        Option("info", "l", "info", help="show tickets"),
-        Option("details", "L", "details", help="show tickets with full details"),
-        Option("raw", "w", "raw", help="show the IDs of tickets"),
-        Option("query-xml", "q", "query-xml", help="show tickets as XML"),
-        Option("constraints", "c", "constraints", help="show the constraints that depend on tickets"),
-        Option("grant", "g", "grant", help="grant a ticket to this site (with -f)"),
-        Option("revoke", "r", "revoke", help="revoke a ticket from this site (with -f)"),
-        Option("standby", "s", "standby", help="put a ticket in standby, which stops its resources cleanly"),
-        Option("activate", "a", "activate", help="take a ticket out of standby"),
-        Option("get-attr", "G", "get-attr", _VALUE, help="show an attribute"),
-        Option("set-attr", "S", "set-attr", _VALUE, help="set an attribute (with -v)"),
-        Option("delete-attr", "D", "delete-attr", _VALUE, help="delete an attribute"),
-        Option("cleanup", "C", "cleanup", help="delete all of a ticket's state"),
-        Option("attr-value", "v", "attr-value", _VALUE, help="value for -S"),
-        Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
-        Option("force", "f", "force", help="force the action"),
-        Option("ticket", "t", "ticket", _VALUE, help="ticket ID"),
-        Option("set-name", "n", "set-name", _VALUE, help="no longer has any effect", ignored=True),
-        Option("nvpair", "i", "nvpair", _VALUE, help="no longer has any effect", ignored=True),
-        Option("quiet", "Q", "quiet", help="no longer has any effect", ignored=True),
-        *(VERSION, VERBOSE, HELP),
-    ),
-)
+TOOL = load_tool("crm_ticket")
 _QUERIES = ("info", "details", "raw", "query-xml", "constraints", "get-attr", "cleanup")
 _CHANGES = ("grant", "revoke", "standby", "activate", "set-attr", "delete-attr")
 _TIMES = ("last-granted", "expires")

@@ -7,31 +7,17 @@ warnings about node state are those for nodes that will be fenced.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from hasim.cib import Cib, CibError, Dialect, parse_xml
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.decision import schedule
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.crm.language.duration import parse_milliseconds
 from hasim.tools.pacemaker.verify_config import verify_configuration
 
-VERIFY_VERBOSE = replace(VERBOSE, help="show errors; repeat to also show warnings", ignored=False)
-TOOL = ToolSpec(
-    "crm_verify",
-    "Check a configuration for errors.",
-    (
-        Option("live", "L", "live-check", help="check the live CIB, or the file named by CIB_file"),
-        Option("file", "x", "xml-file", OptionArity.VALUE, help="check a file"),
-        Option("text", "X", "xml-text", OptionArity.VALUE, help="check this XML"),
-        Option("pipe", "p", "xml-pipe", help="check the XML from standard input"),
-        Option("save", "S", "save-xml", OptionArity.VALUE, help="write the checked XML to a file"),
-        *(VERIFY_VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
-    ),
-    errors_to_stderr=True,
-)
+TOOL = load_tool("crm_verify")
 
 
 _UNCHECKED = (

@@ -8,31 +8,11 @@ from hasim.cib import Element, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import NodeKind
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
-from hasim.tools.common.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.working_set import unpack_working_set
 
-TOOL = ToolSpec(
-    "crmadmin",
-    "Query the status of the cluster's controllers.",
-    (
-        Option("dc", "D", "dc_lookup", help="show the Designated Controller (DC)"),
-        Option("status", "S", "status", OptionArity.VALUE, help="show the state of a node's controller"),
-        Option("nodes", "N", "nodes", OptionArity.MAYBE, help="list all nodes, or the nodes of one type"),
-        Option("pacemakerd", "P", "pacemakerd", help="show the state of the local pacemakerd"),
-        Option(
-            "timeout",
-            "t",
-            "timeout",
-            OptionArity.VALUE,
-            help="maximum time to wait (hasim responds immediately)",
-            ignored=True,
-        ),
-        Option("bash", "B", "bash-export", help="print shell export commands (with -N)"),
-        *(QUIET, VERBOSE, VERSION, HELP, *FORMAT),
-        *make_unsupported_options("i=", "ipc-name="),
-    ),
-)
+TOOL = load_tool("crmadmin")
 _COMMANDS = ("dc", "status", "nodes", "pacemakerd")
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from hasim.cib import Element, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
@@ -11,69 +10,13 @@ from hasim.cib.duration import parse_duration
 from hasim.cluster.fencing.client import FencerClient
 from hasim.cluster.fencing.state import FencePhase
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
-from hasim.tools.common.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.crm.language.agents import list_agent_names
 from hasim.tools.pacemaker.fencing_history import build_fencing_element, format_fencing_event, get_fencing_history
 from hasim.tools.runtime.live_access import require_node_context
 
-TOOL = ToolSpec(
-    "stonith_admin",
-    "Manage fence devices and fence nodes.",
-    (
-        Option("list", "l", "list", OptionArity.VALUE, help="list the devices that can fence this host"),
-        Option("list-registered", "L", "list-registered", help="list the registered devices"),
-        Option("list-installed", "I", "list-installed", help="list the installed fence agents"),
-        Option(
-            "list-targets", "s", "list-targets", OptionArity.VALUE, help="list the hosts that this device can fence"
-        ),
-        Option("query", "Q", "query", OptionArity.VALUE, help="check whether this device works"),
-        Option(
-            "history",
-            "H",
-            "history",
-            OptionArity.VALUE,
-            help="show the last successful fencing of this host ('*' for any); -V shows all",
-        ),
-        Option("last", "h", "last", OptionArity.VALUE, help="show when this host was last fenced"),
-        Option("fence", "F", "fence", OptionArity.VALUE, help="power off this host"),
-        Option("unfence", "U", "unfence", OptionArity.VALUE, help="unfence this host"),
-        Option("reboot", "B", "reboot", OptionArity.VALUE, help="reboot this host"),
-        Option("confirm", "C", "confirm", OptionArity.VALUE, help="confirm manually that this host is down"),
-        Option("cleanup", "c", "cleanup", help="clear the history (with --history)"),
-        Option("timeout", "t", "timeout", OptionArity.VALUE, help="timeout in seconds (default: 120)"),
-        Option(
-            "delay", "y", "delay", OptionArity.VALUE, help="delay in seconds before fencing; -1 disables all delays"
-        ),
-        Option(
-            "tolerance",
-            "",
-            "tolerance",
-            OptionArity.VALUE,
-            help="skip fencing if it succeeded within this many seconds",
-        ),
-        Option("tag", "T", "tag", OptionArity.VALUE, help="name that identifies the client"),
-        *(replace(QUIET, ignored=True), replace(VERBOSE, help="show the full history", ignored=False), VERSION, HELP),
-        Option(
-            "broadcast",
-            "b",
-            "broadcast",
-            help="collect the history from all nodes first (with --history)",
-            ignored=True,
-        ),
-        Option("as-node-id", "n", "as-node-id", help="specify the host by its node ID (with --last)"),
-        Option("metadata", "M", "metadata", help="report whether the agent is missing (its metadata is not simulated)"),
-        Option("validate", "K", "validate", help="report whether the agent is missing (its metadata is not simulated)"),
-        Option("agent", "a", "agent", OptionArity.VALUE, help="fence agent (with -M or -K)"),
-        *FORMAT,
-        *make_unsupported_options("html-cgi", "html-stylesheet=", "html-title="),
-        *make_unsupported_options(
-            "R=", "register=", "D=", "deregister=", "r=", "register-level=", "d=", "deregister-level="
-        ),
-        *make_unsupported_options("o=", "option=", "e=", "env-option=", "v=", "device=", "i=", "index="),
-    ),
-    refused_forms=("html",),
-)
+TOOL = load_tool("stonith_admin")
 _USAGE, _NOT_CONNECTED, _NO_DEVICE, _TIMED_OUT = 64, 102, 105, 124
 
 

@@ -4,71 +4,15 @@ from __future__ import annotations
 
 import getopt
 from collections.abc import Sequence
+from dataclasses import replace
 
-from hasim.tools.common.options import Option, OptionArity
+from hasim.tools.common.options import Option, OptionArity, load_options
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.releases import PcsRelease
 
 _VALUE = OptionArity.VALUE
-OPTIONS = (
-    Option("-f", "f", "", _VALUE, help="use the CIB in this file"),
-    Option("--help", "h", "help", help="show help"),
-    Option("-u", "u", "", _VALUE, help="user name, for host auth"),
-    Option("-p", "p", "", _VALUE, help="password, for host auth"),
-    Option("--debug", "", "debug", help="print more output"),
-    Option("--version", "", "version", help="show the version"),
-    Option("--fullhelp", "", "fullhelp", help="show help for all commands"),
-    Option("--force", "", "force", help="force the action"),
-    Option("--skip-offline", "", "skip-offline", help="skip nodes that do not respond"),
-    Option("--autodelete", "", "autodelete", help="accepted for compatibility; move always removes its constraint"),
-    Option("--simulate", "", "simulate", help="only show what would happen"),
-    Option("--all", "", "all", help="apply to all items"),
-    Option("--full", "", "full", help="show details"),
-    Option("--local", "", "local", help="apply to this node only"),
-    Option("--wait", "", "wait", help="wait for the result; --wait=N waits at most N seconds"),
-    Option("--config", "", "config", help="apply to the configuration only"),
-    Option("--start", "", "start", help="also start the cluster"),
-    Option("--enable", "", "enable", help="also enable the cluster at boot"),
-    Option("--disabled", "", "disabled", help="create the resource disabled"),
-    Option("--off", "", "off", help="power off the node"),
-    Option("--request-timeout", "", "request-timeout", _VALUE, help="seconds to wait for another node"),
-    Option("--brief", "", "brief", help="print less output"),
-    Option("--safe", "", "safe", help="proceed only if no other resource is affected"),
-    Option("--no-strict", "", "no-strict", help="like --safe, but allow other resources to move"),
-    Option("--strict", "", "strict", help="fail if other resources are affected"),
-    Option("--pacemaker", "", "pacemaker", help="apply to Pacemaker only"),
-    Option("--corosync", "", "corosync", help="apply to Corosync only"),
-    Option("--no-default-ops", "", "no-default-ops", help="add only the required operations"),
-    Option("--defaults", "", "defaults", help="show the default values"),
-    Option("--nodesc", "", "nodesc", help="omit descriptions"),
-    Option("--master", "", "master", help="legacy name for --promoted"),
-    Option("--promoted", "", "promoted", help="apply only to the promoted role"),
-    Option("--name", "", "name", _VALUE, help="attribute name"),
-    Option("--group", "", "group", _VALUE, help="group to add the resource to"),
-    Option("--node", "", "node", _VALUE, help="node name"),
-    Option("--from", "", "from", _VALUE, help="start of the time range"),
-    Option("--to", "", "to", _VALUE, help="end of the time range"),
-    Option("--after", "", "after", _VALUE, help="place after this resource"),
-    Option("--before", "", "before", _VALUE, help="place before this resource"),
-    Option("--corosync_conf", "", "corosync_conf", _VALUE, help="use this corosync.conf"),
-    Option("--booth-conf", "", "booth-conf", _VALUE, help="use this booth configuration file"),
-    Option("--booth-key", "", "booth-key", _VALUE, help="use this booth key file"),
-    Option("--no-watchdog-validation", "", "no-watchdog-validation", help="skip validation of the watchdog device"),
-    Option("--no-cluster-uuid", "", "no-cluster-uuid", help="do not generate a cluster UUID"),
-    Option("--no-keys-sync", "", "no-keys-sync", help="do not create or distribute keys"),
-    Option("--hide-inactive", "", "hide-inactive", help="hide inactive resources"),
-    Option("--monitor", "", "monitor", help="also apply to monitor operations"),
-    Option("--groups", "", "groups", help="show only groups"),
-    Option("--expired", "", "expired", help="show only expired items"),
-    Option("--no-expire-check", "", "no-expire-check", help="do not check whether rules have expired"),
-    Option("--overwrite", "", "overwrite", help="overwrite an existing file"),
-    Option("--output-format", "", "output-format", _VALUE, help="output format: text, cmd, or json"),
-    Option("--token", "", "token", _VALUE, help="file that contains a token"),
-    Option("--agent-validation", "", "agent-validation", help="have the agent validate its parameters"),
-    Option("--yes", "", "yes", help="do not ask for confirmation"),
-    Option("--future", "", "future", help="use the future syntax of resource create"),
-    Option("--quiet", "", "quiet", help="only set the exit status"),
-)
+OPTIONS = tuple(replace(option, name=f"{'--' if option.long else '-'}{option.name}") for option in load_options("pcs"))
+"""The options of pcs 0.11. Unlike those of other programs, their names include the dashes."""
 TOTEM_OPTIONS = ("token", "token_coefficient", "join", "consensus", "miss_count_const", "fail_recv_const", "netmtu")
 QUORUM_OPTIONS = ("wait_for_all", "auto_tie_breaker", "last_man_standing", "last_man_standing_window")
 RING_OPTIONS = tuple(f"{name}{ring}" for ring in "01" for name in ("addr", "mcast", "mcastport", "ttl"))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from hasim.cib import Dialect, Unsupported
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, UsageError, make_unsupported_options, parse_args
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
+from hasim.tools.common.options import ParsedArgs, UsageError, parse_args
+from hasim.tools.common.tool_spec import load_tool
 
 Section = str
 
@@ -45,65 +45,8 @@ _DEFAULT: tuple[Section, ...] = (
 )
 """The sections that are shown by default."""
 
-_OPTIONS = (
-    Option("once", "1", "one-shot", help="show the status once and exit"),
-    Option("attributes", "A", "show-node-attributes", help="show node attributes"),
-    Option("failcounts", "f", "failcounts", help="show fail counts by node"),
-    Option("inactive", "r", "inactive", help="also show inactive resources"),
-    Option("by-node", "n", "group-by-node", help="group resources by node"),
-    Option("operations", "o", "operations", help="show the operation history"),
-    Option("timing", "t", "timing-details", help="show the operation history with timing details"),
-    Option("no-headers", "D", "hide-headers", help="hide the summary"),
-    Option("brief", "b", "brief", help="count resources by agent"),
-    Option("detail", "R", "show-detail", help="show node IDs and every clone instance"),
-    Option("simple", "s", "simple-status", help="print a one-line status for a monitoring system"),
-    Option(
-        "bans",
-        "L",
-        "neg-locations",
-        OptionArity.MAYBE,
-        help="show negative location constraints, optionally filtered by ID prefix",
-    ),
-    Option("tickets", "c", "tickets", help="show tickets"),
-    Option("no-curses", "N", "disable-ncurses", help="use plain text (always the case in hasim)", ignored=True),
-    Option(
-        "interval",
-        "i",
-        "interval",
-        OptionArity.VALUE,
-        help="refresh interval (has no effect)",
-        ignored=True,
-    ),
-    Option(
-        "fence-history",
-        "m",
-        "fence-history",
-        OptionArity.MAYBE,
-        help="fencing history to show: 0 (none), 1 (failed and pending), or 3 (all)",
-    ),
-    Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read a CIB file (- for standard input)"),
-    Option("include", "I", "include", OptionArity.VALUE, help="additional sections to show"),
-    Option("exclude", "U", "exclude", OptionArity.VALUE, help="sections to hide"),
-    Option("node", "", "node", OptionArity.VALUE, help="show only this node, or nodes with this tag"),
-    Option("resource", "", "resource", OptionArity.VALUE, help="show only this resource, or resources with this tag"),
-    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: console, text, or xml"),
-    Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
-    *make_unsupported_options("h=", "as-html=", "w", "web-cgi", "html-cgi", "html-stylesheet=", "html-title="),
-    Option("xml", "X", "as-xml", help="same as --output-as=xml"),
-    Option(
-        "pending", "j", "pending", help="show pending operations (the default, except in dialect 1.1)", ignored=True
-    ),
-    *(replace(QUIET, short="Q"), VERBOSE, VERSION, HELP, PLAIN_FORMAT[-1]),
-    *make_unsupported_options(
-        "d", "daemonize", "p=", "pid-file=", "E=", "external-agent=", "e=", "external-recipient="
-    ),
-    *make_unsupported_options(
-        "W",
-        "watch-fencing",
-    ),
-)
 
-TOOL = ToolSpec("crm_mon", "Show the status of the cluster's nodes and resources.", _OPTIONS)
+TOOL = load_tool("crm_mon")
 _SECTION_OPTIONS = {
     "attributes": ("attributes",),
     "failcounts": ("failcounts",),

@@ -1,15 +1,14 @@
-"""The `crm_resource` entry point, with its options and command table."""
+"""The `crm_resource` entry point, with its command table."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import FORMAT, HELP, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.working_set import unpack_working_set
 from hasim.tools.pacemaker.crm_resource import invocation, query
 from hasim.tools.pacemaker.crm_resource.cleanup import cleanup, fail, refresh
@@ -27,161 +26,47 @@ from hasim.tools.pacemaker.crm_resource.parameter import (
 from hasim.tools.pacemaker.crm_resource.restart_and_wait import restart, wait_until_stable
 from hasim.tools.pacemaker.crm_resource.run_agent import AGENT_OPTIONS, execute
 
-_VALUE, _OPTIONAL_VALUE = OptionArity.VALUE, OptionArity.MAYBE
-COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
-    (Option("list-standards", "", "list-standards", help="list the agent standards"), query.list_standards),
-    (
-        Option("list-ocf-providers", "", "list-ocf-providers", help="list the OCF providers"),
-        query.list_providers,
-    ),
-    (
-        Option(
-            "list-agents", "", "list-agents", _VALUE, help="list the agents of a standard, given as STANDARD[:PROVIDER]"
-        ),
-        query.list_agents,
-    ),
-    (
-        Option("list-ocf-alternatives", "", "list-ocf-alternatives", _VALUE, help="list the providers of an OCF agent"),
-        query.list_alternatives,
-    ),
-    (Option("list", "L", "list", help="list resources and their states"), query.list_resources),
-    (Option("list-raw", "l", "list-raw", help="list the IDs of all instances"), query.list_raw),
-    (Option("list-operations", "O", "list-operations", help="list current operations"), query.list_operations),
-    (Option("list-all-operations", "o", "list-all-operations", help="list all operations"), query.list_operations),
-    (
-        Option("query-xml", "q", "query-xml", help="show a resource's configuration"),
-        lambda run: query.query_xml(run, raw=False),
-    ),
-    (
-        Option(
-            "query-xml-raw", "w", "query-xml-raw", help="show a resource's configuration without expanding templates"
-        ),
-        lambda run: query.query_xml(run, raw=True),
-    ),
-    (Option("get-parameter", "g", "get-parameter", _VALUE, help="show a parameter's value"), get_parameter),
-    (
-        Option("get-property", "G", "get-property", _VALUE, help="show an attribute of the resource's XML element"),
-        get_property,
-    ),
-    (Option("locate", "W", "locate", help="show where a resource is active"), query.locate),
-    (
-        Option("constraints", "a", "constraints", help="show a resource's location and colocation constraints"),
-        lambda run: show_constraints(run, recursive="recursive" in run.parsed),
-    ),
-    (
-        Option("stack", "A", "stack", help="show a resource's constraints, following colocations recursively"),
-        lambda run: show_constraints(run, recursive=True),
-    ),
-    (Option("why", "Y", "why", help="show whether and why a resource is stopped"), query.show_why),
-    (Option("cleanup", "C", "cleanup", help="clear failures"), cleanup),
-    (
-        Option(
-            "refresh", "R", "refresh", help="clear the operation history and probe again", legacy_aliases=("reprobe",)
-        ),
-        refresh,
-    ),
-    (Option("set-parameter", "p", "set-parameter", _VALUE, help="set a parameter (with -v)"), set_parameter),
-    (Option("delete-parameter", "d", "delete-parameter", _VALUE, help="delete a parameter"), delete_parameter),
-    (
-        Option(
-            "set-property", "S", "set-property", _VALUE, help="set an attribute of the resource's XML element (with -v)"
-        ),
-        set_property,
-    ),
-    (Option("move", "M", "move", help="move a resource by creating a constraint"), move),
-    (Option("ban", "B", "ban", help="ban a resource from a node"), ban),
-    (
-        Option(
-            "clear", "U", "clear", help="remove the constraints created by move and ban", legacy_aliases=("un-move",)
-        ),
-        clear,
-    ),
-    (Option("delete", "D", "delete", help="delete a resource (with -t)"), delete_resource),
-    (Option("fail", "F", "fail", help="report a resource failure to the cluster"), fail),
-    (Option("restart", "", "restart", help="stop and start a resource"), restart),
-    (Option("wait", "", "wait", help="wait until the cluster settles"), wait_until_stable),
-    (Option("digests", "", "digests", help="show the digests of a resource's parameters on a node"), show_digests),
-    (
-        Option(
-            "validate",
-            "",
-            "validate",
-            _OPTIONAL_VALUE,
-            help="run the agent's parameter validation, optionally at this check level",
-        ),
-        lambda run: execute(run, "validate"),
-    ),
-    (
-        Option(
-            "force-check",
-            "",
-            "force-check",
-            _OPTIONAL_VALUE,
-            help="run the agent's monitor action on this node, optionally at this check level",
-        ),
-        lambda run: execute(run, "force-check"),
-    ),
-    (
-        Option("force-start", "", "force-start", help="start the resource on this node, bypassing the cluster"),
-        lambda run: execute(run, "force-start"),
-    ),
-    (
-        Option("force-stop", "", "force-stop", help="stop the resource on this node, bypassing the cluster"),
-        lambda run: execute(run, "force-stop"),
-    ),
-    (
-        Option("force-promote", "", "force-promote", help="promote the resource on this node, bypassing the cluster"),
-        lambda run: execute(run, "force-promote"),
-    ),
-    (
-        Option("force-demote", "", "force-demote", help="demote the resource on this node, bypassing the cluster"),
-        lambda run: execute(run, "force-demote"),
-    ),
-    (
-        Option(
-            "show-metadata",
-            "",
-            "show-metadata",
-            _VALUE,
-            help="report whether the agent is missing (its metadata is not simulated)",
-        ),
-        query.show_metadata,
-    ),
-)
-"""Each command option and the function that implements it."""
+_HANDLERS: dict[str, Callable[[invocation.Invocation], int]] = {
+    "list-standards": query.list_standards,
+    "list-ocf-providers": query.list_providers,
+    "list-agents": query.list_agents,
+    "list-ocf-alternatives": query.list_alternatives,
+    "list": query.list_resources,
+    "list-raw": query.list_raw,
+    "list-operations": query.list_operations,
+    "list-all-operations": query.list_operations,
+    "query-xml": lambda run: query.query_xml(run, raw=False),
+    "query-xml-raw": lambda run: query.query_xml(run, raw=True),
+    "get-parameter": get_parameter,
+    "get-property": get_property,
+    "locate": query.locate,
+    "constraints": lambda run: show_constraints(run, recursive="recursive" in run.parsed),
+    "stack": lambda run: show_constraints(run, recursive=True),
+    "why": query.show_why,
+    "cleanup": cleanup,
+    "refresh": refresh,
+    "set-parameter": set_parameter,
+    "delete-parameter": delete_parameter,
+    "set-property": set_property,
+    "move": move,
+    "ban": ban,
+    "clear": clear,
+    "delete": delete_resource,
+    "fail": fail,
+    "restart": restart,
+    "wait": wait_until_stable,
+    "digests": show_digests,
+    "validate": lambda run: execute(run, "validate"),
+    "force-check": lambda run: execute(run, "force-check"),
+    "force-start": lambda run: execute(run, "force-start"),
+    "force-stop": lambda run: execute(run, "force-stop"),
+    "force-promote": lambda run: execute(run, "force-promote"),
+    "force-demote": lambda run: execute(run, "force-demote"),
+    "show-metadata": query.show_metadata,
+}
+"""The function that implements each command option."""
 
-_OPTIONS = (
-    *(option for option, _ in COMMANDS),
-    Option("resource", "r", "resource", _VALUE, help="resource ID"),
-    Option("node", "N", "node", _VALUE, help="node name"),
-    Option("host", "H", "host-uname", _VALUE, help="node name (legacy option)"),
-    Option("parameter-value", "v", "parameter-value", _VALUE, help="value for -p"),
-    Option("resource-type", "t", "resource-type", _VALUE, help="element type (with -D)"),
-    Option("meta", "m", "meta", help="use a meta-attribute (with -p, -g, or -d)"),
-    Option("utilization", "z", "utilization", help="use a utilization attribute (with -p, -g, or -d)"),
-    Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
-    Option("nvpair", "i", "nvpair", _VALUE, help="ID of the attribute"),
-    Option("operation", "n", "operation", _VALUE, help="operation to clean up (with -C)"),
-    Option("interval", "I", "interval", _VALUE, help="interval of the operation selected with -n"),
-    Option("lifetime", "u", "lifetime", _VALUE, help="lifetime of the constraint (ISO 8601 duration)"),
-    Option("promoted", "", "promoted", help="apply only to the promoted role", aliases=("master",)),
-    Option("expired", "e", "expired", help="remove only expired constraints (with -U)"),
-    Option("recursive", "", "recursive", help="follow colocation constraints"),
-    Option("timeout", "T", "timeout", _VALUE, help="maximum time to wait, in seconds"),
-    Option("force", "f", "force", help="force the action"),
-    Option("quiet", "Q", "quiet", help="print less output"),
-    *(VERBOSE, VERSION, replace(HELP, short="h"), *FORMAT),
-    Option("class", "", "class", _VALUE, help="agent standard (with --validate, instead of a resource)"),
-    Option("agent", "", "agent", _VALUE, help="agent name"),
-    Option("provider", "", "provider", _VALUE, help="agent provider"),
-    Option("option", "", "option", _VALUE, help="agent parameter, as NAME=VALUE"),
-)
-_UNKNOWN_FORM = "{name}: Error creating output format {form}: Unknown output format"
-TOOL = ToolSpec(
-    *("crm_resource", "Query and modify cluster resources.", _OPTIONS),
-    unknown_form=(f"{_UNKNOWN_FORM}\nError performing operation: Error occurred", 1),
-)
-_HANDLERS = {option.name: function for option, function in COMMANDS}
+TOOL = load_tool("crm_resource")
 
 
 @tool_program(TOOL)
