@@ -9,12 +9,13 @@ from collections.abc import Iterable
 import pytest
 
 from hasim.cib import Cib, Element
+from hasim.data import split_toml
 from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES
 from hasim.importers.import_notes import iter_live_notes
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.tools.equivalents import translate_change
-from hasim.tools.equivalents.verbs import VERBS
+from hasim.tools.equivalents.verbs import get_verb
 from tests.support import require_program
 from tests.support.malformed_cibs import MALICIOUS_NAMES, document, group, primitive
 
@@ -22,7 +23,7 @@ TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 DRY_RUN_PRELUDE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
 """A prelude that makes bash print the name of each program instead of running it."""
 
-BOARD_VERBS = [verb for scope, verbs in VERBS.items() if scope != "remedy" for verb in verbs]
+BOARD_VERBS = [get_verb(name) for name in split_toml("verbs") if not name.startswith("remedy.")]
 
 
 def assert_safe(lines: Iterable[str]) -> None:

@@ -6,6 +6,8 @@ import re
 import tomllib
 from pathlib import Path
 
+import pytest
+
 import hasim.data
 from hasim.cib import Dialect
 from hasim.data import load_toml, split_toml
@@ -15,8 +17,9 @@ from hasim.linux.packages.catalog import get_catalog
 ROOTFS = Path(hasim.data.__file__).with_name("rootfs")
 
 
-def test_split_toml_tables_match_complete_file() -> None:
-    assert {name: tomllib.loads(body) for name, body in split_toml("agents").items()} == load_toml("agents")
+@pytest.mark.parametrize("file", ["agents", "options", "pcs", "schema", "texts", "tools", "verbs"])
+def test_split_toml_tables_match_complete_file(file: str) -> None:
+    assert {name: tomllib.loads(body) for name, body in split_toml(file).items()} == load_toml(file)
 
 
 def test_required_and_unique_parameters_are_declared() -> None:

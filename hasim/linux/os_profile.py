@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from hasim.cib import Dialect
+from hasim.data import load_toml
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,57 +92,7 @@ DEFAULT_PROFILE: Final = OsProfile("", "rhel", Dialect.V2_1, interface="ens33")
 """The profile of the lesson servers, which is used when no profile is selected."""
 
 PROFILES: Final = {
-    profile.name: profile
-    for profile in (
-        OsProfile(
-            "el7",
-            "rhel",
-            Dialect.V1_1,
-            release="CentOS Linux release 7.9.2009 (Core)",
-            kernel="3.10.0-1160.el7.x86_64",
-            system_vg="centos",
-            postgres_version="9.2",
-            has_drbd_8=True,
-        ),
-        OsProfile(
-            "el9",
-            "rhel",
-            Dialect.V2_1,
-            release="AlmaLinux release 9.2 (Turquoise Kodkod)",
-            kernel="5.14.0-284.11.1.el9_2.x86_64",
-            installer="dnf",
-            default_stickiness=1,
-            system_vg="almalinux",
-        ),
-        OsProfile(
-            "el10",
-            "rhel",
-            Dialect.V3_0,
-            release="AlmaLinux release 10.0 (Purple Lion)",
-            kernel="6.12.0-55.9.1.el10_0.x86_64",
-            installer="dnf",
-            default_stickiness=1,
-            system_vg="almalinux",
-        ),
-        OsProfile(
-            "sles15",
-            "suse",
-            Dialect.V2_1,
-            release="SLES release 15.5",
-            kernel="5.14.21-150500.53-default",
-            installer="zypper",
-        ),
-        OsProfile(
-            "ubuntu",
-            "debian",
-            Dialect.V2_1,
-            release="Ubuntu release 24.04 (noble)",
-            kernel="6.8.0-31-generic",
-            installer="apt",
-            syslog="/var/log/syslog",
-            system_vg="ubuntu-vg",
-            has_drbd_8=True,
-        ),
-    )
+    name: OsProfile(name, **table | {"dialect": Dialect(table["dialect"])})
+    for name, table in load_toml("os_profiles").items()
 }
 """The selectable profiles by name."""

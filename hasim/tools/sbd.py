@@ -26,33 +26,14 @@ from hasim.cluster.sbd.disk import (
     write,
 )
 from hasim.cluster.sbd.state import DEFAULT_WATCHDOG_SECONDS, parse_devices
+from hasim.data import load_table
 from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.linux.storage.device_paths import explain_missing_disk
 from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
-USAGE = """\
-Shared storage fencing tool.
-Syntax: sbd <options> <command> <arguments>
-Options:
--d <device>   a shared disk, up to three times; without it those in the variable SBD_DEVICE
--n <node>     the name of this node, if it is not the host name
--1 <seconds>  create: after how long a node that does not read the disk is reset
--2 <seconds>  create: the pause after taking a slot
--3 <seconds>  create: the time between two looks at the disk
--4 <seconds>  create: after how long a message counts as delivered
--w <device>   test-watchdog: which watchdog
--h            this text
-Commands:
-create                  make the header and the slots; what was on the disk is lost
-dump                    show the header
-list                    show the slots, each with its last message
-allocate <node>         take a slot for a node
-message <node> <text>   write a message: test, reset, off, crashdump, clear or exit
-query-watchdog          show the watchdogs of this machine
-test-watchdog           have a watchdog reset this machine
-"""
+USAGE: str = load_table("texts", "usage")["sbd"]
 FAILED = "sbd failed; please check the logs.\n"
 IGNORED_OPTIONS: Final = frozenset("czDPRTWZv")
 VALUE_OPTIONS: Final = frozenset("Cwdnp12345tIFSsr")

@@ -130,7 +130,7 @@ def test_runtime_commands_exist_in_every_language(line: str, language: CommandLa
 
 def test_every_runtime_command_is_recognized_in_each_form() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
-    for row in runtime_commands.ROWS:
+    for row in runtime_commands.load_rows():
         for language, forms in zip(CommandLanguage, row, strict=True):
             for line in (form.format(**names) for form in forms):
                 commands = translate_runtime_command(line)
@@ -146,7 +146,11 @@ def test_every_runtime_command_exists(program: str) -> None:
     from hasim.tools.pcs.command_registry import find_command
 
     for line in (
-        form for row in runtime_commands.ROWS for forms in row for form in forms if form.startswith(f"{program} ")
+        form
+        for row in runtime_commands.load_rows()
+        for forms in row
+        for form in forms
+        if form.startswith(f"{program} ")
     ):
         words = [word for word in line.split()[1:] if not word.startswith("-")]
         if program == "pcs":

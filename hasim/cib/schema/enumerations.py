@@ -10,55 +10,12 @@ from collections.abc import Iterator
 
 from hasim.cib import Element
 from hasim.cib.document import Cib
+from hasim.data import load_table
 
 SchemaVersion = tuple[int, int]
 _NEWEST = (99, 0)
 
-_BOOLEAN = "true false 1 0"
-_ROLE = "Stopped Started Promoted Unpromoted Master Slave"
-_ACTION = "start promote demote stop"
-_KIND = "Optional Mandatory Serialize"
-_CLASS = "ocf lsb heartbeat stonith upstart service systemd nagios"
-ENUMERATIONS = {
-    "acl_permission": {"kind": "read write deny"},
-    "cib": {"have-quorum": _BOOLEAN, "no-quorum-panic": _BOOLEAN},
-    "date_expression": {"operation": "in_range gt lt date_spec"},
-    "expression": {
-        "operation": "lt gt lte gte eq ne defined not_defined",
-        "type": "string integer number version",
-        "value-source": "literal param meta",
-    },
-    "network": {"add-host": _BOOLEAN},
-    "node": {"type": "member ping remote normal"},
-    "op": {
-        "enabled": _BOOLEAN,
-        "record-pending": _BOOLEAN,
-        "role": _ROLE,
-        "requires": "nothing quorum fencing unfencing",
-        "on-fail": "ignore block demote stop restart standby fence restart-container",
-    },
-    "primitive": {"class": _CLASS},
-    "resource_set": {
-        "sequential": _BOOLEAN,
-        "require-all": _BOOLEAN,
-        "ordering": "group listed",
-        "action": _ACTION,
-        "role": _ROLE,
-        "kind": _KIND,
-    },
-    "rsc_colocation": {"rsc-role": _ROLE, "with-rsc-role": _ROLE},
-    "rsc_location": {"role": _ROLE, "resource-discovery": "always never exclusive"},
-    "rsc_order": {
-        "first-action": _ACTION,
-        "then-action": _ACTION,
-        "kind": _KIND,
-        "symmetrical": _BOOLEAN,
-        "require-all": _BOOLEAN,
-    },
-    "rsc_ticket": {"rsc-role": _ROLE, "loss-policy": "stop demote fence freeze"},
-    "rule": {"boolean-op": "and or"},
-    "template": {"class": _CLASS},
-}
+ENUMERATIONS: dict[str, dict[str, str]] = load_table("schema", "enumerated values")
 """The space-separated values that at least one schema version allows, keyed by element and attribute."""
 
 _ADDED = {

@@ -7,6 +7,7 @@ from ipaddress import IPv4Network
 
 from hasim.cib import Dialect
 from hasim.cluster.corosync.conf import derive_node_id
+from hasim.data import load_table
 from hasim.replay.scenarios.sbd import SbdSetup
 
 SERVER_STATUS = """\
@@ -21,65 +22,9 @@ Allow from 127.0.0.1
 </Location>
 """
 
-_LOGGING = """\
-logging {
-        fileline: off
-        to_stderr: no
-        to_logfile: yes
-        logfile: /var/log/cluster/corosync.log
-        to_syslog: %s
-        debug: off
-        timestamp: on
-        logger_subsys {
-                subsys: QUORUM
-                debug: off
-        }
-}
-"""
-
-_TOTEM_MULTICAST = """\
-totem {
-        version: 2
-
-        token: 1000
-        crypto_cipher: none
-        crypto_hash: none
-
-        interface {
-                ringnumber: 0
-                bindnetaddr: %s
-                mcastaddr: 239.255.1.1
-                mcastport: 5405
-                ttl: 1
-        }
-}
-"""
-
-_TOTEM_NODELIST = """\
-totem {
-        version: 2
-%s        transport: udp
-        token: 1000
-        crypto_cipher: none
-        crypto_hash: none
-}
-"""
-
 
 CLUSTER_NAME = "debian"
 """The cluster name in a newly created corosync.conf in dialects 2.1 and 3.0."""
-
-
-_SECOND_RING = """\
-        interface {
-                ringnumber: 1
-                bindnetaddr: %s
-                mcastaddr: 239.255.2.1
-                mcastport: 5407
-                ttl: 1
-        }
-}
-"""
 
 
 def format_corosync_conf(
@@ -95,22 +40,23 @@ def format_corosync_conf(
 
     An empty `cluster_name` is omitted. `second` holds the addresses for a second ring or link.
     """
+    templates = load_table("texts", "corosync.conf")
     nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
     nodelist = f"nodelist {{\n{nodes}}}\n"
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     if dialect.has_corosync_2:
-        totem = _TOTEM_MULTICAST % _get_network_address(addresses, prefix)
+        totem = templates["totem_multicast"] % _get_network_address(addresses, prefix)
         if second:
             totem = totem.replace("        token:", "        rrp_mode: passive\n        token:", 1)
-            totem = totem.removesuffix("}\n") + _SECOND_RING % _get_network_address(second, prefix)
+            totem = totem.removesuffix("}\n") + templates["second_ring"] % _get_network_address(second, prefix)
         if for_pcs:
             totem = totem.replace("        token:", f"{name_line}        token:", 1) + f"\n{nodelist}"
-        return "\n".join((totem, _LOGGING % "yes", _format_quorum(len(addresses))))
+        return "\n".join((totem, templates["logging"] % "yes", _format_quorum(len(addresses))))
     system = "system {\n        move_to_root_cgroup: no\n}\n"
-    totem = _TOTEM_NODELIST % name_line
+    totem = templates["totem_nodelist"] % name_line
     if second:
         totem = totem.replace("transport: udp", "transport: knet")
-    return "\n".join((totem, nodelist, _LOGGING % "no", _format_quorum(len(addresses)), system))
+    return "\n".join((totem, nodelist, templates["logging"] % "no", _format_quorum(len(addresses)), system))
 
 
 def format_default_conf(

@@ -11,34 +11,12 @@ from hasim.cluster.corosync.votequorum import count_votes, list_flags
 from hasim.cluster.daemons.backlog import reject_hanging_command
 from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.core.quorum import can_set_expected_votes
+from hasim.data import load_table
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
-USAGE = """\
-usage: 
-corosync-quorumtool <options>
-
-  options:
-
-  -s             show quorum status
-  -m             constantly monitor quorum status
-  -l             list nodes
-  -a             show all names or addresses for each node
-  -p             when used with -s or -l, generates machine parsable output
-  -v <votes>     change the number of votes for a node (*)
-  -n <nodeid>    optional nodeid of node for -v
-  -e <expected>  change expected votes for the cluster (*)
-  -H             show nodeids in hexadecimal rather than decimal
-  -i             show node IP addresses instead of the resolved name
-  -o <a|n|i>     order by [a] IP address (default), [n] name, [i] nodeid
-  -f             forcefully unregister a quorum device *DANGEROUS* (*)
-  -h             show this help text
-  -V             show version and exit
-
-  (*) Starred items only work if votequorum is the quorum provider for corosync
-
-"""  # noqa: W291
+USAGE: str = load_table("texts", "usage")["corosync-quorumtool"]
 NOT_QUORATE = 2
 
 

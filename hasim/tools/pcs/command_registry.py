@@ -6,9 +6,10 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from importlib import import_module
 from textwrap import wrap
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from hasim.cib import Unsupported
+from hasim.data import load_table
 from hasim.tools.pcs.options import list_options
 from hasim.tools.pcs.releases import PcsRelease
 
@@ -42,62 +43,8 @@ _OVERRIDES = {
     PcsRelease.V0_12: ("release_0_12.constraint", "release_0_12.settings"),
 }
 """The modules that define release-specific commands."""
-NOUNS: dict[str, tuple[str, ...]] = {
-    "resource": (
-        "resource.create",
-        "resource.update",
-        "resource.group",
-        "resource.clone",
-        "resource.bundle",
-        "resource.delete",
-        "resource.move",
-        "resource.state",
-        "resource.disable",
-        "resource.relocate",
-        "resource.show",
-        "resource.agents",
-        "resource.relations",
-        "resource.defaults",
-    ),
-    "cluster": (
-        "cluster.lifecycle",
-        "cluster.cib",
-        "cluster.setup",
-        "cluster.config",
-        "cluster.link",
-        "cluster.node",
-        "cluster.remote",
-        "cluster.pcsd",
-    ),
-    "stonith": (
-        "stonith.device",
-        "stonith.sbd",
-        "resource.show",
-        "resource.agents",
-        "stonith.level",
-        "resource.defaults",
-    ),
-    "property": ("property",),
-    "constraint": (
-        "constraint.general_commands",
-        "constraint.location",
-        "constraint.colocation_and_order",
-        "constraint.sets",
-        "constraint.ticket",
-    ),
-    "status": ("status.show", "status.query", "cluster.pcsd", "cluster.qdevice"),
-    "config": ("config",),
-    "node": ("node",),
-    "quorum": ("cluster.quorum", "cluster.quorum_device"),
-    "qdevice": ("cluster.qdevice",),
-    "host": ("cluster.pcsd",),
-    "tag": ("tag",),
-    "pcsd": ("cluster.pcsd",),
-    "client": ("cluster.pcsd",),
-    "acl": ("acl",),
-    "alert": ("alert",),
-}
-"""Maps each top-level pcs command to the modules that define its subcommands, which are imported on first use."""
+NOUNS: dict[str, dict[str, Any]] = load_table("pcs", "commands")
+"""The summary of each top-level pcs command, and the modules of its subcommands, which are imported on first use."""
 UNSUPPORTED_NOUNS = ("booth", "dr")
 
 
@@ -167,7 +114,7 @@ def register_unsupported(path: str, help: str, options: str = "") -> None:
 
 def _load(noun: str, release: PcsRelease) -> dict[tuple[str, ...], PcsCommand]:
     """Import the modules for a top-level command, and return the release's commands by path."""
-    for module in (*NOUNS.get(noun, ()), *_OVERRIDES.get(release, ())):
+    for module in (*NOUNS.get(noun, {}).get("modules", ()), *_OVERRIDES.get(release, ())):
         import_module(f"hasim.tools.pcs.{module}")
     return _commands[release]
 
@@ -215,30 +162,10 @@ def list_next_words(words: Sequence[str], release: PcsRelease) -> dict[str, str]
     return next_words
 
 
-_NOUN_SUMMARIES = {
-    "resource": "resources: create, change, move, start and stop them",
-    "cluster": "the cluster as a whole: set up, start and stop it, its configuration file",
-    "stonith": "fence devices and fencing levels",
-    "property": "cluster properties",
-    "constraint": "where resources run, together with what, in which order",
-    "status": "what is going on",
-    "config": "the whole configuration",
-    "node": "nodes: standby, maintenance, attributes",
-    "quorum": "votes",
-    "qdevice": "the quorum device that runs on this host",
-    "client": "authentication against the local pcsd",
-    "host": "who may command which host",
-    "tag": "names for sets of resources",
-    "pcsd": "the daemon through which nodes are reached",
-    "acl": "who may see and change what",
-    "alert": "programs that are run when something happens",
-}
-
-
 def format_main_usage(release: PcsRelease) -> str:
     """Return the top-level usage text of pcs."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
-    lines += ["Commands:", *(f"    {noun:<12}{_NOUN_SUMMARIES[noun]}" for noun in list_nouns(release)), "", "Options:"]
+    lines += ["Commands:", *(f"    {noun:<12}{NOUNS[noun]['summary']}" for noun in list_nouns(release)), "", "Options:"]
     for option in list_options(release):
         names = ", ".join([f"-{option.short}"] * bool(option.short) + [f"--{option.long}"] * bool(option.long))
         lines.append(f"    {names:<26}{option.help}")

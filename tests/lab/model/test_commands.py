@@ -2,9 +2,10 @@
 
 import pytest
 
+from hasim.data import split_toml
 from hasim.session import Session
 from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, VERBS, Verb, get_verb
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb
 
 CONFIGURATION = """
 primitive one ocf:pacemaker:Dummy op monitor interval=10s
@@ -14,7 +15,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 CHOSEN = {"node": "node1", "value": "3", "name": "priority-fencing-delay", "operation": "monitor_10000"}
 TARGETS = {"node": "node2", "resource": "one", "cluster": ""}
-KINDS = {kind: VERBS[kind] for kind in TARGETS}
+KINDS = {kind: [get_verb(name) for name in split_toml("verbs") if name.startswith(f"{kind}.")] for kind in TARGETS}
 CASES = [(kind, command) for kind, table in KINDS.items() for command in table]
 DEFAULT_VALUES = (
     ("standby", "off"),
@@ -41,11 +42,6 @@ def session(request: pytest.FixtureRequest) -> Session:
 
 def format_lines(verb: Verb, arguments: dict[str, str], dialect: str) -> dict[str, str]:
     return {tools: verb.format(tools, arguments, dialect) for tools in verb.get_templates(dialect)}
-
-
-def test_verb_keys_are_unique() -> None:
-    for table in VERBS.values():
-        assert len({each.key for each in table}) == len(table)
 
 
 @pytest.mark.parametrize(("kind", "command"), CASES, ids=[f"{kind}-{each.key}" for kind, each in CASES])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from hasim.data import load_table
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit_draft, leave_configure, store, verify_draft
@@ -17,42 +18,6 @@ from hasim.tools.crm.shell import CrmShell
 
 LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=True, on_leave=leave_configure)
 
-_PAIRS = "NAME=VALUE..."
-_OBJECTS: dict[str, str] = {
-    "node": f"define a node and its attributes: node NAME[:TYPE] [attributes {_PAIRS}] [utilization {_PAIRS}]",
-    "primitive": (
-        "define a resource: primitive ID {[CLASS:[PROVIDER:]]TYPE|@TEMPLATE} "
-        f"[params {_PAIRS}] [meta {_PAIRS}] [utilization {_PAIRS}] [op ACTION {_PAIRS}]..."
-    ),
-    "bundle": (
-        f"define a resource that runs in containers: bundle ID docker {_PAIRS} [network {_PAIRS}] "
-        f"[storage storage-mapping {_PAIRS}] [primitive ID]"
-    ),
-    "group": f"define a group of primitives that start in order on one node: group ID PRIMITIVE... [meta {_PAIRS}]",
-    "clone": f"define a resource that runs on several nodes: clone ID RESOURCE [meta {_PAIRS}]",
-    "rsc_template": f"define a template for primitives: rsc_template ID AGENT [params {_PAIRS}] [op ...]",
-    "location": (
-        "define which nodes a resource prefers or avoids: location ID RESOURCE [role=ROLE] "
-        "{SCORE: NODE | rule [$role=ROLE] [SCORE:] EXPRESSION [{and|or} EXPRESSION]...}"
-    ),
-    "colocation": "keep resources together or apart: colocation ID SCORE: RESOURCE[:ROLE] WITH[:ROLE]",
-    "order": "order resource actions: order ID [KIND:] FIRST[:ACTION] THEN[:ACTION]... [symmetrical=true|false]",
-    "rsc_ticket": "make resources depend on a ticket: rsc_ticket ID TICKET: RESOURCE[:ROLE]... [loss-policy=POLICY]",
-    "property": "set cluster properties: property [ID:] NAME=VALUE...",
-    "rsc_defaults": "set default meta-attributes for resources: rsc_defaults NAME=VALUE...",
-    "op_defaults": "set defaults for operations: op_defaults NAME=VALUE...",
-    "fencing_topology": (
-        "define which devices fence a node, and in which order: fencing_topology {NODE: DEVICE[,DEVICE]... ...}..."
-    ),
-    "xml": "define an object in raw XML: xml '<element .../>'",
-    "monitor": "add a monitor operation to a primitive: monitor PRIMITIVE[:ROLE] INTERVAL[:TIMEOUT]",
-    "user": "define a user's access rights (before schema 2.0): user NAME {role:ROLE | RIGHT WHAT}...",
-    "role": "define an ACL role: role ID {read|write|deny} {xpath:PATH|ref:ID|type:TAG [attr:NAME]|SHORTCUT} ...",
-    "acl_target": "assign ACL roles to a user: acl_target NAME ROLE...",
-    "tag": "define a tag for several resources: tag ID RESOURCE...",
-    "alert": (f"define an alert agent: alert ID PATH [select WHAT...] [attributes {_PAIRS}] [to RECIPIENT]..."),
-}
-"""Maps each keyword that creates an object to its help text."""
 _ALIASES = {"primitive": ("resource",), "colocation": ("collocation",)}
 _HIDDEN = ("passw*",)
 """Patterns for the parameter names whose values `show` masks."""
@@ -78,7 +43,7 @@ def _create(shell: CrmShell, keyword: str, arguments: list[str]) -> bool:
     return succeeded
 
 
-for _keyword, _help in _OBJECTS.items():
+for _keyword, _help in load_table("texts", "crm configure").items():
     LEVEL.command(_keyword, "[args ...]", aliases=_ALIASES.get(_keyword, ()), help=_help)(_register_statement(_keyword))
 
 

@@ -2,38 +2,12 @@
 
 from __future__ import annotations
 
+from hasim.data import load_table
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.preferences import PACKAGE_DEFAULTS, PREFERENCES
 from hasim.tools.crm.shell import CrmShell
 
 LEVEL = CommandLevel("options", "preferences of crm itself")
-
-_SHORTCUT_COMMANDS = {
-    "editor": ("program", "core.editor", "set the editor for `edit`"),
-    "pager": ("program", "core.pager", "set the pager for long output"),
-    "user": ("[crm_user]", "core.user", "set the user who runs the cluster tools"),
-    "output": ("output_type", "color.style", "set the output style: output {plain|color|color-always|uppercase}"),
-    "skill-level": (
-        "level",
-        "core.skill_level",
-        "set which commands are available: skill-level {operator|administrator|expert}",
-    ),
-    "check-frequency": (
-        "freq",
-        "core.check_frequency",
-        "set when to check the configuration: check-frequency {always|on-verify|never}",
-    ),
-    "check-mode": ("mode", "core.check_mode", "set how strict the checks are: check-mode {strict|relaxed}"),
-    "sort-elements": ("opt", "core.sort_elements", "sort objects by name: sort-elements {yes|no}"),
-    "wait": ("opt", "core.wait", "wait after each command until the cluster is idle: wait {yes|no}"),
-    "add-quotes": ("opt", "core.add_quotes", "quote arguments that contain spaces: add-quotes {yes|no}"),
-    "manage-children": (
-        "option",
-        "core.manage_children",
-        "set how to handle the attributes of child resources: manage-children {ask|never|always}",
-    ),
-}
-"""The usage, preference name, and help text of each command that sets a single preference."""
 
 
 def _set(shell: CrmShell, name: str, value: str) -> None:
@@ -58,9 +32,9 @@ def _register_setter(name: str) -> Function:
     return run
 
 
-for _name, (_usage, _preference, _help) in _SHORTCUT_COMMANDS.items():
+for _name, _entry in load_table("texts", "crm options").items():
     _aliases = (_name.replace("-", "_"),) if "-" in _name else ()
-    LEVEL.command(_name, _usage, aliases=_aliases, help=_help)(_register_setter(_preference))
+    LEVEL.command(_name, _entry["usage"], aliases=_aliases, help=_entry["help"])(_register_setter(_entry["preference"]))
 
 
 @LEVEL.command("colorscheme", "colors")

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from hasim.cluster.agents import is_stub
 from hasim.cluster.daemons.cibstore import create_empty_cib
 from hasim.cluster.support.agent_notices import describe_stub
+from hasim.data import load_table
 from hasim.tools.crm.language.agents import AgentParameter, list_agent_names
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
@@ -20,34 +21,6 @@ _STANDARDS = ("lsb", "ocf", "service", "systemd")
 _UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system")
 _ADVANCED = re.compile(r"pcmk_host_argument|pcmk_\w+_(action|timeout|retries)")
 """The parameters of the fencer that are shown only with `--full`."""
-_SUMMARIES = {
-    "IPaddr2": {
-        "ip": "The floating address.",
-        "nic": "The interface that gets the address, if not the one that routes to it.",
-        "cidr_netmask": "The prefix length, such as 24.",
-    },
-    "Filesystem": {
-        "device": "The block device or network share to mount.",
-        "directory": "Where to mount it.",
-        "fstype": "The file system type, such as xfs.",
-        "options": "Mount options.",
-    },
-    "apache": {
-        "configfile": "The path of Apache's main configuration.",
-        "statusurl": "The page that the monitor requests.",
-    },
-    "stonith": {
-        "ip": "The address of the fencing hardware.",
-        "username": "The account on the fencing hardware.",
-        "password": "The password of that account.",
-        "plug": "The outlet or virtual machine to switch.",
-        "pcmk_host_list": "The nodes that this device can fence.",
-        "pcmk_host_map": "The plug of each node, such as node1:1;node2:2.",
-        "pcmk_delay_base": "A fixed delay before fencing.",
-        "pcmk_delay_max": "The upper limit of a random delay before fencing.",
-    },
-}
-"""hasim's own summaries of the parameters that tutorials commonly set, by agent type."""
 
 
 def _list_resource_agents(run: Invocation) -> list[str]:
@@ -142,5 +115,6 @@ def _describe(run: Invocation, name: AgentName) -> None:
 
 def _format_parameter(agent: AgentName, parameter: AgentParameter) -> str:
     title = parameter.name + " (required)" * parameter.required + " (unique)" * parameter.unique
-    summary = _SUMMARIES.get("stonith" if agent.standard == "stonith" else agent.type, {}).get(parameter.name)
+    summaries = load_table("pcs", "parameter help")
+    summary = summaries.get("stonith" if agent.standard == "stonith" else agent.type, {}).get(parameter.name)
     return f"{title}: {summary}" if summary else title
