@@ -201,6 +201,21 @@ class LabPage:
             self.page.wait_for_timeout(100)
         raise AssertionError(f"{self.path} does not contain {texts}")
 
+    def open_export(self) -> Any:
+        """Show the saved notebook as JupyterLab's "Save and Export Notebook As > HTML" converts it."""
+        page = self.page
+        html = page.evaluate("""async () => {
+          const { serviceManager, shell } = window.jupyterapp;
+          const url = `${serviceManager.serverSettings.baseUrl}nbconvert/html/${shell.currentWidget.context.path}`;
+          return (await fetch(url)).text();
+        }""")
+        path = self.path.with_suffix(".html")
+        path.write_text(html, encoding="utf-8")
+        export = page.context.new_page()
+        export.route("https://**", lambda route: route.abort())
+        export.goto(path.as_uri())
+        return export
+
     def save_screenshot(self, name: str) -> None:
         """Save a screenshot to the folder in HASIM_SCREENSHOTS, if that variable is set."""
         wanted = os.environ.get("HASIM_SCREENSHOTS")

@@ -1,7 +1,6 @@
 """Browser tests of folded explanations, and of the HTML export of an answered lesson."""
 
 import json
-from typing import Any
 
 import pytest
 
@@ -21,22 +20,6 @@ def answer(lab_page: LabPage, choice: str, mark: str) -> None:
     """Answer the open question, and wait for the verdict."""
     lab_page.page.locator(".hasim-unanswered").get_by_role("button", name=choice, exact=True).click()
     lab_page.page.locator(".hasim-predict [role=status]", has_text=mark).wait_for()
-
-
-def open_export(lab_page: LabPage) -> Any:
-    """Show the saved notebook as JupyterLab's "Save and Export Notebook As > HTML" converts it."""
-    page = lab_page.page
-    html = page.evaluate("""async () => {
-      const { serviceManager, shell } = window.jupyterapp;
-      const url = `${serviceManager.serverSettings.baseUrl}nbconvert/html/${shell.currentWidget.context.path}`;
-      return (await fetch(url)).text();
-    }""")
-    path = lab_page.path.with_suffix(".html")
-    path.write_text(html, encoding="utf-8")
-    export = page.context.new_page()
-    export.route("https://**", lambda route: route.abort())
-    export.goto(path.as_uri())
-    return export
 
 
 @pytest.mark.browser
@@ -61,7 +44,7 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
     assert page.locator(".hasim-static-copy:visible").count() == 0
     lab_page.read_saved("Your answer: node3", "✔ Correct", "is ruled out", "<figure")
 
-    with open_export(lab_page) as export:
+    with lab_page.open_export() as export:
         text = export.locator("body").inner_text()
         for expected in ("Where will db run? Your answer: node3", "Your first answer: node1 ✘", "node3 is ruled out"):
             assert expected in text

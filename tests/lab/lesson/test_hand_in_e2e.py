@@ -1,8 +1,9 @@
-"""Browser test: a lesson's exercises are solved, saved as one notebook, and graded in a class archive."""
+"""Browser test: lesson 1 is completed, downloaded as one file, graded in a class archive, and exported to HTML."""
 
 import csv
 import json
 from pathlib import Path
+from typing import Any
 from zipfile import ZipFile
 
 import pytest
@@ -12,34 +13,51 @@ from hasim.course import get_exercise
 from hasim.i18n import translate
 from scripts import browser
 from tests.lab.lab_page import RESTART, LabPage
+from tests.lab.terminal_pane import PaneDriver
 
 TASK, QUIZ = "failover/bring-back", "failover/one-more"
 SOLUTION = ("crm resource cleanup httpd", "crm node standby node2", "crm node online node2")
 
 
-def find_cell(notebook: Path, text: str) -> str:
+def list_cells(notebook: Path) -> dict[str, str]:
     cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
-    return str(next(cell["id"] for cell in cells if cell["cell_type"] == "code" and text in "".join(cell["source"])))
+    return {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
+
+
+def follow_lesson(lab_page: LabPage, cells: dict[str, str]) -> None:
+    """Run the cells before the exercises, with the first answer to each prediction and Show me for each step."""
+    for cell, source in cells.items():
+        if source.startswith("exercise("):
+            continue
+        output = lab_page.run_cell(cell)
+        if source.startswith("%%predict"):
+            output.locator(".hasim-predict-choice").first.click()
+            lab_page.read_saved(f'"predict:{cell}:')
+        elif source.startswith("your_turn("):
+            output.locator(".hasim-step-show").click()
+            output.locator("[data-hasim-step=done]:visible").wait_for()
+
+
+def download_notebook(page: Any) -> str:
+    with page.expect_download() as download:
+        browser.run_lab_command(page, "docmanager:download")
+    return Path(download.value.path()).read_text(encoding="utf-8")
 
 
 @pytest.mark.browser
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_saved_lesson_is_graded_in_class_archive(lab_page: LabPage, tmp_path: Path, lang: str) -> None:
+def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, tmp_path: Path, lang: str) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lesson("01-failover.ipynb", lang)
-    unattempted = lab_page.path.read_text(encoding="utf-8")
-    start, task_cell, quiz_cell = (find_cell(lab_page.path, text) for text in ("start_lesson", TASK, QUIZ))
+    unattempted, cells = lab_page.path.read_text(encoding="utf-8"), list_cells(lab_page.path)
     passed = translate("exercise.passed", lang)
-    lab_page.run_cell(start)
+    follow_lesson(lab_page, cells)
 
-    task = lab_page.run_cell(task_cell)
-    terminal = page.locator(".hasim-page-terminal textarea:visible").first
+    task = lab_page.run_cell("exercise-bring-back")
     for command in SOLUTION:
-        terminal.fill(command)
-        terminal.press("Enter")
-        lab_page.read_saved(command)
+        PaneDriver(page).run(command)
     task.locator(".hasim-exercise-check").click()
     task.locator(".hasim-exercise").get_by_text(passed).wait_for()
     lab_page.save_screenshot("hand-in-passed")
@@ -50,9 +68,8 @@ def test_saved_lesson_is_graded_in_class_archive(lab_page: LabPage, tmp_path: Pa
     page.evaluate(RESTART)
     page.wait_for_function(browser.READY)
     (lab_page.path.parent / ".hasim").rename(tmp_path / "autosaves")
-    lab_page.run_cell(start)
-    lab_page.run_cell(task_cell).locator(".hasim-exercise").get_by_text(passed).wait_for()
-    quiz = lab_page.run_cell(quiz_cell).locator(".hasim-exercise")
+    lab_page.run_cell("exercise-bring-back").locator(".hasim-exercise").get_by_text(passed).wait_for()
+    quiz = lab_page.run_cell("exercise-one-more").locator(".hasim-exercise")
     quiz.get_by_role("button", name="node2").click()
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(translate("exercise.incorrect", lang)).wait_for()
@@ -60,7 +77,8 @@ def test_saved_lesson_is_graded_in_class_archive(lab_page: LabPage, tmp_path: Pa
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(f"✔ {translate('exercise.correct', lang)}").wait_for()
     lab_page.save_screenshot("hand-in-quiz")
-    notebook = lab_page.read_saved(r"\"answer\": \"nowhere\"")
+    lab_page.save()
+    notebook = download_notebook(page)
 
     answered = get_exercise(QUIZ).setup.create_session(lang, QUIZ)
     answered.set_metadata("answer", "nowhere")
@@ -77,3 +95,12 @@ def test_saved_lesson_is_graded_in_class_archive(lab_page: LabPage, tmp_path: Pa
         ("Cy", "", "", "no saved exercises in 01-failover.ipynb"),
         ("Di", "", "", "01-failover.ipynb: cannot be read: the file is damaged or incomplete"),
     ]
+
+    with lab_page.open_export() as export:
+        text = export.locator("body").inner_text()
+        predictions, steps = (sum(s.startswith(start) for s in cells.values()) for start in ("%%predict", "your_turn("))
+        assert text.count(translate("predict.answer", lang, answer="").strip()) >= predictions > 0
+        assert export.locator("[data-hasim-step=done]:visible").count() == steps > 0
+        assert passed in text
+        assert export.locator("figure.hasim-result img:visible").count() >= predictions
+        assert "Box(" not in export.content()
