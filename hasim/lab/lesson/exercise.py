@@ -8,6 +8,7 @@ from contextlib import suppress
 from datetime import date
 from enum import IntEnum
 from html import escape
+from textwrap import indent
 from typing import Any, Final
 
 import ipywidgets as widgets
@@ -288,7 +289,12 @@ class ExercisePanel:
         result = self.result or ExerciseResult(None)
         is_question = isinstance(self.exercise, QuizExercise)
         html = render_result(result, is_question=is_question, lang=self.lang, feedback=self.feedback)
-        self._set_html(html + self._render_frozen_attempt() + (render_line(remark, HINT) if remark else ""))
+        html += self._render_frozen_attempt()
+        self._set_html(html + (render_line(remark, HINT) if remark else ""))
+        attempt = RECORD.get_attempt(identify_attempt(self.exercise)) if self.is_graded else ""
+        if not attempt and self.result is None:
+            html = f"<em>{translate('exercise.unchecked', self.lang)}</em>"
+        self._copy.update(f'<div lang="{self.lang}" style="{PANEL_STYLE}">{html}{_render_solution(attempt)}</div>')
 
     def _render_frozen_attempt(self) -> str:
         """Render a line that says which attempt counts."""
@@ -307,7 +313,6 @@ class ExercisePanel:
     def _set_html(self, html: str) -> None:
         page = f'<div class="hasim-verdict" role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>'
         update_traits(self._page, value=page if html else "")
-        self._copy.update(page if self.result is not None else f"<em>{translate('exercise.unchecked', self.lang)}</em>")
 
     def _ipython_display_(self) -> None:
         heading = f"**{self.exercise.title.render(self.lang)}**"
@@ -317,6 +322,24 @@ class ExercisePanel:
         autosave = self.board.controller.autosave
         RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
         DOCK.focus_terminal(self.board.view)
+
+
+def _render_solution(attempt: str) -> str:
+    """Render the commands, written files and faults of a frozen attempt as HTML."""
+    lines = []
+    with suppress(SessionError):
+        for _, data in parse_session_file(attempt)[1]:
+            match data:
+                case {"at": node, "run": line}:
+                    lines.append(f"{node}# {line}")
+                case {"at": node, "write": path, "text": text}:
+                    lines.append(f"{node}:{path}\n{indent(str(text).rstrip(), '    ')}")
+                case {"fault": kind, "node": where} | {"fault": kind, "host": where}:
+                    lines.append(f"({kind} {where})")
+                case {"fault": kind, "between": [first, second]}:
+                    lines.append(f"({kind} {first}, {second})")
+    transcript = escape("\n".join(lines))
+    return f'<pre style="margin:4px 0;font-family:monospace;white-space:pre-wrap">{transcript}</pre>' if lines else ""
 
 
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:

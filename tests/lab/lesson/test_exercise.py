@@ -184,6 +184,20 @@ def test_passed_attempt_survives_undo_start_over_and_new_kernel(folder: Path) ->
     assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).points == 100
 
 
+def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
+    panel = exercise("failover/bring-back", lang="en")
+    assert "Not checked yet" in panel._copy._html
+    panel.session.write("node1", "/root/notes", "<plan>")
+    panel.session.fault("host-down", host="192.168.0.1")
+    panel.session.fault("host-up", host="192.168.0.1")
+    for entry in cases()["failover/bring-back"].right:
+        panel.session.apply(entry)
+    assert panel.check().done
+    panel.restart()
+    for expected in ("You have passed", "# crm resource cleanup", "/root/notes\n    &lt;plan", "(host-up 192.168.0.1)"):
+        assert expected in panel._copy._html
+
+
 def test_each_exam_number_has_its_own_attempt() -> None:
     assert identify_attempt(get_exercise("exam/build", 1)) != identify_attempt(get_exercise("exam/build", 2))
 

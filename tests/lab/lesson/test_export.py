@@ -23,6 +23,7 @@ def answer(lab_page: LabPage, choice: str, mark: str) -> None:
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})

@@ -101,6 +101,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
         predictions, steps = (sum(s.startswith(start) for s in cells.values()) for start in ("%%predict", "your_turn("))
         assert text.count(translate("predict.answer", lang, answer="").strip()) >= predictions > 0
         assert export.locator("[data-hasim-step=done]:visible").count() == steps > 0
-        assert passed in text
+        first_answer = translate("exercise.first_answer", lang, answer="node2")
+        assert [expected for expected in (passed, *SOLUTION, first_answer) if expected not in text] == []
         assert export.locator("figure.hasim-result img:visible").count() >= predictions
         assert "Box(" not in export.content()
