@@ -34,15 +34,13 @@ class NotebookRecord:
 
     @classmethod
     def from_json(cls, data: Any) -> NotebookRecord:
-        """Parse the output of `to_json`. Raise ValueError if it is invalid or has another version."""
+        """Parse the output of `to_json`, skipping damaged entries. Raise ValueError if it has another version."""
         if not isinstance(data, dict) or data.get("version") != RECORD_VERSION:
             raise ValueError("the record is damaged or was written by a newer version of hasim")
-        sessions, attempts, answers = sections = [data.get(name, {}) for name in ("sessions", "attempts", "answers")]
-        if not all(isinstance(section, dict) for section in sections) or not all(
-            isinstance(text, str) for text in (*sessions.values(), *attempts.values())
-        ):
-            raise ValueError("the record is damaged")
-        return cls(dict(sessions), dict(attempts), dict(answers))
+        sections = (data.get(name) for name in ("sessions", "attempts", "answers"))
+        *files, answers = (section if isinstance(section, dict) else {} for section in sections)
+        sessions, attempts = ({key: text for key, text in part.items() if isinstance(text, str)} for part in files)
+        return cls(sessions, attempts, dict(answers))
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:

@@ -53,6 +53,14 @@ def get_notebook_name(folder: Path) -> str:
     return f"{stem}-{hash_text(f'{get_notebook_folder()}/{path}')}" if elsewhere else stem
 
 
+def list_orphaned_files(folder: Path, suffix: str) -> list[Path]:
+    """List the autosave files with a suffix whose notebook no longer exists, as after a rename."""
+    if folder != get_notebook_folder() / HIDDEN_FOLDER:  # A shared folder also has the files of notebooks elsewhere.
+        return []
+    notebooks = {sanitize_name(notebook.stem) for notebook in folder.parent.glob("*.ipynb")}
+    return [path for path in sorted(folder.glob(f"*{suffix}")) if path.name.removesuffix(suffix) not in notebooks]
+
+
 def sanitize_name(name: str) -> str:
     """Replace dots and other characters that cannot be part of an autosave file's name."""
     return re.sub(r"[^\w-]", "_", name)

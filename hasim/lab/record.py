@@ -17,7 +17,7 @@ from IPython.core.getipython import get_ipython
 
 from hasim.course.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import read_text, write_text
-from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name
+from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, list_orphaned_files
 from hasim.lab.notebook import display_output
 
 COMM_TARGET: Final = "hasim.record"
@@ -96,11 +96,12 @@ class RecordKeeper:
                 write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False))
 
     def _load(self, key: str) -> NotebookRecord:
-        """Read what earlier or concurrent kernels have stored, and adopt the entries for a key."""
+        """Adopt the entries for a key that other kernels have stored, even under the notebook's former name."""
         stored, known = NotebookRecord(), self._record.select(key)
         if path := _get_record_path():
-            with suppress(OSError, ValueError):
-                stored = NotebookRecord.from_json(json.loads(read_text(str(path))))
+            for file in (path, *list_orphaned_files(path.parent, RECORD_SUFFIX)):
+                with suppress(OSError, ValueError):
+                    stored.add_missing(NotebookRecord.from_json(json.loads(read_text(str(file)))))
         self._record.add_missing(stored.select(key))
         if self._record.select(key) != known:
             self._publish(key)

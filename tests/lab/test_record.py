@@ -1,6 +1,7 @@
 """The record of sessions, attempts and first answers that is saved in the notebook."""
 
 import json
+import shutil
 from copy import deepcopy
 from pathlib import Path
 from types import SimpleNamespace
@@ -10,7 +11,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.record import METADATA_KEY, MIME_TYPE, NotebookRecord
-from hasim.lab import Board, record
+from hasim.lab import Board, autosave_folder, record
 from hasim.lab.model import autosave
 from hasim.lab.record import RECORD, RecordKeeper
 
@@ -70,6 +71,25 @@ def test_without_extension_answers_are_saved_in_an_output(monkeypatch: pytest.Mo
     assert NotebookRecord.from_notebook(notebook).answers == {"a": "node1"}
 
 
+def test_damaged_entries_do_not_discard_the_others() -> None:
+    data = {"version": 1, "sessions": [], "attempts": {"a": 1, "b": "text"}, "answers": None}
+    assert NotebookRecord.from_json(data) == NotebookRecord(attempts={"b": "text"})
+
+
+@pytest.mark.parametrize(("copy", "expected"), [(shutil.move, "text"), (shutil.copy, "")])
+def test_attempt_follows_a_renamed_notebook_but_not_a_copy(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, copy: Any, expected: str
+) -> None:
+    monkeypatch.setattr(autosave_folder, "get_notebook_folder", lambda: tmp_path)
+    monkeypatch.setenv("HASIM_AUTOSAVE", "on")
+    monkeypatch.setenv("JPY_SESSION_NAME", "old.ipynb")
+    (tmp_path / "old.ipynb").touch()
+    RecordKeeper().keep_attempt("a", "text")
+    copy(tmp_path / "old.ipynb", tmp_path / "new.ipynb")
+    monkeypatch.setenv("JPY_SESSION_NAME", "new.ipynb")
+    assert RecordKeeper().get_attempt("a") == expected
+
+
 def test_metadata_takes_precedence_over_outputs() -> None:
     output = {"data": {MIME_TYPE: NotebookRecord(answers={"a": 2, "b": 2}).to_json()}}
     metadata = {METADATA_KEY: NotebookRecord(answers={"a": 1}).to_json()}
@@ -84,8 +104,6 @@ def test_metadata_takes_precedence_over_outputs() -> None:
         {},
         {"cells": [1]},
         {"cells": [], "metadata": {METADATA_KEY: {"version": 2}}},
-        {"cells": [], "metadata": {METADATA_KEY: {"version": 1, "attempts": {"a": 1}}}},
-        {"cells": [], "metadata": {METADATA_KEY: {"version": 1, "sessions": []}}},
     ],
 )
 def test_invalid_notebook_raises(notebook: object) -> None:

@@ -14,10 +14,9 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import (
     HIDDEN_FOLDER,
     get_autosave_folder,
-    get_notebook_folder,
     get_notebook_name,
     hash_text,
-    sanitize_name,
+    list_orphaned_files,
 )
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
@@ -340,18 +339,9 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             folder.mkdir(exist_ok=True)
-        if not path.exists():
-            _adopt_orphaned_file(folder, suffix, path)
+        if not path.exists() and (orphans := list_orphaned_files(folder, suffix)):
+            orphans[0].rename(path)
     return str(path)
-
-
-def _adopt_orphaned_file(folder: Path, suffix: str, path: Path) -> None:
-    """Take over the file of the same cell in a notebook that no longer exists, as after a rename."""
-    notebooks = {sanitize_name(notebook.stem) for notebook in get_notebook_folder().glob("*.ipynb")}
-    for other in sorted(folder.glob(f"*{suffix}")):
-        if other.name.removesuffix(suffix) not in notebooks:
-            other.rename(path)
-            return
 
 
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:

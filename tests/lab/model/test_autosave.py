@@ -400,6 +400,16 @@ def test_renamed_notebook_finds_its_autosave(folder: str, monkeypatch: pytest.Mo
     )
 
 
+def test_notebook_does_not_take_over_another_file_in_shared_folder(
+    folder: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("HASIM_AUTOSAVE", folder)
+    other = Path(str(get_autosave_path(monkeypatch, "/home/ann", "01.ipynb", "a", "1")))
+    other.touch()
+    get_autosave_path(monkeypatch, "/home/bo", "01.ipynb", "a", "2")
+    assert other.exists()
+
+
 def test_same_named_notebooks_do_not_collide_in_shared_folder(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", folder)
     paths = {get_autosave_path(monkeypatch, f"/somewhere/{lang}", f"{lang}/01.ipynb", "a", lang) for lang in LANGUAGES}
