@@ -11,7 +11,7 @@ from unicodedata import normalize
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.i18n import translate
 
-NAME_COLUMNS = ("learner", "name", "fullname", "student", "学習者", "氏名", "名前", "受講者")
+NAME_COLUMNS = ("learner", "name", "fullname", "student", "学習者", "氏名", "名前", "フルネーム", "受講者")
 ID_COLUMNS = ("id", "identifier", "username", "学籍番号")
 """The recognized column headings, normalized. They include those of Moodle's worksheet and Canvas's gradebook."""
 _CANVAS_SUBHEADING = "Points Possible"

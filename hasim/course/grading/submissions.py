@@ -45,7 +45,9 @@ class _ClassReader:
         if match := _match_lms_name(name):
             key = match["name"] or match["id"], match["id"]
         else:
-            key = name[: len(name) - len(get_file_kind(name))].removesuffix(".hasim"), ""
+            kind = get_file_kind(name)
+            stem = re.split(re.escape(kind), name, flags=re.IGNORECASE)[0] if kind else name
+            key = stem.removesuffix(".hasim"), ""
         return self._readers.setdefault(key, SubmissionReader(LearnerSubmission(*key), self._lang))
 
     def list_submissions(self) -> list[LearnerSubmission]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import errno
 import json
 import os
+import re
 import stat
 from collections.abc import Iterable
 from contextlib import suppress
@@ -19,6 +20,7 @@ from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.course import checkpoints
 from hasim.course.record import RECORD_SUFFIX, NotebookRecord
 from hasim.course.spaced_repetition import LOG_FILE
 from hasim.host_files import read_bytes
@@ -37,6 +39,10 @@ MAX_COMPRESSION_RATIO, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_ENTRIES = 100, 2, 50_000
 """The limits beyond which an archive is rejected as a bomb. The ratio applies to entries over 1 MiB."""
 IGNORED = (".ipynb_checkpoints", "lost+found", "__MACOSX")
 _UTF8_FLAG = 0x800
+_ADDED_SUFFIX = re.compile(r"\.(json|txt)\Z")
+"""Matches what some browsers append to the name of a file that they download."""
+_MISREAD_ACCENT = re.compile(r"[a-z][^\0-\x7f](?![^\0-\x7f])|(?<![^\0-\x7f])[^\0-\x7f][a-z]", re.IGNORECASE)
+"""Matches a single kanji in a Latin word, which is what cp932 makes of an accented letter and the next one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +79,10 @@ class LearnerSubmission:
 
 def get_file_kind(name: str) -> str:
     """Return the key of `SIZE_LIMITS_MB` for a file name, or "" if such a file is not read."""
-    is_ignored = name == LOG_FILE or name.startswith(("._", ".~"))  # Left by macOS and Jupyter.
-    return "" if is_ignored else next((suffix for suffix in SIZE_LIMITS_MB if name.lower().endswith(suffix)), "")
+    if name == LOG_FILE or name.endswith(checkpoints.SUFFIX) or name.startswith(("._", ".~")):  # macOS and Jupyter
+        return ""
+    names = (name.lower(), _ADDED_SUFFIX.sub("", name.lower()))
+    return next((suffix for suffix in SIZE_LIMITS_MB for each in names if each.endswith(suffix)), "")
 
 
 def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
@@ -94,10 +102,13 @@ def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
 
 def split_entry_name(entry: ZipInfo) -> list[str]:
     """Return the parts of an entry's path. Windows and macOS do not declare the encoding of names."""
-    name = entry.filename
+    name = entry.orig_filename  # On Windows, `filename` has lost the backslashes that end some cp932 characters.
     if not entry.flag_bits & _UTF8_FLAG:
+        data = name.encode("cp437")
+        with suppress(UnicodeError):
+            name = name if _MISREAD_ACCENT.search(japanese := data.decode("cp932")) else japanese
         with suppress(UnicodeError, UnknownEncodingError):
-            name = decode_bytes(name.encode("cp437"))
+            name = decode_bytes(data)
     return [part for part in name.replace("\\", "/").split("/") if part not in ("", ".")]
 
 

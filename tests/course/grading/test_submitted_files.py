@@ -61,11 +61,28 @@ def read_class(folder: Path, entries: dict[str | ZipInfo, str | bytes]) -> dict[
             {"ann": 1, "bo": 1},
         ),
         (["ann.ipynb"], {"ann": 1}),
+        (["ann.ipynb.json", "bo/a.ipynb.txt", "cy.json"], {"ann": 1, "bo": 1}),
+        (["ann/a.ipynb", "ann/a.checkpoints.jsonl", "a.checkpoints.jsonl"], {"ann": 1}),
     ],
 )
 def test_archive_entries_are_assigned_to_learners(tmp_path: Path, names: list[str], expected: dict[str, int]) -> None:
     learners = read_class(tmp_path, dict.fromkeys(names, NOTEBOOK))
     assert {name: len(submission.sessions) for name, submission in learners.items()} == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "encoding"),
+    [
+        *((name, "cp932") for name in ("林 翔", "髙橋 惠", "能 表", "齋藤遼", "A組渡邊")),
+        *((name, "cp437") for name in ("Jörg Müller", "Özil", "José")),
+        ("林 翔", "utf-8"),
+    ],
+)
+def test_undeclared_encoding_of_entry_names_is_detected(tmp_path: Path, name: str, encoding: str) -> None:
+    placeholder = "#" * len(name.encode(encoding))
+    data = build_zip({f"{placeholder}_11_assignsubmission_file/a.ipynb": ""})
+    (tmp_path / "all.zip").write_bytes(data.replace(placeholder.encode(), name.encode(encoding)))
+    assert [submission.learner for submission in find_submissions([str(tmp_path / "all.zip")])] == [name]
 
 
 def test_downloads_of_several_assignments_are_merged(tmp_path: Path) -> None:
