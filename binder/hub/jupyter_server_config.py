@@ -14,4 +14,5 @@ c.MappingKernelManager.cull_connected = False
 
 # Copy the lessons to HASIM_LESSONS or ~/hasim-lessons, keeping the learner's work.
 # This comes last, so that the settings above also apply if the disk is full.
-copy_lessons(get_learner_folder())
+for name, error in copy_lessons(get_learner_folder()).failed.items():
+    print(f"Cannot update {name}: {error}")

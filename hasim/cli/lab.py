@@ -13,6 +13,7 @@ from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
+    print_error,
 )
 from hasim.course import notebooks
 from hasim.course.notebooks import detect_system_language, get_learner_folder
@@ -51,12 +52,14 @@ def run(args: Namespace) -> ExitStatus:
     lang = args.lang or detect_system_language()
     lesson = resolve_lesson(args.lesson, lang)
     folder = get_learner_folder()
-    try:
-        report = notebooks.copy_lessons(folder)
-    except OSError as error:
-        message = translate("launch.cannot_copy", lang, file=error.filename or folder, reason=error.strerror or error)
-        raise CommandError(message, ExitStatus.CANNOT_WRITE) from error
+    report = notebooks.copy_lessons(folder)
     notebook = Path(lang if args.tools == CRM else f"{lang}-{args.tools}") / f"{lesson}.ipynb"
+    if report.failed:
+        name = notebook if notebook in report.failed else next(iter(report.failed))
+        message = translate("launch.cannot_copy", lang, file=folder / name, reason=report.failed[name].strerror)
+        if not os.path.exists(folder / notebook):
+            raise CommandError(message, ExitStatus.CANNOT_WRITE)
+        print_error(message)  # The learner can still open and download their work.
     if source := args.cib or args.configure:
         try:
             notebook = create_import_notebook(folder, Path(source), lang)

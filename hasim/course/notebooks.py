@@ -73,12 +73,14 @@ class LessonCopyReport:
     """Lessons that have a newer version but were kept, because the learner has worked on them."""
     damaged: dict[Path, Path] = field(default_factory=dict)
     """The backup of each damaged lesson that was replaced."""
+    failed: dict[Path, OSError] = field(default_factory=dict)
+    """Why each lesson that needed copying could not be copied."""
 
 
 def copy_lessons(folder: Path) -> LessonCopyReport:
     """Copy missing lessons to `folder`, and refresh those that the learner has neither run nor edited.
 
-    Each file is replaced atomically. Raises OSError if one cannot be written, which leaves it as it was.
+    Each file is replaced atomically. One that cannot be read or written is reported, and left as it was.
     """
     report = LessonCopyReport(is_new=not folder.exists())
     root = find_lessons_folder()
@@ -89,13 +91,17 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
             sources |= {Path(lang + path.parent.name[2:], path.name): path for path in root.glob("en*/*.ipynb")}
     for name, source in sorted(sources.items()):
         lesson, target = json.loads(source.read_bytes()), folder / name
-        if os.path.lexists(target):
-            if not _prepare_refresh(folder, name, lesson, report):
+        try:
+            if (exists := os.path.lexists(target)) and not _prepare_refresh(folder, name, lesson, report):
                 continue
-            report.refreshed.append(name)
-        lesson["metadata"][COPY_KEY] = _hash_cells(lesson)
-        target.parent.mkdir(parents=True, exist_ok=True)
-        write_text(str(target), json.dumps(lesson, ensure_ascii=False, indent=1) + "\n")
+            lesson["metadata"][COPY_KEY] = _hash_cells(lesson)
+            target.parent.mkdir(parents=True, exist_ok=True)
+            write_text(str(target), json.dumps(lesson, ensure_ascii=False, indent=1) + "\n")
+        except OSError as error:
+            report.failed[name] = error
+            report.damaged.pop(name, None)
+        else:
+            report.refreshed += [name] if exists else []
     return report
 
 
@@ -123,7 +129,7 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
         return False
     # A copy without a hash is from an earlier release. Jupyter changes its metadata as soon as it has a kernel.
     if was_run or (current != original if original else copy["metadata"] != lesson["metadata"]):
-        report.outdated += [name] if original else []
+        report.outdated.append(name)
         return False
     if not original:  # It may have been edited with another program.
         _back_up(folder, name, data)

@@ -117,7 +117,7 @@ def test_copy_from_earlier_release_is_refreshed_unless_jupyter_saved_it(copy: Pa
     assert read_backups(copy) == [dump_lesson("old")]
     copy.write_text(dump_lesson("old"))
     work = edit_notebook(copy, {"source": "mine"}, {"language_info": {"version": "3.11"}})
-    main(["lab"])
+    assert notebooks.copy_lessons(copy.parents[1]).outdated == [LESSON]
     assert copy.read_bytes() == work
 
 
@@ -130,7 +130,7 @@ def test_truncated_copy_is_replaced_and_backed_up(copy: Path, length: int) -> No
     assert read_backups(copy) == ([truncated] if truncated else [])
 
 
-def test_full_disk_is_reported_and_changes_nothing(
+def test_full_disk_changes_nothing_and_is_fatal_only_without_a_copy(
     copy: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def fail(_: int) -> None:
@@ -138,9 +138,12 @@ def test_full_disk_is_reported_and_changes_nothing(
 
     before = copy.read_bytes()
     monkeypatch.setattr(os, "fsync", fail)
-    assert main(["lab"]) == 73
+    assert main(["lab"]) == 0
     assert f"cannot update {copy}: No space left on device. Your work is unchanged." in capsys.readouterr().err
     assert [path.read_bytes() for path in copy.parent.iterdir()] == [before]
+    copy.unlink()
+    assert main(["lab"]) == 73
+    assert list(copy.parent.iterdir()) == []
 
 
 def test_packaged_lessons_are_not_modified(opened: list[tuple[Path, str]]) -> None:
