@@ -6,13 +6,19 @@ import json
 from argparse import Namespace
 from contextlib import chdir
 from pathlib import Path
+from shlex import quote
 
 from hasim.cli.arguments import CommandParser
-from hasim.cli.console import CommandError, ExitStatus
+from hasim.cli.console import CommandError, ExitStatus, print_error
 from hasim.course.checkpoints import SUFFIX, format_cells
+from hasim.course.record import NotebookRecord
 from hasim.host_files import read_text, write_text
 
 EXAMPLES = ("hasim record week3.ipynb",)
+CLEAR_COMMAND = (
+    "jupyter nbconvert --clear-output --ClearMetadataPreprocessor.enabled=True"
+    " --ClearMetadataPreprocessor.preserve_nb_metadata_mask=kernelspec"
+)
 
 
 def add_arguments(parser: CommandParser) -> None:
@@ -26,7 +32,9 @@ def run(args: Namespace) -> ExitStatus:
 
     notebook = Path(args.notebook)
     try:
-        code = [cell for cell in json.loads(read_text(args.notebook))["cells"] if cell["cell_type"] == "code"]
+        data = json.loads(read_text(args.notebook))
+        has_work = NotebookRecord.from_notebook(data) != NotebookRecord()
+        code = [cell for cell in data["cells"] if cell["cell_type"] == "code"]
         cells = [(cell.get("id", ""), "".join(cell["source"])) for cell in code]
     except (ValueError, LookupError, TypeError):
         raise CommandError(f"{notebook}: not a Jupyter notebook", ExitStatus.INVALID_DATA) from None
@@ -38,4 +46,9 @@ def run(args: Namespace) -> ExitStatus:
     path = notebook.with_suffix(SUFFIX)
     write_text(str(path), format_cells(recorded), sources=[args.notebook])
     print(path)
+    if has_work:
+        print_error(
+            f"{notebook} contains your own answers, which would count for every learner. To remove them, close the"
+            f" notebook and run:\n{CLEAR_COMMAND} {quote(args.notebook)}"
+        )
     return ExitStatus.OK

@@ -3,6 +3,9 @@
 import json
 import os
 import random
+import shlex
+import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -14,6 +17,7 @@ import pytest
 from hasim.cli import main
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
+from hasim.course.record import METADATA_KEY, NotebookRecord
 from hasim.lab import kernel
 from hasim.lab.lesson.recorder import RecordingError, record_cells
 from hasim.lab.magics import predict
@@ -197,6 +201,22 @@ def test_own_notebook_has_checkpoints_once_recorded(tmp_path: Path, monkeypatch:
 def test_recording_names_the_cell_that_it_rejects(source: str, message: str) -> None:
     with pytest.raises(RecordingError, match=f"cell bad .*{message}"):
         record_cells([("start", OWN_LESSON["start"]), ("wait", "session.wait(1)"), ("bad", source)])
+
+
+@pytest.mark.slow
+def test_record_command_says_how_to_remove_the_authors_answers(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    path, kernelspec = tmp_path / "own lesson.ipynb", {"name": "python3", "display_name": "Python 3"}
+    metadata = {"kernelspec": kernelspec, METADATA_KEY: NotebookRecord(attempts={"a": ""}).to_json()}
+    cells = [nbformat.v4.new_code_cell(OWN_LESSON["start"])]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=metadata), path)
+    assert main(["record", str(path)]) == 0
+    _, *command = shlex.split(capsys.readouterr().err.splitlines()[-1])
+    subprocess.run([sys.executable, "-m", *command], check=True)
+    assert nbformat.read(path, 4).metadata == {"kernelspec": kernelspec}
+    assert main(["record", str(path)]) == 0
+    assert capsys.readouterr().err == ""
 
 
 def test_record_command_rejects_other_files(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
