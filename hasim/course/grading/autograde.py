@@ -44,13 +44,11 @@ class SessionGrade:
         The simulated time that those inputs took.
     fingerprint : str
         A hash of the learner's actions, for detecting identical work. Empty for quizzes and if there are no
-    actions.
+        actions.
     remark : str
         Why the session could not be graded, or ``""``.
     is_quiz : bool
         Whether the exercise is a question rather than a task.
-    is_backup : bool
-        Whether the file is the automatic backup of a session that the learner replaced.
     has_exercise_error : bool
         Whether ``hasim grade`` could not grade the session because the exercise is defined incorrectly.
     is_first_answer : bool
@@ -69,7 +67,6 @@ class SessionGrade:
     fingerprint: str = ""
     remark: str = ""
     is_quiz: bool = False
-    is_backup: bool = False
     has_exercise_error: bool = False
     is_first_answer: bool = False
 

@@ -76,14 +76,13 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     if answers := _list_quiz_answers(learner, task):
         return min(answers, key=lambda grade: grade.points)
     grades = (grade for grade in learner.grades if grade.exercise == task and not grade.remark)
-    return max(grades, key=lambda grade: (grade.points, bool(grade.fingerprint), not grade.is_backup), default=None)
+    return max(grades, key=lambda grade: (grade.points, bool(grade.fingerprint)), default=None)
 
 
 def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:
-    """Return the first answers to a quiz or, if there are none, the unchecked ones. Backups come last."""
+    """Return the first answers to a quiz or, if there are none, the unchecked ones."""
     grades = [grade for grade in learner.grades if grade.exercise == task and grade.is_quiz and not grade.remark]
-    first_answers = [grade for grade in grades if grade.is_first_answer]
-    return first_answers or [grade for grade in grades if not grade.is_backup] or grades
+    return [grade for grade in grades if grade.is_first_answer] or grades
 
 
 def _find_identical_work(learners: Iterable[LearnerGrades]) -> dict[tuple[str, str], list[str]]:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -42,8 +41,6 @@ MAX_WORKERS = 8
 MAX_LISTED_FILES = 3
 MAX_TIMEOUTS = 3
 """How many of a learner's sessions may exceed the time limit before the rest are skipped."""
-BACKUP_NAME = re.compile(r"\.earlier-\d+\.")
-"""Matches the names that `AutosaveJournal.back_up` chooses."""
 CHILD = (
     "import sys; sys.path.append(sys.argv.pop(1)); from hasim.course.grading.runner import main; main(*sys.argv[1:])"
 )
@@ -92,8 +89,7 @@ class SessionGrader:
             if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
                 grades[session] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))
             else:
-                is_backup = bool(BACKUP_NAME.search(session.name))
-                grades[session] = replace(self._grade_text(session.text), is_backup=is_backup)
+                grades[session] = self._grade_text(session.text)
         return grades
 
     def _grade_text(self, text: str) -> SessionGrade:

@@ -36,12 +36,6 @@ def test_first_answer_to_a_quiz_counts_and_conflicts_are_reported() -> None:
     assert row[6] == "exam/build: several sessions earned different points (0, 100); the lowest result counts"
 
 
-def test_backups_and_untouched_sessions_do_not_lower_score() -> None:
-    backup = replace(create_grade(50, work="1"), is_backup=True)
-    assert format_rows(LearnerGrades("hanako", (backup, create_grade(0), create_grade(100, work="2"))))[1][1] == "100"
-    assert format_rows(LearnerGrades("hanako", (backup,)))[1][1] == "50"
-
-
 def test_remaining_misconception_is_listed() -> None:
     assert format_rows(LearnerGrades("taro", (create_grade(50, misconception="apart"),)))[1][4] == "exam/build: apart"
 
