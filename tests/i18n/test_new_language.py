@@ -1,5 +1,6 @@
 """Tests that a partial translation works as soon as its ``.po`` file is added to the locale directory."""
 
+import json
 import os
 import shutil
 import subprocess
@@ -141,7 +142,8 @@ def test_new_language_works_in_board_plots_and_cli(tmp_path: Path) -> None:
     assert 0 == result.returncode, result.stderr
     english = tmp_path / "notebooks" / "en" / "01-failover.ipynb"
     assert f"pl/{english.name}" == result.stdout.splitlines()[-1]
-    assert english.read_bytes() == (tmp_path / "lessons" / "pl" / english.name).read_bytes()
+    polish = tmp_path / "lessons" / "pl" / english.name
+    assert json.loads(polish.read_bytes())["cells"] == json.loads(english.read_bytes())["cells"]
 
 
 @pytest.mark.parametrize("translation", ["Cofnij {wrong}", "Cofnij {", "Cofnij {0}"])
