@@ -4,7 +4,7 @@ from hasim.cib.dialect import Dialect
 from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError, Unsupported
-from hasim.cib.status import HistoryEntry, NodeState
+from hasim.cib.status import HistoryEntry
 from hasim.cib.xml import CDATA, parse_xml, write_xml, write_xml_line
 
 INFINITY = 1_000_000
@@ -18,7 +18,6 @@ __all__ = [
     "Dialect",
     "Element",
     "HistoryEntry",
-    "NodeState",
     "Unsupported",
     "parse_xml",
     "write_xml",

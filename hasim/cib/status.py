@@ -77,30 +77,3 @@ def _number(text: str | None) -> int:
         return int(text)
     except ValueError:
         return -1
-
-
-@dataclass(frozen=True, slots=True)
-class NodeState:
-    """The attributes of a ``node_state`` element."""
-
-    id: str
-    uname: str
-    in_ccm: str = ""
-    crmd: str = ""
-    join: str = ""
-    expected: str = ""
-    other: Mapping[str, str] = field(default_factory=dict)
-
-    @classmethod
-    def from_element(cls, element: Element) -> NodeState:
-        """Parse a ``node_state`` element; absent attributes become ""."""
-        values = dict(element.attributes)
-        named = {name: values.pop(name, "") for name in ("id", "uname", "in_ccm", "crmd", "join", "expected")}
-        return cls(**named, other=values)
-
-    def attributes(self) -> dict[str, str]:
-        """Return the non-empty XML attributes."""
-        named = {"id": self.id, "in_ccm": self.in_ccm, "crmd": self.crmd, "uname": self.uname}
-        named |= self.other
-        named |= {"join": self.join, "expected": self.expected}
-        return {name: value for name, value in named.items() if value}

@@ -2,27 +2,14 @@
 
 from __future__ import annotations
 
+from hasim.cluster.agents.ocf import find_result_text
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.i18n import has_message, translate
 
 NOT_INSTALLED = 5
 TIMED_OUT = 2
 """The execution status of an operation that timed out."""
-
-EXIT_STATUS_TEXTS = {
-    0: "ok",
-    1: "error",
-    2: "invalid parameter",
-    3: "unimplemented feature",
-    4: "insufficient privileges",
-    5: "not installed",
-    6: "not configured",
-    7: "not running",
-    8: "promoted",
-    9: "promoted (failed)",
-    124: "timed out",
-}
-"""crm_mon's descriptions of agent exit statuses."""
+_TIMEOUT_EXIT_STATUS = 124
 
 
 def describe_result(rc: int, status: int, reason: str = "") -> str:
@@ -31,7 +18,8 @@ def describe_result(rc: int, status: int, reason: str = "") -> str:
     >>> describe_result(5, 0, "apache is missing")
     'not installed: apache is missing'
     """
-    text = EXIT_STATUS_TEXTS.get(rc, f"exit status {rc}") if status != TIMED_OUT else "timed out"
+    has_timed_out = status == TIMED_OUT or rc == _TIMEOUT_EXIT_STATUS
+    text = "timed out" if has_timed_out else find_result_text(rc, "exit") or f"exit status {rc}"
     return f"{text}: {reason}" if reason else text
 
 

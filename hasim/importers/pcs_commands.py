@@ -11,6 +11,7 @@ from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
 from hasim.cluster.daemons.election import put_property
 from hasim.cluster.primitive_lookup import list_primitives
+from hasim.data import load_table
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_corosync import StackSettings
@@ -92,31 +93,12 @@ _STACK_FILE: Final = "/root/stack-commands"
 _SYNTAX_ERROR: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
 """Matches a shell syntax error, such as one caused by an apostrophe in prose."""
 _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-z])'(?=(?:t|s|d|m|re|ve|ll)(?:[\s.,;:!?)]|$))")
-_PREAMBLE: Final = f"""\
-sudo() {{ "$@"; }}
-set() {{ :; }}
-exit() {{ :; }}
-reboot() {{ :; }}
-shutdown() {{ :; }}
-poweroff() {{ :; }}
-halt() {{ :; }}
-systemctl() {{
-  case "$*" in *reboot*|*poweroff*|*halt*) ;; *) command systemctl "$@" ;; esac
-}}
-_record() {{ printf '%s\\t' "$@" >> {_STACK_FILE}; echo >> {_STACK_FILE}; }}
-pcs() {{
-  case "$1 $2" in
-    "cluster cib"|"cluster cib-push") ;;
-    "cluster node") case "$3" in *-remote|*-guest) ;; remove|delete) _record "$@"; return 0 ;; *) return 0 ;; esac ;;
-    "cluster setup"|"cluster config"|"cluster link"|"quorum "*|"stonith sbd") _record "$@"; return 0 ;;
-    "cluster "*|"host "*|"pcsd "*|"status "*|"status") return 0 ;;
-    *" cleanup"|*" refresh"|*" failcount"|"resource relocate"|"resource restart"|"resource debug-"*) return 0 ;;
-    "stonith fence"|"stonith confirm"|"stonith history") return 0 ;;
-  esac
-  command pcs "$@" || {{ echo "{_FAILED}pcs $*" >&2; return 1; }}
-}}
-"""
-"""Shell functions that disable machine-level commands and report pcs failures without ending the script."""
+
+
+def _load_preamble() -> str:
+    """Return the shell functions that are defined before the script runs."""
+    text: str = load_table("texts", "pcs import")["preamble"]
+    return text.replace("@STACK_FILE@", _STACK_FILE).replace("@FAILED@", _FAILED)
 
 
 def extract_script(text: str) -> str | None:
@@ -202,7 +184,7 @@ def run_script(
         session = Replay({"hasim": 1, "scenario": "two-servers", "nodes": list(names)})
         node = session.nodes[0]
         session.write(node, _FILE, add_nodes(Cib.empty(), names).text())
-        session.write(node, "/root/script", f"{_PREAMBLE}{text}\n")
+        session.write(node, "/root/script", f"{_load_preamble()}{text}\n")
         with tolerate_unknown_agents():
             result = session.run(node, f"CIB_file={_FILE} bash /root/script")
         syntax_errors = _SYNTAX_ERROR.findall(result.stderr)

@@ -102,10 +102,6 @@ class Apache(ResourceAgent):
     """ocf:heartbeat:apache: the web server, monitored through its PID file and its status page."""
 
     fits_any_server = False
-    parameters = (
-        "configfile", "httpd", "port", "statusurl", "testregex", "client", "testurl", "testregex10", "testconffile",
-        "testname", "options", "envfiles", "use_ipv6",
-    )  # fmt: skip
 
     def _config(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         return parameters.get("configfile", machine.os.apache.config)

@@ -136,6 +136,9 @@ class AgentCall:
 class ResourceAgent:
     """The base class of resource agents. Implement each action as a method that takes an `AgentCall`.
 
+    For an agent in ``data/agents.toml``, the tools take the parameters and timeouts from that file. Its class needs to
+    list `parameters` only if it can reload or has a secret parameter, which affects the operation digests.
+
     Attributes
     ----------
     parameters : tuple of str

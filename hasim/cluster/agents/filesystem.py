@@ -49,10 +49,6 @@ class Filesystem(ResourceAgent):
     """ocf:heartbeat:Filesystem: a mounted file system. In a split brain, two nodes can write to the same disk."""
 
     fits_any_server = False
-    parameters = (
-        "device", "directory", "fstype", "options", "statusfile_prefix", "run_fsck", "fast_stop", "force_clones",
-        "force_unmount",
-    )  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether something is mounted on the directory."""

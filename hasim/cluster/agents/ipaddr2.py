@@ -40,8 +40,6 @@ def _select_instance(parameters: Mapping[str, str], resource: str) -> tuple[Mapp
 class IPaddr2(ResourceAgent):
     """ocf:heartbeat:IPaddr2: an additional address on an interface. Duplicate addresses are not detected."""
 
-    parameters = ("ip", "nic", "cidr_netmask", "broadcast", "iflabel", "arp_count", "arp_interval", "arp_bg")
-
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether an interface has the address or, in a unique clone, whether this instance is sharing it."""
         parameters, share = _select_instance(parameters, parameters.get("#id", ""))

@@ -28,13 +28,6 @@ class Pgsql(ResourceAgent):
 
     fits_any_server = False
     wide = True
-    parameters = (
-        "pgctl", "start_opt", "ctl_opt", "psql", "pgdata", "pgdba", "pghost", "pgport", "pglibs", "monitor_user",
-        "monitor_password", "monitor_sql", "config", "pgdb", "logfile", "socketdir", "stop_escalate", "rep_mode",
-        "node_list", "restore_command", "archive_cleanup_command", "recovery_end_command", "master_ip", "repuser",
-        "primary_conninfo_opt", "restart_on_promote", "replication_slot_name", "tmpdir", "xlog_check_count",
-        "crm_attr_timeout", "stop_escalate_in_slave", "check_wal_receiver",
-    )  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the server's process is alive."""

@@ -21,10 +21,6 @@ class AnythingAgent(ResourceAgent):
     """ocf:heartbeat:anything: a background program that is monitored by its process ID."""
 
     fits_any_server = False
-    parameters: tuple[str, ...] = (
-        "binfile", "cmdline_options", "workdir", "pidfile", "logfile", "errlogfile", "user", "monitor_hook",
-        "stop_timeout",
-    )  # fmt: skip
 
     def _process(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
         path = parameters.get("pidfile") or f"/run/anything_{resource}.pid"
@@ -90,7 +86,6 @@ class MailTo(StateFileAgent):
     """ocf:heartbeat:MailTo: an email on each start and stop, simulated as a line in the system log."""
 
     file_name = "MailTo_{resource}"
-    parameters = ("email", "subject")
 
     def _mail(self, call: AgentCall, word: str) -> None:
         subject = call.parameters.get("subject") or "Resource Group"

@@ -202,8 +202,6 @@ class ContainerAgent(StubAgent):
     """A bundle's container, which has its host's files and runs Pacemaker Remote."""
 
     fits_any_server = False
-    parameters = ("image", "run_opts", "run_cmd", "mount_points", "monitor_cmd", "allow_pull", "force_kill", "reuse")
-    required = ("image",)
 
 
 def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promoted: bool) -> str | None:

@@ -23,8 +23,6 @@ class VirtualDomain(ResourceAgent):
     """A virtual machine, with live migration (allow-migrate) and guest nodes (remote-node)."""
 
     fits_any_server = False
-    parameters = ("config", "hypervisor", "force_stop", "migration_transport")
-    required = ("config",)
 
     def _xml(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         path = parameters.get("config", "")

@@ -12,7 +12,7 @@ from hasim.cluster.corosync.totem import find_partitions, is_entry_for, update_m
 from hasim.cluster.corosync.votequorum import recalculate_quorum
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_log import log_corosync
-from hasim.cluster.daemons.daemon_state import CorosyncState, update_stack
+from hasim.cluster.daemons.daemon_state import CorosyncState, get_corosync, update_stack
 from hasim.cluster.world import Simulation
 from hasim.util.fast_replace import replace
 
@@ -37,9 +37,9 @@ def reload_configuration(sim: Simulation, node: str) -> None:
     Unsupported
         If a setting other than the node list, votes, quorum device, timeouts or logging has changed.
     """
-    requester = _get_corosync(sim, node)
+    requester = get_corosync(sim, node)
     loaded = {name: _read_changes(sim, name) for name in requester.members if sim.stacks[name].corosync}
-    changed = [name for name, conf in loaded.items() if conf != _get_corosync(sim, name).conf]
+    changed = [name for name, conf in loaded.items() if conf != get_corosync(sim, name).conf]
     for name, conf in loaded.items():
         log_corosync(sim, name, "CFG", f"Config reload requested by node {requester.node_id}")
         if name in changed:
@@ -48,7 +48,7 @@ def reload_configuration(sim: Simulation, node: str) -> None:
         return
     expected = max(conf.votes for conf in loaded.values())
     for name in loaded:
-        old = _get_corosync(sim, name)
+        old = get_corosync(sim, name)
         has_vote = gives_vote(sim, name, old.members, find_partitions(sim))
         ids = [old.seen[member].node_id for member in old.members]
         new = recalculate_quorum(replace(old, expected=expected, has_device_vote=has_vote), old.members, ids)
@@ -57,15 +57,9 @@ def reload_configuration(sim: Simulation, node: str) -> None:
     update_membership(sim)
 
 
-def _get_corosync(sim: Simulation, node: str) -> CorosyncState:
-    corosync = sim.stacks[node].corosync
-    assert corosync is not None, f"no Corosync on {node}"
-    return corosync
-
-
 def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
     """Return a node's Corosync state with a new configuration, dropping former members that are no longer listed."""
-    corosync = _get_corosync(sim, node)
+    corosync = get_corosync(sim, node)
     seen = {
         name: peer
         for name, peer in corosync.seen.items()
@@ -77,7 +71,7 @@ def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
 def _read_changes(sim: Simulation, node: str) -> CorosyncConf:
     """Return the configuration that a node uses after the reload."""
     reject_unsupported(sim, node)
-    corosync = _get_corosync(sim, node)
+    corosync = get_corosync(sim, node)
     old, new = corosync.conf, read_files(sim, node, corosync.pid).conf
     if new.cluster_name != old.cluster_name:  # Corosync keeps the name, and its multicast group, until it restarts.
         new = replace(new, cluster_name=old.cluster_name, group=old.group)

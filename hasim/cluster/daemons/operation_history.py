@@ -7,7 +7,7 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect, Element
 from hasim.cluster.agents import find_installed_agent
-from hasim.cluster.agents.ocf import NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import NOT_RUNNING, OK, find_result_text
 from hasim.cluster.agents.script import ScriptAgent, read_metadata
 from hasim.cluster.agents.script_metadata import find_reloadable, list_entries
 from hasim.cluster.daemons import events, status_edits
@@ -249,12 +249,6 @@ def get_node_id(sim: Simulation, node: str) -> str:
     return str(corosync.node_id) if corosync else node
 
 
-_RC_TEXTS = {
-    0: "ok", 1: "error", 2: "invalid parameter", 3: "unimplemented feature", 4: "insufficient privileges",
-    5: "not installed", 6: "not configured", 7: "not running", 8: "promoted", 9: "promoted (failed)",
-}  # fmt: skip
-
-
 def describe_rc(rc: int) -> str:
     """Return the text for an agent's exit status in the log."""
-    return _RC_TEXTS.get(rc, "unknown")
+    return find_result_text(rc, "exit") or "unknown"

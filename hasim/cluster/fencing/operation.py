@@ -44,8 +44,6 @@ from hasim.engine import ScheduledEvent, on
 from hasim.util.fast_replace import replace
 
 WATCHDOG_AGENT = "fence_watchdog"
-WATCHDOG_DEVICE = "watchdog"
-"""The id of the implicit watchdog device."""
 SELF_RESET_MS = 1000
 """Time in ms that a node takes to reset itself on request."""
 

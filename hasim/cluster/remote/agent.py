@@ -38,7 +38,6 @@ class RemoteConnectionAgent(ResourceAgent):
     in_executor: ClassVar[bool] = True
     parameters = ("server", "port", "reconnect_interval")
     reloadable = frozenset({"reconnect_interval"})
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 60, "monitor": 30, "migrate_to": 60, "migrate_from": 60}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return False, because a connection exists only in the controller."""

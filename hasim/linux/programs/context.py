@@ -16,10 +16,8 @@ from typing import Protocol, Self
 from hasim.cib import Dialect
 from hasim.cib.cluster_connection import ClusterConnection
 from hasim.linux.shell.tty import FollowRequest, TerminalWait, Tty
+from hasim.linux.time_formats import DAYS, MONTHS
 from hasim.util.fast_replace import replace
-
-_DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
-_MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
 class FileAccess(Protocol):
@@ -50,7 +48,7 @@ class FileAccess(Protocol):
 def format_ctime(epoch: float, zone: tzinfo) -> str:
     """Format a time as C's ctime() does, without the newline: `Sun May 3 09:46:48 2020`."""
     moment = datetime.fromtimestamp(int(epoch), zone)
-    day = f"{_DAYS[moment.weekday()]} {_MONTHS[moment.month - 1]} {moment.day:2d}"
+    day = f"{DAYS[moment.weekday()]} {MONTHS[moment.month - 1]} {moment.day:2d}"
     return f"{day} {moment:%H:%M:%S} {moment.year}"
 
 

@@ -18,7 +18,6 @@ __all__ = [
     "build_options",
     "format_usage",
     "load_options",
-    "make_unsupported_options",
     "parse_args",
 ]
 
@@ -74,7 +73,7 @@ class ParsedArgs:
         return sum(given == name for given, _ in self.given)
 
 
-def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
+def _make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
     """Define real options that are not simulated, so that `parse_args` can report them by name.
 
     Each spelling omits the dashes, and ends with `=` if the option requires a value.
@@ -97,7 +96,7 @@ def build_options(entries: Iterable[Any]) -> tuple[Option, ...]:
     for entry in entries:
         fields = load_table("options", "shared")[entry] if isinstance(entry, str) else entry
         if "unsupported" in fields:
-            options += make_unsupported_options(*fields["unsupported"])
+            options += _make_unsupported_options(*fields["unsupported"])
         else:
             takes = OptionArity(fields.get("takes", OptionArity.NOTHING))
             options.append(Option(**{"name": fields.get("long"), **fields, "takes": takes}))

@@ -31,23 +31,6 @@ from hasim.tools.common.version import build_version_element, format_version
 from hasim.tools.common.xml_output import render_xml_result
 
 _USAGE = 64
-_EARLY_OPTIONS = {
-    "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
-    "crm_mon": "-C --snmp-community -F --mail-from -H --mail-host -P --mail-prefix -S --snmp-traps -T --mail-to",
-    "crm_node": "-A --openais -C --cman -H --heartbeat -c --corosync -e --epoch",
-    "crmadmin": "-E --election -H --health -K --kill -d --debug_dec --debug_inc",
-}
-_FORMAT_OPTIONS = "--output-as --output-to"
-_LATER_OPTIONS = {
-    "attrd_updater": "-P --pattern -W --wait",
-    "cibadmin": "--score",
-    "crm_attribute": "--all --list-options --score",
-    "crm_node": _FORMAT_OPTIONS,
-    "crm_resource": "--element --list-options",
-    "crm_shadow": _FORMAT_OPTIONS,
-    "crm_ticket": _FORMAT_OPTIONS,
-    "crm_verify": "-q --quiet",
-}
 
 
 class ParserStyle(Enum):
@@ -73,6 +56,10 @@ class ToolSpec:
     """Output formats of the real tool that are not simulated."""
     errors_to_stderr: bool = False
     """Whether errors are written to standard error instead of being included in the formatted output."""
+    earlier_options: tuple[str, ...] = ()
+    """The spellings of options that Pacemaker 1.1 has but 2.1.5 lacks. They are not simulated."""
+    later_options: tuple[str, ...] = ()
+    """The spellings of options that were added after Pacemaker 2.1.5. They are not simulated."""
 
     @property
     def usage(self) -> str:
@@ -128,14 +115,6 @@ def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[
     return parsed
 
 
-def _list_release_options(name: str, dialect: Dialect) -> list[str]:
-    """Return the real options that a tool has in this dialect but not in Pacemaker 2.1.5."""
-    table = (
-        _EARLY_OPTIONS if dialect.accepts_legacy_options else _LATER_OPTIONS if dialect.accepts_newer_options else {}
-    )
-    return table.get(name, "").split()
-
-
 def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
     """Return whether long options may be abbreviated. getopt allows this, but GLib's parser does not."""
     return context.dialect.accepts_legacy_options or tool.parser_style is ParserStyle.C
@@ -147,7 +126,9 @@ def report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageErro
     Raises Unsupported if the option exists only in another Pacemaker release.
     """
     unknown = error.unknown if isinstance(error, OptionError) else ""
-    if unknown in _list_release_options(tool.name, context.dialect):
+    is_earlier = context.dialect.accepts_legacy_options and unknown in tool.earlier_options
+    is_later = context.dialect.accepts_newer_options and unknown in tool.later_options
+    if is_earlier or is_later:
         raise Unsupported(f"{tool.name} {unknown}")
     if tool.parser_style is ParserStyle.GLIB:
         # GLib adds --help-GROUP for each group of options, and -h unless the tool uses that letter.
@@ -187,9 +168,8 @@ def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], P
     return register
 
 
-def redirect_output(context: ProgramContext, parsed: ParsedArgs) -> ProgramContext:
-    """Return the context with its standard output redirected to the file that `--output-to` names."""
-    target = parsed.get("output-to", "-")
+def redirect_output(context: ProgramContext, target: str) -> ProgramContext:
+    """Return the context with its standard output redirected to the file `target`, unless that is ``-``."""
     if target == "-":
         return context
     path = context.resolve_path(target)
@@ -202,7 +182,7 @@ def _run_formatted(
 ) -> int:
     """Run the tool and write its output in the requested format to the requested destination."""
     form = parsed.get("output-as", "text")
-    context = redirect_output(context, parsed)
+    context = redirect_output(context, parsed.get("output-to", "-"))
     if form == "text":
         return body(context, parsed)
     if form in tool.refused_forms:

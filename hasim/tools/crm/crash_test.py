@@ -8,24 +8,15 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.fencing.state import FencePhase
 from hasim.linux.events import NetworkChanged
 from hasim.linux.process import find_pids
-from hasim.tools.common.options import Option, OptionArity, make_unsupported_options
-from hasim.tools.crm.bootstrap.dialog import HELP, Dialog, parse_options
+from hasim.tools.common.options import load_options
+from hasim.tools.crm.bootstrap.dialog import Dialog, parse_options
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.runtime.live_access import LiveClusterConnection
 from hasim.util.fast_replace import replace
 
-_TESTS = (
-    *(Option(f"kill-{name}", "", f"kill-{name}", help=f"kill {name}") for name in ("sbd", "corosync", "pacemakerd")),
-    Option("fence-node", "", "fence-node", OptionArity.VALUE, "fence a node"),
-    Option("split-brain", "", "split-brain-iptables", help="block the traffic between this node and the others"),
-)
-_OPTIONS = (
-    *_TESTS,
-    Option("force", "f", "force", help="do not ask for confirmation"),
-    HELP,
-    *make_unsupported_options("l", "kill-loop"),
-)
+_OPTIONS = load_options("crm cluster crash_test")
+_TESTS = [option for option in _OPTIONS if option.simulated and option.name not in ("force", "help")]
 _REPORTS = "/var/lib/crmsh/crash_test"
 _RESTART_SECONDS = 10
 

@@ -19,6 +19,7 @@ from hasim.cib.edits.elements import (
 from hasim.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.version import get_feature_set, get_newest_schema
@@ -71,15 +72,6 @@ _WARNING = (
 )
 
 
-class _CibadminError(Exception):
-    """Raised when cibadmin fails. It holds the error message and the exit status."""
-
-    def __init__(self, text: str, status: int) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
-
-
 @tool_program(TOOL)
 def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Run the last command given on the command line."""
@@ -92,13 +84,13 @@ def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     except NotConnectedError:
         context.err("Could not connect to the CIB: Transport endpoint is not connected\n")
         return context.fail("Init failed, could not perform requested operations", 102)
-    except _CibadminError as failure:
+    except ToolError as failure:
         return context.fail(failure.text, failure.status)
 
 
 def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command in _DANGEROUS and "force" not in parsed:
-        raise _CibadminError(_WARNING, 107)
+        raise ToolError(_WARNING, 107)
     if command == "empty":
         context.out(write_xml(_print_empty_cib(context, parsed)))
         return 0
@@ -120,7 +112,7 @@ def _print_empty_cib(context: ProgramContext, parsed: ParsedArgs) -> Element:
 
 def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if not {"xml-text", "xml-file", "xml-pipe"} & {name for name, _ in parsed.given}:
-        raise _CibadminError("Please supply XML to process with -X, -x or -p", 64)
+        raise ToolError("Please supply XML to process with -X, -x or -p", 64)
     root = _read_input(context, command, parsed)
     versioned = command == "md5-sum-versioned"
     context.err(f"Versioned ({get_feature_set(context.dialect)}) digest: " if versioned else "Digest: ")
@@ -183,13 +175,13 @@ def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
     return element.with_children(()) if "no-children" in parsed else element
 
 
-def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
+def _make_request_error(context: ProgramContext, reason: str, call: str) -> ToolError:
     """Create the error for a rejected request. On a live cluster, Pacemaker 2.1.5 includes the request name."""
     if context.dialect.uses_legacy_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
-        return _CibadminError(f"Call {call} failed (-6): {reason}", status)
+        return ToolError(f"Call {call} failed (-6): {reason}", status)
     named = f" {call}" if context.cluster.live and context.dialect.shows_refused_requests else ""
-    return _CibadminError(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
+    return ToolError(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
 
 
 def _apply_change(context: ProgramContext, command: str, cib: Cib, parsed: ParsedArgs) -> Cib:
@@ -279,7 +271,7 @@ def _read_input(context: ProgramContext, command: str, parsed: ParsedArgs) -> El
         try:
             text = context.files.read(context.resolve_path(source))
         except OSError:
-            raise _CibadminError(f"Couldn't parse input from {source}.", 78) from None
+            raise ToolError(f"Couldn't parse input from {source}.", 78) from None
     elif "xml-pipe" in parsed:
         text, source = context.stdin, "STDIN"
     else:
@@ -287,7 +279,7 @@ def _read_input(context: ProgramContext, command: str, parsed: ParsedArgs) -> El
     try:
         return parse_xml(text)
     except CibError:
-        raise _CibadminError(f"Couldn't parse input from {source or 'input string'}.", 78) from None
+        raise ToolError(f"Couldn't parse input from {source or 'input string'}.", 78) from None
 
 
 def _store(context: ProgramContext, cib: Cib, call: str) -> None:
@@ -297,5 +289,5 @@ def _store(context: ProgramContext, cib: Cib, call: str) -> None:
             context.out(write_xml(cib.root))  # Print the rejected CIB.
         old = context.dialect.uses_legacy_messages
         text = "Call failed" if old else _make_request_error(context, "", call).text.removesuffix(": ")
-        raise _CibadminError(f"{text}: Update does not conform to the configured schema", 78)
+        raise ToolError(f"{text}: Update does not conform to the configured schema", 78)
     context.cluster.replace(cib, client="cibadmin", user=context.user)

@@ -11,6 +11,7 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id
@@ -22,22 +23,13 @@ _SCOPES |= {"tickets": "tickets"}
 _MISSING, _INVALID = 105, 78
 
 
-class _RequestError(Exception):
-    """Raised for an invalid request. It holds the error message and the exit status."""
-
-    def __init__(self, text: str, status: int) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
-
-
 @tool_program(TOOL)
 def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Query, set, or delete an attribute."""
     try:
         named = _expand_promotion_option(context, parsed)
         return _run(context, replace(named, content=parsed.content))
-    except _RequestError as refusal:
+    except ToolError as refusal:
         return context.fail(refusal.text, refusal.status)
     except NotConnectedError as error:
         return context.fail(f"crm_attribute: Could not connect to the CIB: {error.reason}", 102)
@@ -46,7 +38,7 @@ def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
 def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> ParsedArgs:
     """Expand -p to -n with the name of the promotion score attribute. The lifetime defaults to reboot.
 
-    Raises _RequestError if no resource is named and the tool is not called by a resource agent.
+    Raises ToolError if no resource is named and the tool is not called by a resource agent.
     """
     if "promotion" not in parsed:
         return parsed
@@ -56,7 +48,7 @@ def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> Par
             resource = value or context.environment.get("OCF_RESOURCE_INSTANCE", "")
             if not resource:
                 must = "must be called from an OCF resource agent or with a resource ID specified"
-                raise _RequestError(f"crm_attribute: -p/--promotion {must}", 64)
+                raise ToolError(f"crm_attribute: -p/--promotion {must}", 64)
             name, value = "name", f"master-{resource}"
         given.append((name, value))
     if "lifetime" not in parsed and "utilization" not in parsed:
@@ -70,7 +62,7 @@ def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
     cib = context.cluster.query()
     if "pattern" in parsed and command != "query" and place.scope != "status":
         only = "pattern can only be used with query, or with till-reboot update or delete"
-        raise _RequestError(f"crm_attribute: Error: {only}", 64)
+        raise ToolError(f"crm_attribute: Error: {only}", 64)
     stateless = place.scope == "status" and not any(
         node_state.id == place.node for node_state in cib.status.all("node_state")
     )
@@ -80,16 +72,16 @@ def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _resolve_location(context: ProgramContext, parsed: ParsedArgs) -> tuple[AttributeLocation, str]:
-    """Return the attribute's location and node name. Raises _RequestError for an unknown node or scope."""
+    """Return the attribute's location and node name. Raises ToolError for an unknown node or scope."""
     cib, scope = context.cluster.query(), _get_scope(parsed)
     id, name = "", ""
     if scope not in ("crm_config", "tickets"):
         name = parsed.get("node") or context.node or context.environment.get("HOSTNAME", "localhost")
         node_id = find_node_id(cib, name)
         if node_id is None:
-            raise _RequestError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
+            raise ToolError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
         if not scope:
-            raise _RequestError("crm_attribute: Error performing operation: No message of desired type", 76)
+            raise ToolError("crm_attribute: Error performing operation: No message of desired type", 76)
         id = node_id if scope in ("nodes", "status") else ""
     return AttributeLocation(scope, id, "utilization" in parsed, parsed.get("set-name"), parsed.get("id")), name
 

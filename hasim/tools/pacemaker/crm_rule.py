@@ -9,6 +9,7 @@ from hasim.cib import Cib, CibError, Element
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.dates import add_period, parse_date
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
 
@@ -19,14 +20,6 @@ _STATUS_MESSAGES = {
     _NOT_YET_IN_EFFECT: "has not yet taken effect",
     113: "does not satisfy conditions",
 }
-
-
-class _UndeterminedError(Exception):
-    """Raised when a rule cannot be evaluated. It holds the reason and the exit status."""
-
-    def __init__(self, reason: str, status: int) -> None:
-        super().__init__(reason)
-        self.reason, self.status = reason, status
 
 
 @tool_program(TOOL)
@@ -65,9 +58,9 @@ def _check(context: ProgramContext, cib: Cib, id: str, now: datetime, parsed: Pa
     try:
         status, words = _evaluate_rule(cib, id, now)
         context.out(f"Rule {id} {words}\n")
-    except _UndeterminedError as error:
+    except ToolError as error:
         status = error.status
-        context.err(f"Could not determine whether rule {id} is in effect: {error.reason}\n")
+        context.err(f"Could not determine whether rule {id} is in effect: {error.text}\n")
     parsed.content.append(Element("rule-check", {"rule-id": id, "rc": str(status)}))
     return status
 
@@ -75,12 +68,12 @@ def _check(context: ProgramContext, cib: Cib, id: str, now: datetime, parsed: Pa
 def _evaluate_rule(cib: Cib, id: str, now: datetime) -> tuple[int, str]:
     rule = next((element for element in cib.configuration.walk() if element.tag == "rule" and element.id == id), None)
     if rule is None:
-        raise _UndeterminedError("Rule not found", _MISSING)
+        raise ToolError("Rule not found", _MISSING)
     dates = [element for element in rule.walk() if element.tag == "date_expression"]
     if not dates:
-        raise _UndeterminedError("Rule does not have a date expression", _UNSUPPORTED)
+        raise ToolError("Rule does not have a date expression", _UNSUPPORTED)
     if len(dates) > 1:
-        raise _UndeterminedError("Rule has more than one date expression", _UNSUPPORTED)
+        raise ToolError("Rule has more than one date expression", _UNSUPPORTED)
     if dates[0].get("operation") == "date_spec":
         return _evaluate_years(dates[0], now)
     status = _evaluate_dates(dates[0], now)
@@ -108,9 +101,7 @@ def _evaluate_years(expression: Element, now: datetime) -> tuple[int, str]:
     specification = expression.first("date_spec")
     years = specification.get("years") if specification is not None else None
     if specification is None or years is None or specification.get("moon") is not None:
-        raise _UndeterminedError(
-            "Rule must either not use date_spec, or use date_spec with years= but not moon=", _UNSUPPORTED
-        )
+        raise ToolError("Rule must either not use date_spec, or use date_spec with years= but not moon=", _UNSUPPORTED)
     numbers = [int(year) for year in re.findall(r"\d+", years)]
     if numbers and now.year < numbers[0]:
         return _NOT_YET_IN_EFFECT, _STATUS_MESSAGES[_NOT_YET_IN_EFFECT]

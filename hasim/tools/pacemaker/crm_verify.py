@@ -12,10 +12,11 @@ from hasim.cib import Cib, CibError, Dialect, parse_xml
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.decision import schedule
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.crm.language.duration import parse_milliseconds
-from hasim.tools.pacemaker.verify_config import verify_configuration
+from hasim.tools.pacemaker.verify_config import format_issue, verify_configuration
 
 TOOL = load_tool("crm_verify")
 
@@ -25,15 +26,6 @@ _UNCHECKED = (
 )
 
 
-class _InputError(Exception):
-    """Raised when there is no configuration to check. It holds the error message and the exit status."""
-
-    def __init__(self, text: str, status: int) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
-
-
 @tool_program(TOOL)
 def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Check a configuration. Return 0 if it is valid and 78 otherwise."""
@@ -41,7 +33,7 @@ def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
         cib = _read_cib(context, parsed)
     except NotConnectedError:
         return context.fail("crm_verify: Live CIB query failed: Transport endpoint is not connected", 102)
-    except _InputError as problem:
+    except ToolError as problem:
         return context.fail(f"crm_verify: {problem.text}", problem.status)
     if parsed.get("save"):
         context.files.write(context.resolve_path(parsed.get("save")), cib.text())
@@ -65,18 +57,18 @@ def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
             text = context.files.read(context.resolve_path(name))
             parse_xml(text)
         except (OSError, CibError):
-            raise _InputError(f"Couldn't parse input file: {name}", 1) from None
+            raise ToolError(f"Couldn't parse input file: {name}", 1) from None
     else:
-        raise _InputError("No configuration source specified.  Use --help for usage information.", 1)
+        raise ToolError("No configuration source specified.  Use --help for usage information.", 1)
     try:
         parse_xml(text)
     except CibError:
-        raise _InputError(f"Couldn't parse input string: {text}", 1) from None
+        raise ToolError(f"Couldn't parse input string: {text}", 1) from None
     try:
         return Cib.parse(text)
     except CibError:
         reason = "This tool can only check complete configurations (i.e. those starting with <cib>)."
-        raise _InputError(reason, 76) from None
+        raise ToolError(reason, 76) from None
 
 
 def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
@@ -87,13 +79,13 @@ def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
     duplicates = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
     if duplicates:
         verdict = "Errors found during check: config not valid"
-        lines += [_format_line("is_op_dup", "error", text, dialect) for text in duplicates]
+        lines += [format_issue("is_op_dup", "error", text, dialect) for text in duplicates]
         return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
     to_delete = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
     if not to_delete:
         return lines, status
     fencer = "pe_fence_node" if dialect.uses_legacy_daemon_names else "schedule_fencing"
-    lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
+    lines += [format_issue(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
     verdict = "Warnings found during check: config may not be valid"
     return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
 
@@ -110,12 +102,6 @@ def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
                 reason = "do not use same name and interval combination more than once per resource"
                 yield f"Operation {operation.id} is duplicate of {seen[key]} ({reason})"
             seen.setdefault(key, operation.id)
-
-
-def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
-    if dialect.uses_legacy_messages:
-        return f"{level:>8}: {function}:\t{text}"
-    return f"({function}) \t{level}: {text}"
 
 
 def _report(context: ProgramContext, lines: list[str], status: int, verbosity: int) -> None:

@@ -13,12 +13,17 @@ from hasim.cib import Cib, Dialect, Element
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.diagnostics import NO_FENCE_DEVICE
 from hasim.tools.pacemaker.schema_errors import format_schema_errors
-from hasim.tools.pacemaker.verify_meta_attributes import ROLES, check_meta_attributes, check_number, is_duration
+from hasim.tools.pacemaker.verify_meta_attributes import (
+    NUMBER,
+    ROLES,
+    SCORE,
+    check_meta_attributes,
+    check_number,
+    is_duration,
+)
 
 _TRUE = ("true", "on", "yes", "y", "1")
 _FALSE = ("false", "off", "no", "n", "0")
-_NUMBER = re.compile(r"[+-]?\d+")
-_SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
 
 
 def _make_choice_check(*values: str) -> Callable[[str], bool]:
@@ -30,11 +35,11 @@ def _is_boolean(value: str) -> bool:
 
 
 def _is_number(value: str) -> bool:
-    return _NUMBER.fullmatch(value) is not None
+    return NUMBER.fullmatch(value) is not None
 
 
 def _is_score(value: str) -> bool:
-    return _SCORE.fullmatch(value) is not None
+    return SCORE.fullmatch(value) is not None
 
 
 _OPTIONS: dict[str, Callable[[str], bool]] = {
@@ -83,7 +88,7 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         issues = list(_collect_issues(cib))
     if dialect.uses_legacy_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
         issues = [issue for issue in issues if issue[0] != "set_group_flag"]
-    lines = [_format_line(*issue, dialect) for issue in issues]
+    lines = [format_issue(*issue, dialect) for issue in issues]
     doubtful = any(
         function in ("pe__unpack_resource", "unpack_requires", "set_group_flag") for function, _, _ in issues
     )
@@ -96,7 +101,8 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
     return [*lines, last if dialect.uses_legacy_messages else f"crm_verify: {last}"], 78
 
 
-def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
+def format_issue(function: str, level: str, text: str, dialect: Dialect) -> str:
+    """Format an issue as a log line of `function`, or return only the text if no function is given."""
     if not function:
         return text
     if dialect.uses_legacy_messages:

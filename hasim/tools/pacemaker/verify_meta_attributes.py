@@ -17,8 +17,8 @@ Issue = tuple[str, str, str]
 """An issue as (Pacemaker function that logs it, severity, message)."""
 ROLES = ("stopped", "started", "promoted", "unpromoted", "master", "slave")
 _TIME = re.compile(r"\s*\d+\s*(us|usec|ms|msec|s|sec|m|min|h|hr)?|P.*", re.I)
-_NUMBER = re.compile(r"[+-]?\d+")
-_SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
+NUMBER = re.compile(r"[+-]?\d+")
+SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
 _COUNTS = ("clone-max", "clone-node-max", "promoted-max", "promoted-node-max")
 _CHECKED_TAGS = ("primitive", "group", "clone", "master")
 
@@ -30,7 +30,7 @@ def is_duration(value: str) -> bool:
 
 def check_number(value: str) -> Iterator[Issue]:
     """Yield warnings if a string is not a valid number."""
-    rest = _NUMBER.sub("", value, count=1) if _NUMBER.match(value) else value
+    rest = NUMBER.sub("", value, count=1) if NUMBER.match(value) else value
     if rest == value:
         yield "scan_ll", "warning", f"Could not parse integer from '{value}' (using 0 instead): No digits found"
     if rest:
@@ -96,7 +96,7 @@ class _MetaValidator:
             yield from self.check_children(resource, passed, instance)
             return
         for name in _COUNTS:
-            if name in meta and not _SCORE.fullmatch(meta[name]):
+            if name in meta and not SCORE.fullmatch(meta[name]):
                 yield from check_number(meta[name])
         count = meta.get("clone-max", "")
         instances = int(count) if count.isdecimal() else self.nodes
@@ -134,5 +134,5 @@ def _check_values(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[
 
 def _check_score(meta: Mapping[str, str], name: str) -> Iterator[Issue]:
     value = meta.get(name)
-    if value is not None and not _SCORE.fullmatch(value):
+    if value is not None and not SCORE.fullmatch(value):
         yield from check_number(value)

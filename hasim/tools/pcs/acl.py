@@ -10,7 +10,7 @@ from hasim.tools.pcs.cib_edits import get_value, replace_child
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import format_not_found, has_other_type
 from hasim.tools.pcs.property import change_properties
@@ -98,11 +98,9 @@ def _require_group(run: Invocation, id: str) -> Element:
 
 
 def _check_new(run: Invocation, description: str, id: str) -> None:
-    problem = find_id_error(id, description)
+    problem = find_new_id_error(id, collect_used_ids(run.cib), description)
     if problem:
         run.abort(problem)
-    if id in collect_used_ids(run.cib):
-        run.abort(f"'{id}' already exists")
 
 
 def _store_new(run: Invocation, element: Element) -> None:

@@ -58,3 +58,8 @@ def sanitize_id(text: str) -> str:
 def make_child_id(parent: Element, name: str, used: Collection[str]) -> str:
     """Return an unused ID for a child of an element."""
     return make_unique_id(sanitize_id(f"{parent.id or parent.tag}-{name}"), used)
+
+
+def find_new_id_error(id: str, used: set[str], description: str = "id") -> str:
+    """Return the reason why an ID is invalid or cannot be added to those in use, or an empty string."""
+    return find_id_error(id, description) or (f"'{id}' already exists" if id in used else "")

@@ -76,9 +76,6 @@ class SapInstance(SapAgent):
     """ocf:heartbeat:SAPInstance: an SAP instance that is installed on every node. Locks are not simulated."""
 
     program = "sapstart"
-    parameters = ("InstanceName", "START_PROFILE", "AUTOMATIC_RECOVER", "IS_ERS", "MINIMAL_PROBE")
-    required = ("InstanceName",)
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 180, "stop": 240, "monitor": 60}
 
     def _publish_ers(self, call: AgentCall, value: str) -> None:
         """Publish the location of enqueue replication, so that rules can move the central services there (ENSA1)."""

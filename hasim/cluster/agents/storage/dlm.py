@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
@@ -22,8 +21,6 @@ class Controld(ResourceAgent):
     """ocf:pacemaker:controld: the distributed lock manager. It requires fencing but does not wait for it."""
 
     fits_any_server = False
-    parameters = ("args", "daemon", "allow_stonith_disabled")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 100}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the daemon is running."""
@@ -70,8 +67,6 @@ class Lvmlockd(ResourceAgent):
     """ocf:heartbeat:lvmlockd: the lock daemon for shared volume groups. The agent enables it in lvm.conf."""
 
     fits_any_server = False
-    parameters = ("pidfile", "socket_path", "syslog_priority", "adopt")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the daemon is running."""

@@ -42,7 +42,6 @@ class IscsiAgent(ResourceAgent):
 class IscsiTarget(IscsiAgent):
     """ocf:heartbeat:iSCSITarget: an iSCSI target that exports devices."""
 
-    parameters = ("implementation", "iqn", "portals", "allowed_initiators")
     required = ("iqn",)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -73,7 +72,6 @@ class IscsiTarget(IscsiAgent):
 class IscsiLogicalUnit(IscsiAgent):
     """ocf:heartbeat:iSCSILogicalUnit: a device that an iSCSI target exports. Both must already exist."""
 
-    parameters = ("implementation", "target_iqn", "lun", "path")
     required = ("target_iqn", "lun", "path")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:

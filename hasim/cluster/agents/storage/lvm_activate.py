@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
 
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_RUNNING, OK
@@ -32,9 +31,6 @@ class LvmActivate(ResourceAgent):
     """A volume group that is active on one node (system_id, tagging) or on all (lvmlockd)."""
 
     fits_any_server = False
-    parameters = ("vgname", "lvname", "vg_access_mode", "activation_mode", "tag", "partial_activation")
-    required = ("vgname", "vg_access_mode")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the named logical volume, or any volume in the group if none is named, is active."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
@@ -34,9 +33,6 @@ class Lvm(ResourceAgent):
     """ocf:heartbeat:LVM: a volume group. With `exclusive`, a tag reserves it for one node."""
 
     fits_any_server = False
-    parameters = ("volgrpname", "exclusive", "tag", "partial_activation")
-    required = ("volgrpname",)
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 30, "stop": 30, "monitor": 30}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether a volume of the group is active."""
@@ -93,8 +89,6 @@ class Clvm(ResourceAgent):
     """ocf:heartbeat:clvm: the daemon that keeps clustered volume groups active on all nodes."""
 
     fits_any_server = False
-    parameters = ("with_cmirrord", "daemon_options", "activate_vgs", "exclusive")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the daemon is running."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
@@ -26,11 +25,6 @@ class NfsServer(ResourceAgent):
     """ocf:heartbeat:nfsserver: the NFS server, which keeps its state on shared storage (nfs_shared_infodir)."""
 
     fits_any_server = False
-    parameters = (
-        "nfs_init_script", "nfsv4_only", "nfs_no_notify", "nfs_notify_foreground", "nfs_smnotify_retry_time", "nfs_ip",
-        "nfs_shared_infodir", "nfs_server_scope", "rpcpipefs_dir", "nfsd_args",
-    )  # fmt: skip
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 20, "monitor": 20}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the server's unit is active."""
@@ -98,11 +92,6 @@ class Exportfs(StateFileAgent):
     """ocf:heartbeat:exportfs: directories that the NFS server exports to the specified clients."""
 
     fits_any_server = False
-    parameters = (
-        "clientspec", "options", "directory", "fsid", "unlock_on_stop", "wait_for_leasetime_on_stop", "rmtab_backup",
-    )  # fmt: skip
-    required = ("clientspec", "directory", "fsid")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 120, "monitor": 20}
 
     def _directories(self, parameters: Mapping[str, str]) -> list[str]:
         return [directory.rstrip("/") or "/" for directory in parameters.get("directory", "").split()]
@@ -176,8 +165,6 @@ class Nfsnotify(StateFileAgent):
     """ocf:heartbeat:nfsnotify: a request to NFSv3 clients to reclaim their locks, simulated as a log message."""
 
     fits_any_server = False
-    parameters = ("source_host", "notify_args")
-    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the clients were notified and the lock daemon is still running."""

@@ -11,12 +11,6 @@ from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import get_local_host
 from hasim.tools.crm.shell import CrmShell
 
-HELP = Option("help", "h", "help", help="show this help")
-COMMON_OPTIONS = (
-    HELP,
-    Option("quiet", "q", "quiet", help="print only warnings and errors"),
-    Option("yes", "y", "yes", help="accept the default answer to every question"),
-)
 _LOG = "/var/log/crmsh/crmsh.log"
 _WAIT_TIMEOUT_SECONDS = 300
 """The time in seconds to wait for the cluster. The real crmsh waits indefinitely."""

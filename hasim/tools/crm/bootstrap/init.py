@@ -9,9 +9,9 @@ from functools import partial
 from hasim.cib import Unsupported
 from hasim.linux.network.reachability import is_address
 from hasim.tools import csync2
-from hasim.tools.common.options import Option, OptionArity, make_unsupported_options
+from hasim.tools.common.options import load_options
 from hasim.tools.crm.bootstrap.corosync_setup import can_ping_host, init_corosync, list_default_addresses
-from hasim.tools.crm.bootstrap.dialog import COMMON_OPTIONS, Dialog, parse_options
+from hasim.tools.crm.bootstrap.dialog import Dialog, parse_options
 from hasim.tools.crm.bootstrap.node_setup import REMOTE_KEY, create_ssh_key, start_node, write_csync2_config
 from hasim.tools.crm.bootstrap.qdevice_setup import init_qdevice, read_device_options
 from hasim.tools.crm.bootstrap.sbd_setup import configure_fencing, init_sbd, validate_disks
@@ -19,32 +19,7 @@ from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host, connect, list_cluster_nodes
 from hasim.tools.crm.shell import CrmShell
 
-_VALUE = OptionArity.VALUE
-INTERFACE = Option("interface", "i", "interface", _VALUE, "interface or address for Corosync; repeat for a second ring")
-WATCHDOG = Option("watchdog", "w", "watchdog", _VALUE, "watchdog device or driver")
-SSH_OPTIONS = (
-    Option("no-overwrite-sshkey", "", "no-overwrite-sshkey", help="keep an existing SSH key", ignored=True),
-    Option("use-ssh-agent", "", "use-ssh-agent", help="use the keys of ssh-agent", ignored=True),
-)
-_OPTIONS = (
-    *(*COMMON_OPTIONS, INTERFACE, WATCHDOG, *SSH_OPTIONS),
-    Option("name", "n", "name", _VALUE, "cluster name (default: hacluster)"),
-    Option("node", "N", "node", _VALUE, "additional node to join; repeatable", aliases=("nodes",)),
-    Option("skip-csync2", "x", "skip-csync2-sync", help="skip the first csync2 run", ignored=True),
-    Option("unicast", "u", "unicast", help="use unicast (default)"),
-    Option("multicast", "U", "multicast", help="use multicast"),
-    Option("multi-heartbeats", "M", "multi-heartbeats", help="configure a second ring"),
-    Option("admin-ip", "A", "admin-ip", _VALUE, "virtual IP address for administration"),
-    Option("sbd-device", "s", "sbd-device", _VALUE, "shared disk for SBD; up to three"),
-    Option("enable-sbd", "S", "enable-sbd", help="use diskless SBD"),
-    Option("qnetd-hostname", "", "qnetd-hostname", _VALUE, "host that runs the quorum device server"),
-    Option("qdevice-port", "", "qdevice-port", _VALUE, "TCP port of that server (default: 5403)"),
-    Option("qdevice-algo", "", "qdevice-algo", _VALUE, "ffsplit (default) or lms"),
-    Option("qdevice-tie-breaker", "", "qdevice-tie-breaker", _VALUE, "lowest (default), highest or a node ID"),
-    Option("qdevice-tls", "", "qdevice-tls", _VALUE, "on (default), off or required"),
-    *make_unsupported_options("I", "ipv6", "o=", "ocfs2-device=", "g=", "gfs2-device=", "C", "cluster-lvm2", "m="),
-    *make_unsupported_options("mount-point=", "t=", "transport=", "qdevice-heuristics=", "qdevice-heuristics-mode="),
-)
+_OPTIONS = load_options("crm cluster init")
 
 
 def _init_csync2(dialog: Dialog) -> None:

@@ -11,10 +11,9 @@ from hasim.linux.kernel_modules import WATCHDOGS
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.firewall import describe_bypass
 from hasim.tools import csync2
-from hasim.tools.common.options import Option, OptionArity
+from hasim.tools.common.options import load_options
 from hasim.tools.crm.bootstrap.corosync_setup import add_node, apply_conf, ask_ring_address, load_conf
-from hasim.tools.crm.bootstrap.dialog import COMMON_OPTIONS, Dialog, parse_options
-from hasim.tools.crm.bootstrap.init import INTERFACE, SSH_OPTIONS, WATCHDOG
+from hasim.tools.crm.bootstrap.dialog import Dialog, parse_options
 from hasim.tools.crm.bootstrap.node_setup import (
     CIB_FILES,
     SHARED_FILES,
@@ -28,13 +27,8 @@ from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host, connect, connect_all
 from hasim.tools.crm.shell import CrmShell
 
-_NODE = Option("cluster-node", "c", "cluster-node", OptionArity.VALUE, "name or address of a cluster node")
-_JOIN_OPTIONS = (*COMMON_OPTIONS, _NODE, INTERFACE, WATCHDOG, *SSH_OPTIONS)
-_REMOVE_OPTIONS = (
-    *(*COMMON_OPTIONS, _NODE),
-    Option("force", "F", "force", help="allow the removal of this node"),
-    Option("qdevice", "", "qdevice", help="remove the quorum device instead of a node"),
-)
+_JOIN_OPTIONS = load_options("crm cluster join")
+_REMOVE_OPTIONS = load_options("crm cluster remove")
 _JOIN_STAGES = ("ssh", "csync2", "ssh_merge", "cluster")
 _NO_NODE = "No existing IP/hostname specified (use -c option)"
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.cib import Element
+from hasim.data import load_toml
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,29 +19,7 @@ class ObjectKind:
     default_id: str | None = None
 
 
-KINDS = (
-    ObjectKind("node", "node", "nodes", 0),
-    ObjectKind("rsc_template", "template", "resources", 1),
-    ObjectKind("primitive", "primitive", "resources", 2),
-    ObjectKind("bundle", "bundle", "resources", 3),
-    ObjectKind("group", "group", "resources", 4),
-    ObjectKind("ms", "master", "resources", 5),
-    ObjectKind("clone", "clone", "resources", 6),
-    ObjectKind("tag", "tag", "tags", 8),
-    ObjectKind("location", "rsc_location", "constraints", 9),
-    ObjectKind("colocation", "rsc_colocation", "constraints", 9),
-    ObjectKind("order", "rsc_order", "constraints", 9),
-    ObjectKind("rsc_ticket", "rsc_ticket", "constraints", 10),
-    ObjectKind("fencing_topology", "fencing-topology", "configuration", 10),
-    ObjectKind("property", "cluster_property_set", "crm_config", 11, "cib-bootstrap-options"),
-    ObjectKind("rsc_defaults", "rsc_defaults", "rsc_defaults", 12, "rsc-options"),
-    ObjectKind("op_defaults", "op_defaults", "op_defaults", 13, "op-options"),
-    ObjectKind("role", "acl_role", "acls", 14),
-    ObjectKind("acl_target", "acl_target", "acls", 15),
-    ObjectKind("acl_group", "acl_group", "acls", 15),
-    ObjectKind("user", "acl_user", "acls", 15),
-    ObjectKind("alert", "alert", "alerts", 16),
-)
+KINDS = tuple(ObjectKind(keyword, **fields) for keyword, fields in load_toml("crmsh")["objects"].items())
 """All kinds of objects in the order in which they are shown; objects of equal rank are sorted by id."""
 
 BY_TAG = {kind.tag: kind for kind in KINDS}

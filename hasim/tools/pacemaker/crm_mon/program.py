@@ -13,7 +13,7 @@ from hasim.linux.programs.registry import program
 from hasim.tools.common.cib_file import CibFile
 from hasim.tools.common.options import UsageError
 from hasim.tools.common.shadow_cib import get_active_shadow, run_in_shadow
-from hasim.tools.common.tool_spec import report_usage_error
+from hasim.tools.common.tool_spec import redirect_output, report_usage_error
 from hasim.tools.common.version import build_version_element, format_version, get_pacemaker_version
 from hasim.tools.common.working_set import add_constraints, unpack_working_set
 from hasim.tools.common.xml_output import render_xml_result
@@ -52,21 +52,12 @@ def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
     is_one_shot = any(name in screen.parsed for name in ("once", "simple", "output-as")) or screen.form != "text"
     if not is_one_shot and screen.target == "-" and context.cluster.live and not get_active_shadow(context):
         context.follow(lambda later: _show_live(later, screen, arguments), full_screen=True)
-    return run_in_shadow(_redirect_output(context, screen), lambda inner: _show(inner, screen, arguments))
+    return run_in_shadow(redirect_output(context, screen.target), lambda inner: _show(inner, screen, arguments))
 
 
 def _show_version(screen: MonitorOptions, dialect: Dialect, arguments: list[str]) -> str:
     element = build_version_element(dialect)
     return _render_xml(screen, [element], dialect, arguments) if screen.form == "xml" else format_version(dialect)
-
-
-def _redirect_output(context: ProgramContext, screen: MonitorOptions) -> ProgramContext:
-    """Return the context with its output redirected to the file that the options name."""
-    if screen.target == "-":
-        return context
-    path = context.resolve_path(screen.target)
-    context.files.write(path, "")
-    return replace(context, out=lambda text: context.files.append(path, text))
 
 
 def _show_live(context: ProgramContext, screen: MonitorOptions, arguments: list[str]) -> None:

@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.core.scheduler.model import FailedOperation, Node, Primitive, Resource
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.hash_order import sort_in_hash_order
-from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation
 from hasim.tools.pacemaker.crm_resource.query import print_shutdown_lock
 
 _POLL_SECONDS = 0.05

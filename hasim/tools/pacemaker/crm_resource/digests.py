@@ -12,8 +12,9 @@ from hasim.core.scheduler.history.sorting import compare_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Node, Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.hash_order import sort_in_hash_order
-from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
+from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, parse_overrides
 
 _EFFECTIVE = ("monitor", "start", "promote", "migrate_from")
 _PRIVATE = ("passwd", "password", "user")

@@ -8,6 +8,7 @@ from functools import cached_property
 from hasim.cib import Cib, Dialect
 from hasim.core.scheduler.model import Clone, Node, Resource, Role, WorkingSet
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.hash_order import sort_in_hash_order
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.working_set import unpack_working_set
@@ -15,15 +16,6 @@ from hasim.tools.common.working_set import unpack_working_set
 USAGE = 64
 NO_OBJECT = 105
 EXISTS = 108
-
-
-class ToolError(Exception):
-    """Raised when a command fails. It holds the error message and the exit status."""
-
-    def __init__(self, lines: str, status: int = 1) -> None:
-        super().__init__(lines)
-        self.lines = lines
-        self.status = status
 
 
 def make_not_found_error(noun: str, name: str, dialect: Dialect) -> ToolError:

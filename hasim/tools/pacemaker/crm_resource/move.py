@@ -9,11 +9,11 @@ from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Node, Resource
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.pacemaker.crm_resource.invocation import (
     EXISTS,
     USAGE,
     Invocation,
-    ToolError,
     list_active_nodes,
     list_promoted_instances,
 )

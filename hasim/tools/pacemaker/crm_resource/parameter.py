@@ -7,7 +7,8 @@ from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pa
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
-from hasim.tools.pacemaker.crm_resource.invocation import Invocation, ToolError
+from hasim.tools.common.exit_codes import ToolError
+from hasim.tools.pacemaker.crm_resource.invocation import Invocation
 
 _INVALID = 78
 

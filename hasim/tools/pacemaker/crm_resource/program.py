@@ -7,6 +7,7 @@ from collections.abc import Callable
 from hasim.cib import Cib, Dialect
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.working_set import unpack_working_set
@@ -78,8 +79,8 @@ def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
     try:
         _reject_conflicts(parsed, command)
         return _HANDLERS[command](invocation.Invocation(context, parsed))
-    except invocation.ToolError as error:
-        return context.fail(error.lines, error.status)
+    except ToolError as error:
+        return context.fail(error.text, error.status)
     except NotConnectedError as error:
         return _report_not_connected(context, error)
 
@@ -87,15 +88,15 @@ def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
 def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
     """Raise ToolError if mutually exclusive options are given."""
     if not all(all(word.partition("=")) for word in parsed.get_all("option")):
-        raise invocation.ToolError("crm_resource: Error parsing option --option", invocation.USAGE)
+        raise ToolError("crm_resource: Error parsing option --option", invocation.USAGE)
     if command not in invocation.COMMANDS_WITH_OPERANDS:
         invocation.reject_operands(parsed)
     if "expired" in parsed and command != "clear":
-        raise invocation.ToolError("crm_resource: --expired requires --clear or -U", invocation.USAGE)
+        raise ToolError("crm_resource: --expired requires --clear or -U", invocation.USAGE)
     described = any(name in parsed for name in AGENT_OPTIONS)
     if described and "resource" not in parsed and command not in invocation.COMMANDS_WITH_OPERANDS:
         only = "--class, --agent, and --provider can only be used with --validate and --force-*"
-        raise invocation.ToolError(f"crm_resource: {only}", invocation.USAGE)
+        raise ToolError(f"crm_resource: {only}", invocation.USAGE)
 
 
 def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> int:

@@ -9,9 +9,10 @@ from hasim.cib import CDATA, Element, HistoryEntry, Unsupported, write_xml
 from hasim.core.scheduler.history.sorting import find_active_range, sort_by_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.xml_output import format_boolean
 from hasim.tools.crm.language.agents import find_providers, list_agent_names, query_script_metadata
-from hasim.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, ToolError, list_active_nodes
+from hasim.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, list_active_nodes
 from hasim.tools.pacemaker.status_format import DisplayOptions, build_resource_entries, render_entries
 from hasim.tools.pacemaker.status_format.collectives import build_resource_entry
 from hasim.tools.pacemaker.status_format.labels import describe_execution_status, format_agent, format_role

@@ -12,8 +12,9 @@ from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
 from hasim.core.simulate.transition import simulate_transition
+from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.common.working_set import unpack_working_set
-from hasim.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, ToolError
+from hasim.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation
 from hasim.tools.pacemaker.crm_resource.move import ban_silently, clear_silently
 
 _WAIT_POLL_SECONDS = 0.5

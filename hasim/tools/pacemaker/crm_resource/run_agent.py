@@ -19,9 +19,9 @@ from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.linux.machine import Machine
-from hasim.tools.common.exit_codes import describe_exit_status
+from hasim.tools.common.exit_codes import ToolError, describe_exit_status
 from hasim.tools.crm.language.agents import list_agent_names
-from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
+from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, parse_overrides
 from hasim.tools.pacemaker.crm_resource.query import list_locations
 from hasim.tools.pacemaker.status_format.labels import describe_agent_exit, describe_execution_status
 from hasim.tools.runtime.live_access import NodeContext

@@ -233,7 +233,7 @@ class _CloneSummary:
         started_word = format_role(Role.STARTED, dialect)
         if self.clone.promotable:
             started_word = format_role(Role.UNPROMOTED, dialect) + plural
-            if _get_target_role(self.clone) is Role.UNPROMOTED:
+            if Role.parse(get_target_role(self.clone)) is Role.UNPROMOTED:
                 started_word += " (target-role)"
         for word, nodes in ((promoted_word, self.promoted), (started_word, self.started)):
             names = _format_names(nodes, self.style)
@@ -262,13 +262,13 @@ class _CloneSummary:
         )
         if rc is not None:
             return f"Stopped ({describe_probe_result(rc, self.style.dialect)})"
-        return "Stopped (disabled)" if _get_target_role(self.clone) is Role.STOPPED else "Stopped"
+        return "Stopped (disabled)" if Role.parse(get_target_role(self.clone)) is Role.STOPPED else "Stopped"
 
 
-def _get_target_role(clone: Clone) -> Role:
+def get_target_role(clone: Resource) -> str:
     """Return the target-role of a clone, falling back to the target-role of its first instance."""
     owners = [clone, *clone.children[:1]]
-    return Role.parse(next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), ""))
+    return next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), "")
 
 
 def list_active_nodes(resource: Resource, style: DisplayOptions) -> list[Node]:

@@ -3,56 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Dialect, HistoryEntry
+from hasim.cluster.agents.ocf import find_result_text
 from hasim.core.scheduler.model import Primitive, Role
 
 RECORDED_RC = "recorded-rc-code"
 RECORDED_TASK = "recorded-operation"
 """The attribute that holds the original operation name of a history entry that `common.working_set` has rewritten."""
-_EXITS = {
-    0: "ok",
-    1: "error",
-    2: "invalid parameter",
-    3: "unimplemented feature",
-    4: "insufficient privileges",
-    5: "not installed",
-    6: "not configured",
-    7: "not running",
-    8: "promoted",
-    9: "promoted (failed)",
-    190: "OCF_DEGRADED",
-    191: "promoted (degraded)",
-}
-_EXITS_1_1 = _EXITS | {
-    1: "unknown error",
-    8: "master",
-    9: "master (failed)",
-    191: "OCF_DEGRADED_MASTER",
-    194: "OCF_SIGNAL",
-    195: "OCF_NOT_SUPPORTED",
-    196: "OCF_PENDING",
-    197: "OCF_CANCELLED",
-    198: "OCF_TIMEOUT",
-    199: "OCF_OTHER_ERROR",
-}
-_STATUSES = {
-    -1: "pending",
-    0: "complete",
-    1: "Cancelled",
-    2: "Timed Out",
-    3: "NOT SUPPORTED",
-    4: "Error",
-    5: "Hard error",
-    6: "Fatal error",
-    7: "Not installed",
-    8: "Internal communication failure",
-    9: "Cannot execute now",
-    10: "No fence device",
-    11: "CIB secrets unavailable",
-}
-_STATUSES_1_1 = {number: text for number, text in _STATUSES.items() if number <= 4} | {
-    7: "Not installed",
-    9: "Cannot execute now",
-}
 _UNITS = ((86_400_000, "d"), (3_600_000, "h"), (60_000, "m"))
 
 
@@ -71,10 +27,10 @@ def get_recorded_task(operation: HistoryEntry) -> str:
 def describe_agent_exit(rc: int, dialect: Dialect) -> str:
     """Return the meaning of an agent's exit status."""
     if dialect.uses_legacy_status_format:
-        return _EXITS_1_1.get(rc, "unknown")
+        return find_result_text(rc, "exit in 1.1", "exit", "degraded exit") or "unknown"
     if dialect.uses_extended_status_format and rc == 190:
         return "degraded"
-    return _EXITS.get(rc, "unknown")
+    return find_result_text(rc, "exit", "degraded exit") or "unknown"
 
 
 def describe_probe_result(rc: int, dialect: Dialect) -> str:
@@ -86,8 +42,8 @@ def describe_probe_result(rc: int, dialect: Dialect) -> str:
 def describe_execution_status(status: int, dialect: Dialect) -> str:
     """Return the text for an execution status (``op-status``), which is independent of the agent's exit status."""
     if dialect.uses_legacy_status_format:
-        return _STATUSES_1_1.get(status, "UNKNOWN!")
-    return _STATUSES.get(status, "UNKNOWN!")
+        return find_result_text(status, "execution in 1.1") or "UNKNOWN!"
+    return find_result_text(status, "execution") or "UNKNOWN!"
 
 
 def format_role(role: Role, dialect: Dialect) -> str:

@@ -5,7 +5,12 @@ from __future__ import annotations
 from hasim.cib import Element
 from hasim.core.scheduler import model
 from hasim.tools.common.xml_output import format_boolean
-from hasim.tools.pacemaker.status_format.collectives import is_selected, list_replica_parts, list_visible_replicas
+from hasim.tools.pacemaker.status_format.collectives import (
+    get_target_role,
+    is_selected,
+    list_replica_parts,
+    list_visible_replicas,
+)
 from hasim.tools.pacemaker.status_format.display_options import DisplayOptions
 from hasim.tools.pacemaker.status_format.labels import format_agent, format_role
 from hasim.tools.pacemaker.status_format.nodes import get_node_feature_set, get_node_health
@@ -78,7 +83,7 @@ def _build_group(group: model.Resource) -> dict[str, str]:
 
 
 def _build_clone(clone: model.Resource, style: DisplayOptions) -> dict[str, str]:
-    target = _get_target_role(clone)
+    target = get_target_role(clone)
     return {
         "id": clone.id,
         "multi_state": format_boolean(clone.promotable),
@@ -89,11 +94,6 @@ def _build_clone(clone: model.Resource, style: DisplayOptions) -> dict[str, str]
         "failure_ignored": format_boolean(clone.failure_ignored),
         **({"target_role": target} if target else {}),
     }
-
-
-def _get_target_role(clone: model.Resource) -> str:
-    owners = [clone, *clone.children[:1]]
-    return next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), "")
 
 
 def _build_bundle(bundle: model.Bundle, style: DisplayOptions, chosen: bool) -> Element | None:

@@ -12,7 +12,7 @@ from hasim.tools.pcs.constraint.config_text import format_set_constraint
 from hasim.tools.pcs.constraint.validation import add_constraint, check_score
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import (
     find_any_resource,
@@ -90,7 +90,8 @@ def add_sets(run: Invocation, words: list[str], tag: str, allowed: tuple[str, ..
     if unknown:
         raise PcsError(format_invalid_options(unknown, (*allowed, "id")))
     id = options.pop("id", "") or _make_set_id(cib, tag, sets)
-    _check_id(cib, id)
+    if problem := find_new_id_error(id, collect_used_ids(cib), "constraint id"):
+        raise PcsError(problem)
     options = prepare(run, options)
     if tag == "rsc_order" and _has_shared_group(cib, [resource_id for ids, _ in sets for resource_id in ids]):
         raise PcsError("Cannot create an order constraint for resources in the same group")
@@ -103,14 +104,6 @@ def add_sets(run: Invocation, words: list[str], tag: str, allowed: tuple[str, ..
         element = element.with_child(Element("resource_set", {**given, "id": set_id}, refs))
     _reject_duplicate(run, cib, element)
     run.store(add_constraint(cib, element))
-
-
-def _check_id(cib: Cib, id: str) -> None:
-    problem = find_id_error(id, "constraint id")
-    if problem:
-        raise PcsError(problem)
-    if id in collect_used_ids(cib):
-        raise PcsError(f"'{id}' already exists")
 
 
 def _check_set(run: Invocation, given: dict[str, str]) -> None:

@@ -11,7 +11,7 @@ from hasim.tools.pcs.constraint.sets import add_sets, find_resource_error
 from hasim.tools.pcs.constraint.validation import add_constraint
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
 
@@ -56,8 +56,8 @@ def _add(run: Invocation, ticket: str, role: str, resource: str, options: dict[s
     stored = get_schema_role(cib, normal)
     part = f"-{stored}" if role else ""
     id = options.get("id") or make_unique_id(sanitize_id(f"ticket-{ticket}-{resource}{part}"), collect_used_ids(cib))
-    if "id" in options and (find_id_error(id, "constraint id") or id in collect_used_ids(cib)):
-        run.abort(find_id_error(id, "constraint id") or f"'{id}' already exists")
+    if "id" in options and (problem := find_new_id_error(id, collect_used_ids(cib), "constraint id")):
+        run.abort(problem)
     attributes = {**({"loss-policy": policy} if policy else {}), **({"rsc-role": stored} if role else {})}
     element = Element("rsc_ticket", {**attributes, "rsc": resource, "ticket": ticket, "id": id})
     same = [

@@ -12,7 +12,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import find_container
 from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_resource, format_not_found, list_members
 from hasim.tools.pcs.resource import bundle_validation
@@ -79,7 +79,7 @@ def create(run: Invocation, words: list[str]) -> None:
         kind = groups["container"][0].pop(0)
     wanted = _parse_options(groups)
     cib, used = run.cib, collect_used_ids(run.cib)
-    problem = find_id_error(id, "bundle name") or (f"'{id}' already exists" if id in used else "")
+    problem = find_new_id_error(id, used, "bundle name")
     if problem:
         run.error(problem)
     used.add(id)

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from hasim.cib import Element
 from hasim.tools.pcs.config_text import find_container
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value, format_missing_options
-from hasim.tools.pcs.ids import find_id_error
+from hasim.tools.pcs.ids import find_new_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import list_members
 
@@ -135,11 +135,9 @@ def _check_id(run: Invocation, given: Options, kind: str, used: set[str]) -> Non
     id = given.get("id")
     if id is None:
         return
-    problem = find_id_error(id, f"{kind} id")
+    problem = find_new_id_error(id, used, f"{kind} id")
     if problem:
         run.error(problem)
-    elif id in used:
-        run.error(f"'{id}' already exists")
     used.add(id)
 
 

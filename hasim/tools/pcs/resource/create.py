@@ -10,7 +10,7 @@ from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse
 from hasim.tools.pcs.cib_edits import make_nvset, replace_child, update_nvset
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, list_members
 from hasim.tools.pcs.releases import PcsRelease
@@ -154,11 +154,8 @@ def _check_placement_options(run: Invocation, containers: set[str], bundle: list
 def _add_as_clone(run: Invocation, cib: Cib, primitive: Element, clone_id: str, meta: dict[str, str], tag: str) -> Cib:
     """Return the CIB with the new primitive inside a new clone."""
     used = collect_used_ids(cib) | {descendant.id for descendant in primitive.walk() if descendant.id}
-    if clone_id:
-        if find_id_error(clone_id):
-            raise PcsError(find_id_error(clone_id))
-        if clone_id in used:
-            raise PcsError(f"'{clone_id}' already exists")
+    if clone_id and (problem := find_new_id_error(clone_id, used)):
+        raise PcsError(problem)
     clone = Element(tag, {"id": clone_id or make_unique_id(f"{primitive.id}-{tag}", used)}, (primitive,))
     used.add(clone.id)
     if meta:
@@ -172,7 +169,7 @@ def _add_to_group(run: Invocation, cib: Cib, primitive: Element) -> Cib:
     group = find_any_resource(cib, id)
     if group is None:
         used = collect_used_ids(cib) | {primitive.id}
-        problem = find_id_error(id, "group name") or (f"'{id}' already exists" if id in used else "")
+        problem = find_new_id_error(id, used, "group name")
         if problem:
             raise PcsError(problem)
         neighbor = run.options.get("--after") or run.options.get("--before")

@@ -12,7 +12,7 @@ from hasim.tools.pcs.config_text import format_nvset
 from hasim.tools.pcs.constraint.validation import is_score
 from hasim.tools.pcs.error_messages import format_invalid_options
 from hasim.tools.pcs.errors import PcsUsageError
-from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.defaults_rule import iter_rule_errors, parse
@@ -156,8 +156,8 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
     unknown = [name for name in options if name not in _OPTIONS]
     if unknown:
         run.report_unknown(format_invalid_options(unknown, _OPTIONS))
-    if "id" in options:
-        _check_id(run, options["id"])
+    if "id" in options and (id_error := find_new_id_error(options["id"], collect_used_ids(run.cib))):
+        run.error(id_error)
     if "score" in options and not is_score(options["score"]):
         run.error(f"invalid score '{options['score']}', use integer or INFINITY or -INFINITY")
     if problem:
@@ -171,14 +171,6 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
 
 def _read(text: str) -> tuple[RuleNode | None, str]:
     return parse(text) if text else (None, "")
-
-
-def _check_id(run: Invocation, id: str) -> None:
-    problem = find_id_error(id)
-    if problem:
-        run.error(problem)
-    elif id in collect_used_ids(run.cib):
-        run.error(f"'{id}' already exists")
 
 
 @_register_for_all_kinds("set delete|remove", "[<set id>...]", "-f")
