@@ -9,47 +9,28 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import cache
+from typing import Any
 
 from hasim.cib import Dialect, Unsupported
+from hasim.data import load_table, split_toml
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.options import OptionError
 from hasim.linux.programs.registry import Program, program
 from hasim.tools.common.exit_codes import describe_exit_status
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, UsageError, format_usage, parse_args
+from hasim.tools.common.options import (
+    Option,
+    ParsedArgs,
+    UsageError,
+    build_options,
+    format_usage,
+    parse_args,
+)
 from hasim.tools.common.shadow_cib import run_in_shadow
 from hasim.tools.common.version import build_version_element, format_version
 from hasim.tools.common.xml_output import render_xml_result
 
 _USAGE = 64
-VERSION = Option("version", "$", "version", help="show the version")
-VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", ignored=True)
-QUIET = Option("quiet", "q", "quiet", help="print less output")
-HELP = Option("help", "?", "help", help="show this help", aliases=("help-all",))
-FORMAT = (
-    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: text or xml"),
-    Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
-    Option("text-fancy", "", "text-fancy", help="text with additional colors", simulated=False),
-)
-"""The output format options that many tools share."""
-PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", simulated=True, ignored=True))
-"""The output options for tools that print no lists, where `--text-fancy` has no effect."""
-_EARLY_OPTIONS = {
-    "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
-    "crm_mon": "-C --snmp-community -F --mail-from -H --mail-host -P --mail-prefix -S --snmp-traps -T --mail-to",
-    "crm_node": "-A --openais -C --cman -H --heartbeat -c --corosync -e --epoch",
-    "crmadmin": "-E --election -H --health -K --kill -d --debug_dec --debug_inc",
-}
-_FORMAT_OPTIONS = "--output-as --output-to"
-_LATER_OPTIONS = {
-    "attrd_updater": "-P --pattern -W --wait",
-    "cibadmin": "--score",
-    "crm_attribute": "--all --list-options --score",
-    "crm_node": _FORMAT_OPTIONS,
-    "crm_resource": "--element --list-options",
-    "crm_shadow": _FORMAT_OPTIONS,
-    "crm_ticket": _FORMAT_OPTIONS,
-    "crm_verify": "-q --quiet",
-}
 
 
 class ParserStyle(Enum):
@@ -75,6 +56,10 @@ class ToolSpec:
     """Output formats of the real tool that are not simulated."""
     errors_to_stderr: bool = False
     """Whether errors are written to standard error instead of being included in the formatted output."""
+    earlier_options: tuple[str, ...] = ()
+    """The spellings of options that Pacemaker 1.1 has but 2.1.5 lacks. They are not simulated."""
+    later_options: tuple[str, ...] = ()
+    """The spellings of options that were added after Pacemaker 2.1.5. They are not simulated."""
 
     @property
     def usage(self) -> str:
@@ -86,6 +71,25 @@ class ToolSpec:
         if not dialect.accepts_legacy_options:
             return self.options
         return tuple(replace(option, aliases=option.aliases + option.legacy_aliases) for option in self.options)
+
+
+@cache
+def load_tool(name: str) -> ToolSpec:
+    """Return the definition of a tool in ``data/tools.toml``. Raises KeyError for any other program."""
+    table = load_table("tools", name)
+    fields: dict[str, Any] = {**table, "options": build_options(table["options"])}
+    fields["parser_style"] = ParserStyle(table.get("parser_style", ParserStyle.GLIB))
+    return ToolSpec(name, **fields)
+
+
+def list_tools() -> list[ToolSpec]:
+    """Return all tool definitions, sorted by name."""
+    return [load_tool(name) for name in sorted(split_toml("tools"))]
+
+
+def get_tool(name: str) -> ToolSpec | None:
+    """Return the definition of a tool, or None for a program that has none."""
+    return load_tool(name) if name in split_toml("tools") else None
 
 
 def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[str]) -> ParsedArgs | int:
@@ -111,14 +115,6 @@ def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[
     return parsed
 
 
-def _list_release_options(name: str, dialect: Dialect) -> list[str]:
-    """Return the real options that a tool has in this dialect but not in Pacemaker 2.1.5."""
-    table = (
-        _EARLY_OPTIONS if dialect.accepts_legacy_options else _LATER_OPTIONS if dialect.accepts_newer_options else {}
-    )
-    return table.get(name, "").split()
-
-
 def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
     """Return whether long options may be abbreviated. getopt allows this, but GLib's parser does not."""
     return context.dialect.accepts_legacy_options or tool.parser_style is ParserStyle.C
@@ -130,7 +126,9 @@ def report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageErro
     Raises Unsupported if the option exists only in another Pacemaker release.
     """
     unknown = error.unknown if isinstance(error, OptionError) else ""
-    if unknown in _list_release_options(tool.name, context.dialect):
+    is_earlier = context.dialect.accepts_legacy_options and unknown in tool.earlier_options
+    is_later = context.dialect.accepts_newer_options and unknown in tool.later_options
+    if is_earlier or is_later:
         raise Unsupported(f"{tool.name} {unknown}")
     if tool.parser_style is ParserStyle.GLIB:
         # GLib adds --help-GROUP for each group of options, and -h unless the tool uses that letter.
@@ -170,9 +168,8 @@ def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], P
     return register
 
 
-def redirect_output(context: ProgramContext, parsed: ParsedArgs) -> ProgramContext:
-    """Return the context with its standard output redirected to the file that `--output-to` names."""
-    target = parsed.get("output-to", "-")
+def redirect_output(context: ProgramContext, target: str) -> ProgramContext:
+    """Return the context with its standard output redirected to the file `target`, unless that is ``-``."""
     if target == "-":
         return context
     path = context.resolve_path(target)
@@ -185,7 +182,7 @@ def _run_formatted(
 ) -> int:
     """Run the tool and write its output in the requested format to the requested destination."""
     form = parsed.get("output-as", "text")
-    context = redirect_output(context, parsed)
+    context = redirect_output(context, parsed.get("output-to", "-"))
     if form == "text":
         return body(context, parsed)
     if form in tool.refused_forms:

@@ -19,53 +19,13 @@ from hasim.cib.edits.elements import (
 from hasim.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
-from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.exit_codes import ToolError
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.common.version import get_feature_set, get_newest_schema
 from hasim.tools.crm.language.schema import SCHEMAS
 
-TOOL = ToolSpec(
-    "cibadmin",
-    "Show and edit the CIB as XML.",
-    (
-        Option("query", "Q", "query", help="show all or part of the CIB"),
-        Option("create", "C", "create", help="add elements"),
-        Option("modify", "M", "modify", help="modify elements by merging attributes and children"),
-        Option("replace", "R", "replace", help="replace an element"),
-        Option("delete", "D", "delete", help="remove the first element that matches"),
-        Option("delete-all", "d", "delete-all", help="remove all elements that match an XPath (with --force)"),
-        Option("erase", "E", "erase", help="erase the whole CIB (with --force)"),
-        Option("bump", "B", "bump", help="increase the epoch"),
-        Option("upgrade", "u", "upgrade", help="upgrade to the latest schema (with --force)"),
-        Option("patch", "P", "patch", help="apply a patch"),
-        Option("empty", "a", "empty", help="print an empty CIB"),
-        Option("scope", "o", "scope", OptionArity.VALUE, help="limit the operation to a section"),
-        Option("xpath", "A", "xpath", OptionArity.VALUE, help="XPath expression (with -Q, -D, -R, or -M)"),
-        Option("node-path", "e", "node-path", help="show the paths of the matches (with -Q and -A)"),
-        Option("no-children", "n", "no-children", help="omit child elements (with -Q)"),
-        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="XML to use"),
-        Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read the XML from a file"),
-        Option("xml-pipe", "p", "xml-pipe", help="read the XML from standard input"),
-        Option("allow-create", "c", "allow-create", help="create the element if it does not exist (with -M)"),
-        Option("force", "f", "force", help="force the action"),
-        Option("local", "l", "local", help="use the local copy of the CIB (always the case in hasim)", ignored=True),
-        Option("sync", "s", "sync-call", help="wait for the result (always the case in hasim)", ignored=True),
-        Option(
-            "timeout",
-            "t",
-            "timeout",
-            OptionArity.VALUE,
-            help="maximum time to wait (hasim responds immediately)",
-            ignored=True,
-        ),
-        Option("user", "U", "user", OptionArity.VALUE, help="act as this user (ACLs are not enforced)", ignored=True),
-        Option("md5-sum", "5", "md5-sum", help="print the on-disk digest of the XML"),
-        Option("md5-sum-versioned", "6", "md5-sum-versioned", help="print the on-the-wire digest of the XML"),
-        *(VERBOSE, VERSION, HELP),
-        *make_unsupported_options("S", "show-access", "N=", "node="),
-    ),
-    parser_style=ParserStyle.C,
-)
+TOOL = load_tool("cibadmin")
 _COMMANDS = (
     "query",
     "create",
@@ -112,15 +72,6 @@ _WARNING = (
 )
 
 
-class _CibadminError(Exception):
-    """Raised when cibadmin fails. It holds the error message and the exit status."""
-
-    def __init__(self, text: str, status: int) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
-
-
 @tool_program(TOOL)
 def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Run the last command given on the command line."""
@@ -133,13 +84,13 @@ def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     except NotConnectedError:
         context.err("Could not connect to the CIB: Transport endpoint is not connected\n")
         return context.fail("Init failed, could not perform requested operations", 102)
-    except _CibadminError as failure:
+    except ToolError as failure:
         return context.fail(failure.text, failure.status)
 
 
 def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command in _DANGEROUS and "force" not in parsed:
-        raise _CibadminError(_WARNING, 107)
+        raise ToolError(_WARNING, 107)
     if command == "empty":
         context.out(write_xml(_print_empty_cib(context, parsed)))
         return 0
@@ -161,7 +112,7 @@ def _print_empty_cib(context: ProgramContext, parsed: ParsedArgs) -> Element:
 
 def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if not {"xml-text", "xml-file", "xml-pipe"} & {name for name, _ in parsed.given}:
-        raise _CibadminError("Please supply XML to process with -X, -x or -p", 64)
+        raise ToolError("Please supply XML to process with -X, -x or -p", 64)
     root = _read_input(context, command, parsed)
     versioned = command == "md5-sum-versioned"
     context.err(f"Versioned ({get_feature_set(context.dialect)}) digest: " if versioned else "Digest: ")
@@ -224,13 +175,13 @@ def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
     return element.with_children(()) if "no-children" in parsed else element
 
 
-def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
+def _make_request_error(context: ProgramContext, reason: str, call: str) -> ToolError:
     """Create the error for a rejected request. On a live cluster, Pacemaker 2.1.5 includes the request name."""
     if context.dialect.uses_legacy_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
-        return _CibadminError(f"Call {call} failed (-6): {reason}", status)
+        return ToolError(f"Call {call} failed (-6): {reason}", status)
     named = f" {call}" if context.cluster.live and context.dialect.shows_refused_requests else ""
-    return _CibadminError(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
+    return ToolError(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
 
 
 def _apply_change(context: ProgramContext, command: str, cib: Cib, parsed: ParsedArgs) -> Cib:
@@ -320,7 +271,7 @@ def _read_input(context: ProgramContext, command: str, parsed: ParsedArgs) -> El
         try:
             text = context.files.read(context.resolve_path(source))
         except OSError:
-            raise _CibadminError(f"Couldn't parse input from {source}.", 78) from None
+            raise ToolError(f"Couldn't parse input from {source}.", 78) from None
     elif "xml-pipe" in parsed:
         text, source = context.stdin, "STDIN"
     else:
@@ -328,7 +279,7 @@ def _read_input(context: ProgramContext, command: str, parsed: ParsedArgs) -> El
     try:
         return parse_xml(text)
     except CibError:
-        raise _CibadminError(f"Couldn't parse input from {source or 'input string'}.", 78) from None
+        raise ToolError(f"Couldn't parse input from {source or 'input string'}.", 78) from None
 
 
 def _store(context: ProgramContext, cib: Cib, call: str) -> None:
@@ -338,5 +289,5 @@ def _store(context: ProgramContext, cib: Cib, call: str) -> None:
             context.out(write_xml(cib.root))  # Print the rejected CIB.
         old = context.dialect.uses_legacy_messages
         text = "Call failed" if old else _make_request_error(context, "", call).text.removesuffix(": ")
-        raise _CibadminError(f"{text}: Update does not conform to the configured schema", 78)
+        raise ToolError(f"{text}: Update does not conform to the configured schema", 78)
     context.cluster.replace(cib, client="cibadmin", user=context.user)

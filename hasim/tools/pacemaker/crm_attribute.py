@@ -11,47 +11,16 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.options import Option, OptionArity, ParsedArgs
-from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.exit_codes import ToolError
+from hasim.tools.common.options import ParsedArgs
+from hasim.tools.common.tool_spec import load_tool, tool_program
 from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id
 
-_VALUE = OptionArity.VALUE
-_OPTIONS = (
-    Option("name", "n", "name", _VALUE, help="attribute name", aliases=("attr-name",)),
-    Option("pattern", "P", "pattern", _VALUE, help="select all attributes whose names match (with -N and -l reboot)"),
-    Option("query", "G", "query", help="show the value", aliases=("get-value",)),
-    Option("update", "v", "update", _VALUE, help="set the value", aliases=("attr-value",)),
-    Option("delete", "D", "delete", help="delete the attribute", aliases=("delete-attr",)),
-    Option("node", "N", "node", _VALUE, help="node that the attribute belongs to"),
-    Option("node", "U", "node-uname", _VALUE, help="node that the attribute belongs to (legacy option)"),
-    Option(
-        "type", "t", "type", _VALUE, help="section: crm_config, nodes, status, rsc_defaults, op_defaults, or tickets"
-    ),
-    Option("lifetime", "l", "lifetime", _VALUE, help="lifetime: forever or reboot"),
-    Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
-    Option("utilization", "z", "utilization", help="use a utilization attribute"),
-    Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
-    Option("id", "i", "id", _VALUE, help="ID of the attribute", aliases=("attr-id",)),
-    Option("quiet", "q", "quiet", help="print only the value", legacy_aliases=("Quiet",)),
-    Option("quiet", "Q", "", help="print only the value"),
-    Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", ignored=True),
-    Option("promotion", "p", "promotion", OptionArity.MAYBE, help="use the promotion score of this resource"),
-    *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
-)
-TOOL = ToolSpec("crm_attribute", "Query and set node attributes and cluster properties.", _OPTIONS)
+TOOL = load_tool("crm_attribute")
 _SCOPES = {"crm_config": "crm_config", "nodes": "nodes", "status": "status", "reboot": "status", "forever": "nodes"}
 _SCOPES |= {"rsc_defaults": "rsc_defaults", "op_defaults": "op_defaults"}
 _SCOPES |= {"tickets": "tickets"}
 _MISSING, _INVALID = 105, 78
-
-
-class _RequestError(Exception):
-    """Raised for an invalid request. It holds the error message and the exit status."""
-
-    def __init__(self, text: str, status: int) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
 
 
 @tool_program(TOOL)
@@ -60,7 +29,7 @@ def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
     try:
         named = _expand_promotion_option(context, parsed)
         return _run(context, replace(named, content=parsed.content))
-    except _RequestError as refusal:
+    except ToolError as refusal:
         return context.fail(refusal.text, refusal.status)
     except NotConnectedError as error:
         return context.fail(f"crm_attribute: Could not connect to the CIB: {error.reason}", 102)
@@ -69,7 +38,7 @@ def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
 def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> ParsedArgs:
     """Expand -p to -n with the name of the promotion score attribute. The lifetime defaults to reboot.
 
-    Raises _RequestError if no resource is named and the tool is not called by a resource agent.
+    Raises ToolError if no resource is named and the tool is not called by a resource agent.
     """
     if "promotion" not in parsed:
         return parsed
@@ -79,7 +48,7 @@ def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> Par
             resource = value or context.environment.get("OCF_RESOURCE_INSTANCE", "")
             if not resource:
                 must = "must be called from an OCF resource agent or with a resource ID specified"
-                raise _RequestError(f"crm_attribute: -p/--promotion {must}", 64)
+                raise ToolError(f"crm_attribute: -p/--promotion {must}", 64)
             name, value = "name", f"master-{resource}"
         given.append((name, value))
     if "lifetime" not in parsed and "utilization" not in parsed:
@@ -93,7 +62,7 @@ def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
     cib = context.cluster.query()
     if "pattern" in parsed and command != "query" and place.scope != "status":
         only = "pattern can only be used with query, or with till-reboot update or delete"
-        raise _RequestError(f"crm_attribute: Error: {only}", 64)
+        raise ToolError(f"crm_attribute: Error: {only}", 64)
     stateless = place.scope == "status" and not any(
         node_state.id == place.node for node_state in cib.status.all("node_state")
     )
@@ -103,16 +72,16 @@ def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _resolve_location(context: ProgramContext, parsed: ParsedArgs) -> tuple[AttributeLocation, str]:
-    """Return the attribute's location and node name. Raises _RequestError for an unknown node or scope."""
+    """Return the attribute's location and node name. Raises ToolError for an unknown node or scope."""
     cib, scope = context.cluster.query(), _get_scope(parsed)
     id, name = "", ""
     if scope not in ("crm_config", "tickets"):
         name = parsed.get("node") or context.node or context.environment.get("HOSTNAME", "localhost")
         node_id = find_node_id(cib, name)
         if node_id is None:
-            raise _RequestError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
+            raise ToolError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
         if not scope:
-            raise _RequestError("crm_attribute: Error performing operation: No message of desired type", 76)
+            raise ToolError("crm_attribute: Error performing operation: No message of desired type", 76)
         id = node_id if scope in ("nodes", "status") else ""
     return AttributeLocation(scope, id, "utilization" in parsed, parsed.get("set-name"), parsed.get("id")), name
 
