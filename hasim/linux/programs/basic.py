@@ -272,12 +272,16 @@ def clear(context: MachineContext, arguments: list[str]) -> int:
 @command("nano")
 def nano(context: MachineContext, arguments: list[str]) -> int:
     """Open each file in the terminal's editor, without the modes of ``vi``."""
-    return editor(context, arguments, is_modal=False)
+    return _open_editor(context, arguments, is_modal=False)
 
 
 @command("vi", "view", "vim", "sudoedit")
-def editor(context: MachineContext, arguments: list[str], is_modal: bool = True) -> int:
+def editor(context: MachineContext, arguments: list[str]) -> int:
     """Open each file in the terminal's editor (``vi``, ``vim``)."""
+    return _open_editor(context, arguments, is_modal=True)
+
+
+def _open_editor(context: MachineContext, arguments: list[str], is_modal: bool) -> int:
     paths = [context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))]
     if context.terminal is None:
         path = paths[0] if paths else "/FILE"

@@ -361,7 +361,7 @@ class _Replay:
                 world = self._steps[-1].world
             elif world and caption.key == "fenced":  # The DC records the result a moment after it arrives.
                 world = advance_world(world, min(MINOR_MERGE_MS, max(0, next_time - world.time - 1)))
-            yield caption, world and self._build_view(world)
+            yield caption, self._build_view(world) if world else None
             if world and (loss := find_token_loss(world, self._build_view(world), next_time)):
                 yield loss[0], build_cluster_view(loss[1])
 
