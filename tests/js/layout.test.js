@@ -69,7 +69,11 @@ test("search applies the most detailed density that fits, at nearly the largest 
 });
 
 test("search does not return to a more detailed density", () => {
-  assert.equal(findScale(createTryScale([15, 10, 10]), { density: 1, size: 14 }, MAX_FONT_SIZE).density, 1);
+  assert.equal(findScale(createTryScale([15, 12, 12]), { density: 1, size: 14 }, MAX_FONT_SIZE).density, 1);
+});
+
+test("detail is reduced before text becomes smaller than 11 px", () => {
+  assert.equal(findScale(createTryScale([10.9, 10.9, 15]), { density: 0, size: 15 }, MAX_FONT_SIZE).density, 2);
 });
 
 test("smallest scale is used if nothing fits", () => {

@@ -23,7 +23,7 @@ def test_shift_enter_after_check_preserves_solution(lab_page: LabPage) -> None:
     solution = [dict(entry) for entry in cases()["incidents/network-is-fine"].right]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
     page.click(".hasim-exercise-check")  # This also activates the exercise's cell.
-    done = page.locator(".hasim-verdict", has_text=translate("exercise.done", "en"))
+    done = page.locator(".hasim-verdict:visible", has_text=translate("exercise.done", "en"))
     done.wait_for()
     page.keyboard.press("Shift+Enter")
     done.filter(has_text=translate("exercise.restored", "en")).wait_for()
