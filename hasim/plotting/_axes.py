@@ -89,7 +89,7 @@ def prepare_axes(ax: Axes | None, figsize: tuple[float, float] | None) -> Iterat
     """Yield an Axes in a figure of the requested size, or `ax` if there is no request. Errors leave no new figure."""
     if ax is not None or (size := resolve_figsize(figsize)) is None:
         if ax is not None and figsize is not None:
-            cast(Figure, check_axes(ax).figure.figure).set_size_inches(figsize)
+            check_axes(ax).figure.figure.set_size_inches(figsize)
         yield ax
         return
     ax = create_axes(size)

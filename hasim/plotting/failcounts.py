@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from functools import partial
 from math import ceil
-from typing import Any
+from typing import Any, Final
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
@@ -52,7 +52,7 @@ from hasim.views.timeline_series import build_failcount_series, describe_failcou
 STRIP_HEIGHT = 2.3
 """The height of a plot without failures in a combined figure, as a multiple of the font size."""
 _DECORATIONS = ("outages", "action", "threshold", "axis-break")
-_LINE_STYLES = ("-", "--", ":", "-.")
+_LINE_STYLES: Final = ("-", "--", ":", "-.")
 _MARKERS = "osD^P"
 
 

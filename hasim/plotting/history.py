@@ -141,7 +141,7 @@ def _list_resource_lanes(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_L
 def _select_lanes(lanes: list[_Lane], timeline: Timeline, capacity: int) -> list[_Lane]:
     if len(lanes) <= capacity:
         return lanes
-    shared = defaultdict(list)
+    shared: dict[tuple[tuple[_Bar, ...], bool], list[str]] = defaultdict(list)
     for lane in lanes:
         shared[lane.bars, lane.is_node] += lane.names
     lanes = [_Lane(names, bars, is_node) for (bars, is_node), names in shared.items()]

@@ -126,7 +126,7 @@ def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | No
     target = _add_target(graph, kind, target) if kind else _add_resource(graph, target)
     if not graph.has_edge(resource, target) or data not in graph[resource][target].values():
         # GraphML stores the key as the edge's id. One constraint can have several rules for a node.
-        count = sum(other["id"] == data["id"] for other in graph.get_edge_data(resource, target, default={}).values())
+        count = [(other, name) for _, other, name in graph.out_edges(resource, data="id")].count((target, data["id"]))
         graph.add_edge(resource, target, f"{data['id']}#{count + 1}" if count else data["id"], **data)
 
 
