@@ -126,7 +126,7 @@ def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | No
     target = _add_target(graph, kind, target) if kind else _add_resource(graph, target)
     if not graph.has_edge(resource, target) or data not in graph[resource][target].values():
         # GraphML stores the key as the edge's id. One constraint can have several rules for a node.
-        count = [(other, name) for _, other, name in graph.out_edges(resource, data="id")].count((target, data["id"]))
+        count = sum(str(key).partition("#")[0] == data["id"] for key in graph[resource].get(target, {}))
         graph.add_edge(resource, target, f"{data['id']}#{count + 1}" if count else data["id"], **data)
 
 
