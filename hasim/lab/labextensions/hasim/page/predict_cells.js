@@ -60,6 +60,7 @@ function connectNotebook(app, panel, context) {
   const reveal = (question) => {
     const scroller = notebook.outerNode ?? notebook.node;
     const box = question.getBoundingClientRect(), viewport = scroller.getBoundingClientRect();
+    if (!box.height) return; // not rendered, so it has no position
     const above = box.top - viewport.top - 8, below = box.bottom - viewport.bottom + 8;
     if (above < 0) scroller.scrollTop += above;
     else if (below > 0) scroller.scrollTop += Math.min(above, below);
