@@ -32,7 +32,7 @@ LIVE = {
     "ja": "このページは閲覧専用です。ボードを操作したり、予想や演習に取り組んだりするには、"
     "`hasim lab {name} --lang ja` を実行してください。",
 }
-FOLD = re.compile(r'\A<details class="hasim-explanation">.*\n\n|\n\n</details>\Z')
+FOLD = re.compile(r'\A<details class="hasim-(?:explanation|follow-up)">.*\n\n|\n\n</details>(?=\Z|\n\n#)')
 """The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
 PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
 

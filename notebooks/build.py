@@ -22,6 +22,7 @@ was translated. When that text changes, the translation is stale until it has be
 The duration and prerequisite below the title, and the links at the end, come from `hasim.course.lessons`.
 
 The first text cell after a ``%%predict`` cell explains the result, so it is folded until the question is answered.
+So is the follow-up: the next text cell up to its first heading, which often gives the result away too.
 
 Sources use crmsh. The ``en-pcs`` and ``ja-pcs`` editions are derived with ``notebooks/source/pcs.toml``. Its
 ``[commands]`` table maps crm commands to pcs commands in all lessons. A table such as
@@ -209,12 +210,13 @@ def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
         else nbformat.v4.new_code_cell(cell.code, id=cell.id)
         for cell in cells
     ]
-    is_explanation_due = False
-    for cell in notebook_cells:
-        if cell.cell_type == "code":
-            is_explanation_due |= cell.source.startswith("%%predict")
-        elif is_explanation_due:
-            cell.source, is_explanation_due = fold_explanation(cell.source, lang), False
+    kinds = "".join("t" if cell.code is None else "p" if cell.code.startswith("%%predict") else "c" for cell in cells)
+    for index, cell in enumerate(notebook_cells):
+        if re.search("pc*t$", kinds[: index + 1]):
+            cell.source = fold_explanation(cell.source, lang)
+        elif re.search("pc?tcc?t$", kinds[: index + 1]) and not cell.source.startswith("#"):
+            follow_up, heading, section = cell.source.partition("\n\n#")
+            cell.source = fold_explanation(follow_up, lang, "hasim-follow-up") + heading + section
     if lesson := next((lesson for lesson in LESSONS if lesson.name == name), None):
         title, _, introduction = notebook_cells[0].source.partition("\n\n")
         notebook_cells[0].source = "\n\n".join([title, format_header(lesson, lang), introduction])
@@ -222,10 +224,10 @@ def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
     return nbformat.v4.new_notebook(cells=notebook_cells, metadata=METADATA)
 
 
-def fold_explanation(text: str, lang: str) -> str:
+def fold_explanation(text: str, lang: str, css_class: str = "hasim-explanation") -> str:
     """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds."""
     summary = translate("predict.folded", lang)
-    return f'<details class="hasim-explanation"><summary>{summary}</summary>\n\n{text}\n\n</details>'
+    return f'<details class="{css_class}"><summary>{summary}</summary>\n\n{text}\n\n</details>'
 
 
 def expand_tables(text: str, lang: str) -> str:

@@ -24,7 +24,9 @@ STEPS: Final = {
         ],
     ),
     "failover/kill-node2": LessonStep(
-        Message("Make `httpd` fail twice on node2. This time, type the command in the Board's **Terminal** tab."),
+        Message(
+            "Make `httpd` fail twice on node2. This time, type the command at node2's prompt in the **Terminal** tab."
+        ),
         goals=[TaskGoal(Message("httpd has failed twice on node2"), lambda s: _has_failed_twice(s, "node2"))],
         solution="pkill -9 httpd\npkill -9 httpd",
         hints=[

@@ -89,6 +89,21 @@ class LessonStep:
         ExerciseError
             If a goal uses an unknown resource or node, or raises an exception.
         """
+        return not self.list_unmet_goals(session)
+
+    def list_unmet_goals(self, session: Session) -> list[str]:
+        """Return the goals that a session does not meet yet.
+
+        Parameters
+        ----------
+        session : Session
+            The learner's session. It is not modified.
+
+        Returns
+        -------
+        list of str
+            The text of each goal, in the session's language.
+        """
         result = self.task.evaluate(session, lang=session.lang)
         # An exercise adds a goal for removed resources, but a lesson may have removed them itself.
-        return all(met for _, met in result.goals[: len(self.task.goals)])
+        return [text for text, met in result.goals[: len(self.task.goals)] if not met]

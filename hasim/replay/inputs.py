@@ -28,6 +28,8 @@ CLOCK_KEY = "clock"
 """The input key that marks a wait as recorded by `Session.tick`, which may extend it."""
 PAUSE_KEY = "pause"
 """The input key that marks the wait with which a step of a lesson begins. It is not animated."""
+ECHO_KEY = "echo"
+"""The input key that makes the node's terminals show a command that was not typed in them."""
 
 NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
 PATH_FAULTS = ("cut", "heal")

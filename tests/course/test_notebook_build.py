@@ -104,3 +104,12 @@ def test_first_text_after_a_prediction_is_folded() -> None:
     sources = {cell.id: cell.source for cell in build.build_notebook("01-x", cells, "en").cells}
     assert [name for name, source in sources.items() if "<details" in source] == ["why"]
     assert "\n\nAbout why.\n\n" in sources["why"]
+
+
+def test_follow_up_of_an_explanation_is_folded_up_to_its_heading() -> None:
+    codes = {"ask": "%%predict quorum\nsession.wait(1)", "look": "print(1)", "more": "print(2)"}
+    names = ["ask", "why", "look", "result", "more", "later"]
+    cells = [build.SourceCell(name, codes.get(name), {"en": f"About {name}.\n\n## Next"}) for name in names]
+    sources = {cell.id: cell.source for cell in build.build_notebook("01-x", cells, "en").cells}
+    assert [name for name, source in sources.items() if "<details" in source] == ["why", "result"]
+    assert sources["result"].endswith("About result.\n\n</details>\n\n## Next")

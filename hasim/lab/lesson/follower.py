@@ -110,6 +110,11 @@ class LessonFollower:
         if callback is not None:
             callback()
 
+    @property
+    def has_checkpoint(self) -> bool:
+        """Whether the running cell has a known starting state."""
+        return self._running_index is not None
+
     def bind_cell(self) -> Callable[[], None]:
         """Return a function that prepares the cluster for the running cell again, for work that waits for a click."""
         if self._running_index is not None:

@@ -11,16 +11,17 @@ import ipywidgets as widgets
 from hasim.course import ExerciseError, LessonStep
 from hasim.course.builtin_steps import STEPS
 from hasim.course.notebooks import language
-from hasim.i18n import translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.lesson.follower import LessonFollower
 from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.user_actions import create_run_action
+from hasim.lab.model.user_actions import UserAction
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.base import create_button, update_traits
 from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.replay.inputs import ECHO_KEY, RunAction, SettleAction, WaitAction
 from hasim.replay.terminal.shell_input import format_prompt, split_commands
 from hasim.tools.equivalents.verbs import PCS
 from hasim.views.palette import THEME
@@ -86,10 +87,14 @@ class StepPanel:
         self._step, self._controller, self._lesson = step, controller, lesson
         self._prepare_cluster = lesson.bind_cell()
         self._hint_count, self._solution_html, self._status = 0, "", "open"
+        self._start = controller.session.history
+        self._feedback: list[str] = []
         lang = controller.lang
         self._hint = create_button(translate("step.hint", lang), self.show_hint, icon="lightbulb-o")
         self._show = create_button(translate("step.show", lang), self.show_solution, icon="terminal")
-        self._buttons = widgets.HBox([self._hint.add_class("hasim-step-hint"), self._show.add_class("hasim-step-show")])
+        self._restart = create_button(translate("exercise.restart", lang), self.restart, icon="refresh")
+        buttons = [self._hint.add_class("hasim-step-hint"), self._show.add_class("hasim-step-show")]
+        self._buttons = widgets.HBox([*buttons, self._restart] if lesson.has_checkpoint else buttons)
         self._text, self._notices, self._copy = widgets.HTML(), widgets.Output(), StaticCopy()
 
     def display(self) -> None:
@@ -106,15 +111,22 @@ class StepPanel:
         self._hint_count += 1
         self._render()
 
-    def show_solution(self) -> None:
-        """Return to the start of the step, and run its solution."""
-        controller, lines = self._controller, []
+    def restart(self) -> None:
+        """Return to the start of the step, and keep the attempt as a branch."""
+        self._notices.clear_output(wait=True)
         with self._notices:
             self._prepare_cluster()
+        self._start = self._controller.session.history
+        self._on_refresh(None)
+
+    def show_solution(self) -> None:
+        """Return to the start of the step, and type its solution in the terminal."""
+        controller, lines = self._controller, []
+        self.restart()
         controller.tab = "terminal"
         for node, command in _list_solution(self._step, controller):
             lines.append(format_prompt(controller.session.world, node) + command)
-            controller.run_actions(partial(create_run_action, node, command))
+            controller.run_actions(partial(UserAction, {"at": node, "run": command, ECHO_KEY: True}))
         transcript = escape("\n".join(lines))
         self._solution_html = f'<pre style="margin:4px 0;line-height:1.4;white-space:pre-wrap">{transcript}</pre>'
         self._render()
@@ -130,8 +142,16 @@ class StepPanel:
             self._lesson.leave_step()
 
     def _check(self) -> None:
-        if self._step.is_done(self._controller.session):
+        session, lang = self._controller.session, self._controller.lang
+        goals = self._step.list_unmet_goals(session)
+        attempts = [step for step in session.history if not isinstance(step.input.action, WaitAction | SettleAction)]
+        self._feedback = []
+        if not goals:
             self._status = "done"
+        elif attempts and not any(step is attempts[-1] for step in self._start):
+            if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
+                self._feedback.append(translate("step.failed", lang, node=action.node, status=status))
+            self._feedback.append(translate("step.unmet", lang, goals=format_list(goals, lang)))
         self._render()
 
     def _close(self) -> None:
@@ -141,15 +161,20 @@ class StepPanel:
             self._render()
 
     def _render(self) -> None:
+        is_open = self._status == "open"
+        update_traits(self._text, value=self._format(self._status))
+        update_traits(self._hint, disabled=self._hint_count >= len(self._step.hints))
+        update_traits(self._restart.layout, display=None if self._feedback else "none")
+        update_traits(self._buttons.layout, display=None if is_open else "none")
+        self._copy.update(self._format("closed" if is_open else self._status))  # The copy cannot watch the cluster.
+
+    def _format(self, status: str) -> str:
         lang, hints = self._controller.lang, self._step.hints
         lines = [escape(translate("exercise.hint", lang, hint=hint.render(lang))) for hint in hints[: self._hint_count]]
-        status = escape(translate(f"step.{self._status}", lang))
-        lines.append(self._solution_html + (f"<b>{status}</b>" if self._status == "done" else f"<em>{status}</em>"))
-        color = {"done": THEME.ok, "open": THEME.accent, "skipped": THEME.muted}[self._status]
+        has_feedback = status == "open" and self._feedback
+        text = escape(join_sentences(self._feedback, lang) if has_feedback else translate(f"step.{status}", lang))
+        lines.append(self._solution_html + (f"<b>{text}</b>" if status == "done" else f"<em>{text}</em>"))
+        color = {"done": THEME.ok, "open": THEME.accent}.get(status, THEME.muted)
         style = f"border-left:4px solid {color};padding:2px 10px;line-height:1.6"
-        attributes = f'role="status" data-hasim-step="{self._status}" lang="{lang}" style="{style}"'
-        html = f"<div {attributes}>{''.join(f'<div>{line}</div>' for line in lines)}</div>"
-        update_traits(self._text, value=html)
-        update_traits(self._hint, disabled=self._hint_count >= len(hints))
-        update_traits(self._buttons.layout, display=None if self._status == "open" else "none")
-        self._copy.update(html)
+        attributes = f'role="status" data-hasim-step="{status}" lang="{lang}" style="{style}"'
+        return f"<div {attributes}>{''.join(f'<div>{line}</div>' for line in lines)}</div>"

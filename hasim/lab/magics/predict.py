@@ -38,11 +38,13 @@ PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
 UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
-_EXPLANATION = ":is(.jp-Cell:has(.hasim-answered), .jp-Cell:has(.hasim-answered) + .jp-CodeCell) + .jp-MarkdownCell"
+_NEXT_TEXT = ":is({0}, {0} + .jp-CodeCell) + .jp-MarkdownCell"
+_FIRST_TEXT = _NEXT_TEXT.format(".jp-Cell:has(.hasim-answered)")
+_EXPLANATION = f":is({_FIRST_TEXT} .hasim-explanation, {_NEXT_TEXT.format(f'{_FIRST_TEXT} + *')} .hasim-follow-up)"
 SHOW_EXPLANATION = f"""<style class="hasim-answered">@supports selector(::details-content) {{
-{_EXPLANATION} .hasim-explanation::details-content {{ content-visibility: visible; }}
-{_EXPLANATION} .hasim-explanation > summary {{ display: none; }} }}</style>"""
-"""HTML that unfolds the explanation below its cell. It needs no script, so it also works in an exported notebook."""
+{_EXPLANATION}::details-content {{ content-visibility: visible; }}
+{_EXPLANATION} > summary {{ display: none; }} }}</style>"""
+"""HTML that unfolds the explanation and its follow-up. It needs no script, so it also works in an exported notebook."""
 RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
 
 

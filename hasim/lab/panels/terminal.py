@@ -11,6 +11,7 @@ import traitlets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import STATIC, load_css, update_traits
+from hasim.replay.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
 MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}
@@ -132,6 +133,7 @@ class TerminalPanel:
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller = controller
+        self._echoed: object = None
         nodes = controller.session.nodes
         self.panes = tuple(TerminalPane(controller, node, lang) for node in (*nodes, *nodes)[:2])
         self.widget = widgets.HBox(self.panes)
@@ -141,7 +143,14 @@ class TerminalPanel:
         self.widget.observe(lambda _: controller.unobserve(self._on_tick, "ticks"), "comm")
 
     def refresh(self) -> None:
-        """Update both panes from the session."""
+        """Update both panes from the session. The first one switches to the node of a newly echoed command."""
+        for step in self._controller.session.history[-2:]:  # A command is followed by the wait for its effect.
+            if (
+                ECHO_KEY in step.input.metadata
+                and step is not self._echoed
+                and isinstance(step.input.action, RunAction)
+            ):
+                self._echoed, self.panes[0]._node = step, step.input.action.node
         for pane in self.panes:
             pane.refresh()
 

@@ -7,11 +7,16 @@ import ipywidgets as widgets
 from hasim.lab.notebook import display_output
 
 WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json"
-HIDE_DEAD_WIDGET = ".jp-OutputArea-child:has(+ * .hasim-static-copy):not(:has(.hasim-live)) { display: none; }"
+_DISCONNECTED = ".jp-OutputArea-child:has(> * > .hasim-live.jupyter-widgets-disconnected)"
+# The child combinators keep a copy inside an Output widget from hiding the outputs around that widget.
+HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):not(:has(.hasim-live)),
+{_DISCONNECTED} {{ display: none; }}
+{_DISCONNECTED} + .jp-OutputArea-child {{ display: flex; }}
+{_DISCONNECTED} + * .hasim-static-copy {{ display: block; }}"""
 
 
 class StaticCopy:
-    """An output that is saved with the notebook, and hidden for as long as its widget is on the page."""
+    """An output that is saved with the notebook, and hidden for as long as its widget is connected to a kernel."""
 
     def __init__(self) -> None:
         self._name = f"hasim-copy-{uuid4().hex}"
@@ -19,7 +24,7 @@ class StaticCopy:
 
     def display(self, widget: widgets.Widget) -> None:
         """Display `widget` without its repr, followed by the copy."""
-        style = f"<style>.{self._name}, .jp-OutputArea-child:has(.{self._name}) {{ display: none; }}</style>"
+        style = f"<style>.{self._name}, .jp-OutputArea-child:has(> * > .{self._name}) {{ display: none; }}</style>"
         box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
         model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}
         display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})

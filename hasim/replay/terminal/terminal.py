@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections import deque
 from dataclasses import replace
+from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from hasim.cluster import Simulation, World
@@ -26,7 +27,7 @@ from hasim.linux.shell.tty import (
     Tty,
     format_echo,
 )
-from hasim.replay.inputs import Action, RunAction, WriteAction
+from hasim.replay.inputs import ECHO_KEY, Action, RunAction, WriteAction
 from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
 from hasim.replay.terminal.shell_input import LineCompletion, complete_line, format_prompt, is_complete_command
 from hasim.replay.terminal.state import (
@@ -92,12 +93,16 @@ class Terminal:
         for step in (*session.history, *session.redo_stack):
             action = step.input.action
             if isinstance(action, RunAction) and action.node == self.node:
-                state = state.with_output(format_prompt(world, self.node) + action.line)
-                state = state.with_output(self._shorten(step.result.stdout + step.result.stderr))
+                state = self._echo(state, world, action.line, step)
                 self._saved[id(step)] = step, replace(state, logins=self._log_in(step.world))
-                self._recall[""].append(action.line)
             world = step.world
         self.sync()
+
+    def _echo(self, state: TerminalState, before: World, line: str, step: Step) -> TerminalState:
+        """Append a command that was run elsewhere, and its output."""
+        self._recall[""].append(line)
+        state = state.with_output(format_prompt(before, self.node) + line)
+        return state.with_output(self._shorten(step.result.stdout + step.result.stderr))
 
     @property
     def text(self) -> str:
@@ -255,6 +260,11 @@ class Terminal:
         state = self._state
         while state.before_drop and len(history) < state.before_drop[0]:
             state = state.before_drop[1]
+        for step in reversed([*takewhile(lambda step: step is not last, reversed(history))]):
+            action = step.input.action
+            if ECHO_KEY in step.input.metadata and isinstance(action, RunAction) and action.node == self.node:
+                state = self._echo(state, step.world, action.line, step)
+                self._last_step, self._saved[id(step)] = step, (step, replace(state, job=None))
         self._update(self._check_connections(state))
 
     def _update(self, state: TerminalState) -> None:

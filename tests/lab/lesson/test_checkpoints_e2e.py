@@ -30,8 +30,10 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     output.locator(REOPEN).click()
     lab_page.wait_for_resource("httpd", "node2")
 
-    # A step offers hints and its solution.
+    # A step offers hints and its solution, also after a wrong attempt.
     output = lab_page.run_cell("kill-node2-2")
+    lab_page.click(".hasim-action-cleanup")
+    output.locator("[data-hasim-step=open]:visible", has_text=translate("step.unmet", lang, goals="")[:8]).wait_for()
     output.locator(".hasim-step-hint").click()
     output.locator("[data-hasim-step=open]:visible", has_text="root@node2").wait_for()
     lab_page.save_screenshot("step-hint")
@@ -49,20 +51,32 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     assert browser.evaluate_in_kernel(page, FAIL_COUNTS) == {"node1": 3}
     lab_page.save_screenshot("checkpoint-prediction")
 
+    # The text after the next cell also gives the result away.
+    follow_up = page.locator(".hasim-follow-up > p").first
+    output = lab_page.run_cell("kill-node2-3")
+    output.locator(".hasim-unanswered").wait_for()
+    assert not follow_up.is_visible()
+    output.get_by_role("button", name="node2", exact=True).click()
+    follow_up.wait_for()
+
     # A lesson cell leaves the exercise alone.
     lab_page.run_cell("exercise-bring-back")
     lab_page.add_cell("import hasim; task = hasim.lab.kernel.get_session()")
     assert "Connection refused" in lab_page.run_cell("treacherous").inner_text()
     assert browser.evaluate_in_kernel(page, "len(task.history)") == 0
 
-    # After a restart, any cell continues the lesson.
+    # After a restart, a step says how to reopen it, and any cell continues the lesson.
+    output = lab_page.run_cell("cleanup-node1")
+    output.locator("[data-hasim-step=open]").wait_for()
     page.evaluate(RESTART)
     page.wait_for_selector(RESTORE_BUTTON)
+    output.locator("[data-hasim-step=closed]").wait_for()
+    assert output.locator("button:visible").count() == 0
     page.wait_for_function(browser.READY)
     output = lab_page.run_cell("mon-both")
     output.filter(has_text="fail-count=3").wait_for()
     page.wait_for_selector(RESTORE_BUTTON, state="detached")
     lab_page.wait_for_resource("vip", "node2")
     assert output.locator(NOTICE).count() == page.locator(".hasim-autosave:visible").count() == 0
-    assert len(browser.evaluate_in_kernel(page, "list(board.controller.branches.names)")) == 3
+    assert len(browser.evaluate_in_kernel(page, "list(board.controller.branches.names)")) == 4
     lab_page.save_screenshot("checkpoint-restart")

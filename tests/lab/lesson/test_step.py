@@ -9,7 +9,7 @@ import pytest
 from hasim.course import ExerciseError, LessonStep, TaskGoal
 from hasim.lab import Board, your_turn
 from hasim.lab.lesson.step import StepPanel
-from hasim.lab.panels.terminal import TerminalPane
+from hasim.lab.panels.terminal import TerminalPane, TerminalPanel
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
 NOTICE = "reset for this cell"
@@ -86,6 +86,40 @@ def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None
     assert NOTICE not in lesson.run("kill-3")
 
 
+def test_show_me_types_solution_in_open_terminal(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    terminals = TerminalPanel(lesson.board.controller, "en")
+    panel.show_solution()
+    for _ in range(2):
+        terminals.refresh()
+        assert terminals.panes[0].text == "[root@node2 ~]# pkill -9 httpd\n" * 2
+
+
+def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    type_commands(lesson.board, "node1", "pkill -9 httpd")
+    assert "failed on node1 (exit status 1)" in panel._text.value
+    type_commands(lesson.board, "node2", "pkill -9 httpd")
+    assert ">Not done yet. The step is complete when httpd has failed twice on node2." in panel._text.value
+
+
+def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    assert panel._restart.layout.display == "none"
+    type_commands(lesson.board, "node1", "pkill -9 httpd; sleep 20; pkill -9 httpd")
+    assert panel._restart.layout.display is None
+    panel.restart()
+    assert "Waiting" in panel._text.value
+    assert lesson.board.controller.branches.names == ("main", "Experiment 1")
+    lesson.board.kill("httpd")
+    assert "Done" in panel._text.value
+
+
+def test_saved_copy_of_open_step_does_not_claim_to_wait(lesson: LessonKernel) -> None:
+    _, output = open_step(lesson, "kill-2")
+    assert "run its cell again" in output
+
+
 def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     assert NOTICE in lesson.run("kill-3")
@@ -99,8 +133,13 @@ def test_unattended_step_rejects_solution_that_misses_its_goal() -> None:
         your_turn(LessonStep("Do it.", [TaskGoal("never", lambda session: False)], "true"))
 
 
-def test_website_is_mostly_up_until_first_failover(lesson: LessonKernel) -> None:
-    lesson.run("kill-2", "kill-3")
+@pytest.mark.parametrize("uses_button", [False, True])
+def test_website_is_mostly_up_until_first_failover(lesson: LessonKernel, uses_button: bool) -> None:
+    for cell_id in ("kill-2", "kill-3"):
+        if uses_button:
+            lesson.board.view.toolbar._kill.click()
+        else:
+            lesson.run(cell_id)
     outages = lesson.session.downtime("web")["seconds"]
     assert len(outages) == 3
     assert outages.sum() < lesson.session.time / 3
