@@ -32,7 +32,8 @@ class Lesson:
     pcs_setup : ExerciseSetup or None
         The initial cluster of the pcs edition, if it differs from `setup`.
     pause_seconds : float
-        The simulated time that passes before each cell or click while the cluster is healthy.
+        The simulated time that passes before each cell or click while the cluster is healthy. It can change when a
+        monitor operation detects a failure, so check the lesson's text after changing it.
     """
 
     name: str
@@ -43,7 +44,7 @@ class Lesson:
     setup: ExerciseSetup | None
     is_core: bool = False
     pcs_setup: ExerciseSetup | None = None
-    pause_seconds: float = 0
+    pause_seconds: float = 60
 
     @property
     def number(self) -> int:
@@ -85,6 +86,7 @@ LESSONS: Final = (
         topic="building",
         prerequisite=1,
         setup=ExerciseSetup("bare", settings=_CENTOS_7),
+        pause_seconds=0,
     ),
     Lesson(
         "03-installation",
@@ -93,6 +95,7 @@ LESSONS: Final = (
         topic="installation",
         prerequisite=2,
         setup=ExerciseSetup("two-servers", settings=_CENTOS_7),
+        pause_seconds=0,
     ),
     Lesson(
         "04-screens",
@@ -129,6 +132,7 @@ LESSONS: Final = (
         prerequisite=6,
         setup=_WEB,
         is_core=True,
+        pause_seconds=20,  # Longer pauses would let a failure expire before its cleanup.
     ),
     Lesson(
         "08-network",
@@ -137,6 +141,7 @@ LESSONS: Final = (
         topic="network",
         prerequisite=5,
         setup=_WEB,
+        pause_seconds=45,
     ),
     Lesson(
         "09-quorum",
@@ -215,8 +220,17 @@ LESSONS: Final = (
         setup=_build_setup(
             _NO_FENCING, "rsc_defaults resource-stickiness=100", _format_dummies("app"), remotes=["web1"]
         ),
+        pause_seconds=0,  # The text describes a failure that occurs soon after a monitor operation.
     ),
-    Lesson("20-tuning", Message("Tuning failure recovery"), minutes=25, topic="tuning", prerequisite=7, setup=_WEB),
+    Lesson(
+        "20-tuning",
+        Message("Tuning failure recovery"),
+        minutes=25,
+        topic="tuning",
+        prerequisite=7,
+        setup=_WEB,
+        pause_seconds=0,
+    ),
     Lesson(
         "21-ocf-agent",
         Message("Writing an OCF resource agent"),

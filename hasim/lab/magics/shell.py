@@ -183,7 +183,7 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
 
 def _pause() -> None:
     if kernel.CURRENT.view is not None:
-        kernel.CURRENT.view.controller.pause()
+        kernel.CURRENT.view.controller.pause(keep_undone=False)
 
 
 def _finish() -> None:

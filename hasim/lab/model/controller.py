@@ -78,10 +78,13 @@ class BoardController(ObservableBoardState):
             self.large = False
         self.dialog, self.expanded = "", False
 
-    def pause(self) -> None:
-        """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types."""
+    def pause(self, *, keep_undone: bool = True) -> None:
+        """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types.
+
+        A pause discards undone inputs, so `keep_undone` omits it if there are any, in case the action applies nothing.
+        """
         session = self.session
-        if not (self.pause_seconds and self.should_settle) or session.can_redo:
+        if not (self.pause_seconds and self.should_settle) or (keep_undone and session.can_redo):
             return
         has_paused = bool(session.history) and session.history[-1].input.is_pause
         if not has_paused and all(session.running().values()) and not is_busy(Simulation(session.world)):

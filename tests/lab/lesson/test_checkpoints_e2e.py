@@ -66,17 +66,17 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     assert browser.evaluate_in_kernel(page, "len(task.history)") == 0
 
     # After a restart, a step says how to reopen it, and any cell continues the lesson.
-    output = lab_page.run_cell("cleanup-node1")
+    output = lab_page.run_cell("unmove")
     output.locator("[data-hasim-step=open]").wait_for()
     page.evaluate(RESTART)
     page.wait_for_selector(RESTORE_BUTTON)
     output.locator("[data-hasim-step=closed]").wait_for()
     assert output.locator("button:visible").count() == 0
     page.wait_for_function(browser.READY)
-    output = lab_page.run_cell("mon-both")
-    output.filter(has_text="fail-count=3").wait_for()
+    output = lab_page.run_cell("show")
+    output.filter(has_text="cli-ban-web-on-node2").wait_for()
     page.wait_for_selector(RESTORE_BUTTON, state="detached")
-    lab_page.wait_for_resource("vip", "node2")
+    lab_page.wait_for_resource("vip", "node1")
     assert output.locator(NOTICE).count() == page.locator(".hasim-autosave:visible").count() == 0
     assert len(browser.evaluate_in_kernel(page, "list(board.controller.branches.names)")) == 4
     lab_page.save_screenshot("checkpoint-restart")

@@ -153,3 +153,11 @@ def test_click_pauses_but_session_method_does_not(lesson: LessonKernel) -> None:
     assert len(lesson.session.history) == start
     lesson.session.kill("httpd")
     assert not any(step.input.is_pause for step in lesson.session.history[start:])
+
+
+def test_cell_after_undo_keeps_its_recorded_timing(lesson: LessonKernel) -> None:
+    start = len(lesson.session.history)
+    lesson.board.kill("httpd")
+    lesson.board.undo()
+    lesson.run("kill-2")
+    assert lesson.session.history[start].input.is_pause
