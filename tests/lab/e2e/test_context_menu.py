@@ -34,7 +34,7 @@ def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     lab_page.open_lab()
     lab_page.wait_for_board()
     keys = lab_page.page.keyboard
-    lab_page.page.focus(".hasim-cluster-view")
+    lab_page.page.focus(".hasim-cluster-view .hasim-replay")  # The last control before the diagram.
     keys.press("Tab")
     assert lab_page.get_focused_selection() == "node:node1"
     keys.press("Enter")
