@@ -1,6 +1,7 @@
 """Tests that the terminal, the diagram, and the plots are legible together in the browser window of a small laptop."""
 
 import json
+import re
 from itertools import takewhile
 from typing import Any
 
@@ -76,7 +77,7 @@ def check_live_status(page: Any) -> None:
     assert rows >= 20
     assert font_size >= 12
     assert first_row == 0
-    resource_rows = [row for row, line in enumerate(lines) if "Started" in line or "romoted" in line]
+    resource_rows = [row for row, line in enumerate(lines) if re.search("Started|romoted|No active resources", line)]
     assert max(resource_rows) < rows, "\n".join(lines)
 
 
