@@ -98,7 +98,7 @@ class LessonFollower:
             if is_unedited:
                 self.leave_step()
             self._last_index = index
-            self._define_names(index)
+            self.define_names(index)
             self._prepare(index, is_unedited)
         elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
             DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
@@ -206,7 +206,7 @@ class LessonFollower:
         static_copy.update(html)
         static_copy.display(widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"}))
 
-    def _define_names(self, index: int) -> None:
+    def define_names(self, index: int) -> None:
         """Run the skipped cells that define variables for a cell, if they change no cluster."""
         namespace = _get_namespace()
         defined, used = _list_names(self._cells[index].source)
@@ -214,7 +214,7 @@ class LessonFollower:
             cell = self._cells[earlier]
             missing = used - defined - namespace.keys() - vars(builtins).keys()
             if missing and cell.uses_lesson_cluster and not cell.inputs and missing & _list_names(cell.source)[0]:
-                self._define_names(earlier)
+                self.define_names(earlier)
                 _run_quietly(cell)
 
     def schedule_checkpoints(self, delay_seconds: float = IDLE_DELAY_SECONDS) -> None:
