@@ -53,7 +53,7 @@ def install_wheel(wheel: Path, target: Path) -> None:
 def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
     text = (ROOT / "docs" / "how-to" / page).read_text(encoding="utf-8")
     definition, verify, show, submit = re.findall(r"```python\n(.*?)```", text, re.DOTALL)[:4]
-    (command,) = re.findall(r"```bash\n(.*?)\n```", text, re.DOTALL)
+    (command,) = re.findall(r"```bash\n(hasim grade .*?)\n```", text, re.DOTALL)
     assert len(definition.splitlines()) <= 20
     (tmp_path / "exercises.py").write_text(definition, encoding="utf-8")
     install_wheel(wheel, tmp_path / "site")
