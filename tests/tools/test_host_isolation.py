@@ -14,6 +14,8 @@ HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
     *("course/notebooks.py", "course/spaced_repetition.py", "export/templating.py", "i18n/catalog.py"),
     "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
+    "course/grading/submitted_files.py",  # Reads the folder or archive that the instructor names.
+    "course/checkpoints.py",  # Only builds the paths of the package's own recordings.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }
 """The modules outside `UPPER_LAYERS` that are allowed to access the host."""

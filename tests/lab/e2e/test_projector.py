@@ -33,7 +33,12 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
       (each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
   };
   look();
-  for (const moment of board.querySelectorAll("[data-frame]")) { moment.click(); look(); }
+  const scrubber = board.querySelector(".hasim-scrubber");
+  for (let position = 0; position <= Number(scrubber.max); position++) {
+    scrubber.value = position;
+    scrubber.dispatchEvent(new Event("input"));
+    look();
+  }
   return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...cut.map((each) => each.innerText)];
 }"""
 
