@@ -15,7 +15,7 @@ export const needsFenceArrow = (frame) => frame.fencing.some(({ via }) => !via |
 export function collectSlots(frames) {
   const drawn = frames.filter((frame) => frame.nodes), resources = {};
   for (const node of drawn.flatMap((frame) => frame.nodes))
-    for (const resource of node.resources) (resources[node.name] ??= {})[resource.id] = resource;
+    for (const resource of node.resources) resources[node.name] = { ...resources[node.name], [resource.id]: resource };
   return { resources, hasFenceArrow: drawn.some(needsFenceArrow) };
 }
 
