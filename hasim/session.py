@@ -9,11 +9,11 @@ from dataclasses import replace
 from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
 
-from hasim.cib import Cib
 from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
+from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.support.settings import format_setting_warnings
 from hasim.core.resource import Resource
 from hasim.explain.runtime_facts import collect_runtime_facts
@@ -21,7 +21,7 @@ from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.linux.time_formats import get_timezone
 from hasim.replay import serialization
-from hasim.replay.admin_node import read_resources, require_admin_node
+from hasim.replay.admin_node import choose_viewpoint, read_resources, require_admin_node
 from hasim.replay.dataframes import build_frame
 from hasim.replay.errors import UnknownNameError, VerbError, check_name
 from hasim.replay.fault_arguments import build_fault
@@ -676,21 +676,21 @@ class Session(Replay):
         rows = [(*outage, round(timeline.resolve_end(outage.end) - outage.start, 3)) for outage in outages]
         return build_frame(rows, {"resource": str, "reason": str, "start": float, "end": float, "seconds": float})
 
-    def scores(self, node: str | None = None) -> pd.DataFrame:
+    def scores(self, seen_from: str | None = None) -> pd.DataFrame:
         """Return the scores that the scheduler computes for the current CIB, as ``crm_simulate -s`` lists them.
 
         Parameters
         ----------
-        node : str, optional
-            The node whose copy of the CIB is used; by default, the first node that has one. The copies can differ
-            while the cluster is partitioned.
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
 
         Returns
         -------
         pandas.DataFrame
             One row per score, in the order of computation; empty if there is no CIB. The columns are ``step`` (the
             Pacemaker function that reports the score), ``resource``, ``node``, and ``score`` (int; INFINITY is
-            1000000). A resource and node can appear in several steps.
+            1000000). A resource and node can appear in several steps. In a partitioned cluster, the name of the
+            column index gives the viewpoint.
 
         Examples
         --------
@@ -700,11 +700,12 @@ class Session(Replay):
         """
         from hasim.explain import list_scores
 
-        copy = self.cib(node)
-        rows = (
-            list_scores(copy, int(self.timestamp()), zone=get_timezone(self.world.timezone)) if copy is not None else []
-        )
-        return build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
+        viewpoint, zone = choose_viewpoint(self.world, seen_from, self.lang), get_timezone(self.world.timezone)
+        rows = list_scores(viewpoint.cib, int(self.timestamp()), zone=zone) if viewpoint else []
+        frame = build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
+        if viewpoint and viewpoint.is_partitioned:
+            frame.columns.name = translate("panel.why.view", self.lang, node=viewpoint.node)
+        return frame
 
     def placement_graph(self) -> nx.DiGraph[str]:
         """Return a graph with an edge from each primitive to each node on which it actually runs.
@@ -737,8 +738,13 @@ class Session(Replay):
 
         return flatten_attributes(build_placement_graph(self))
 
-    def constraint_graph(self) -> nx.MultiDiGraph[str]:
+    def constraint_graph(self, *, seen_from: str | None = None) -> nx.MultiDiGraph[str]:
         """Return the constraints as a graph, with resource sets, tags, and patterns expanded.
+
+        Parameters
+        ----------
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
 
         Returns
         -------
@@ -754,9 +760,10 @@ class Session(Replay):
         """
         from hasim.views.constraints import build_constraint_graph
 
-        return flatten_attributes(build_constraint_graph(self))
+        choose_viewpoint(self.world, seen_from, self.lang)
+        return flatten_attributes(build_constraint_graph(self, seen_from))
 
-    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
+    def transition_graph(self, number: int | None = None, *, seen_from: str | None = None) -> nx.DiGraph[int]:
         """Return the actions of a transition, with an edge from each action to those that wait for it.
 
         Parameters
@@ -764,6 +771,8 @@ class Session(Replay):
         number : int, optional
             The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
             most recent one that had actions.
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
 
         Returns
         -------
@@ -784,7 +793,8 @@ class Session(Replay):
         """
         from hasim.views.transition import build_transition_graph
 
-        return flatten_attributes(build_transition_graph(self, number))
+        choose_viewpoint(self.world, seen_from, self.lang)
+        return flatten_attributes(build_transition_graph(self, number, seen_from))
 
     @property
     def plot(self) -> PlotAccessor:
@@ -796,13 +806,23 @@ class Session(Replay):
     # Explanations
 
     @overload
-    def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Explanation: ...
+    def why(
+        self, resource: str, *, moment: int | None = None, seen_from: str | None = None, lang: str = ""
+    ) -> Explanation: ...
 
     @overload
-    def why(self, resource: str, node: str, *, moment: int | None = None, lang: str = "") -> ScoreBreakdown: ...
+    def why(
+        self, resource: str, node: str, *, moment: int | None = None, seen_from: str | None = None, lang: str = ""
+    ) -> ScoreBreakdown: ...
 
     def why(
-        self, resource: str, node: str | None = None, *, moment: int | None = None, lang: str = ""
+        self,
+        resource: str,
+        node: str | None = None,
+        *,
+        moment: int | None = None,
+        seen_from: str | None = None,
+        lang: str = "",
     ) -> Explanation | ScoreBreakdown:
         """Explain the state of a resource or node, or the score of a resource on a node.
 
@@ -814,6 +834,8 @@ class Session(Replay):
             Break down the score of the resource on this node.
         moment : int, optional
             Explain the state after this many inputs instead of the current one.
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
         lang : {"en", "ja"}, optional
             By default, the language of the session.
 
@@ -842,19 +864,20 @@ class Session(Replay):
             raise SessionError(translate("session.moment", lang, moment=moment, count=len(self._steps)))
         steps = self._steps[:moment]
         world = steps[-1].world if steps else self._initial_world
-        copy = _require_subject(world, resource, node, lang)
+        viewpoint = _require_subject(world, resource, node, seen_from, lang)
         if node is not None:
-            return replace(
-                break_down_score(copy, int(world.now), resource, node, zone=get_timezone(world.timezone)), lang=lang
-            )
+            terms = break_down_score(viewpoint.cib, int(world.now), resource, node, zone=get_timezone(world.timezone))
+            return replace(terms, lang=lang, seen_from=viewpoint.label)
         records = [record for step in (*self._setup_steps, *steps) for record in step.records]
-        return explain_subject(world, records, resource, lang)
+        return explain_subject(world, records, resource, lang, seen_from)
 
-    def diagnose(self, *, lang: str = "") -> list[Explanation]:
+    def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain every resource and node that is not in its expected state.
 
         Parameters
         ----------
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
         lang : {"en", "ja"}, optional
             By default, the language of the session.
 
@@ -870,9 +893,13 @@ class Session(Replay):
         """
         from hasim.explain.live_cluster import explain_problems
 
-        return explain_problems(self.world, self.records(), self._choose_language(lang))
+        lang = self._choose_language(lang)
+        choose_viewpoint(self.world, seen_from, lang)
+        return explain_problems(self.world, self.records(), lang, seen_from)
 
-    def remedies(self, resource: str, node: str | None = None, *, lang: str = "") -> list[Remedy]:
+    def remedies(
+        self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""
+    ) -> list[Remedy]:
         """Suggest changes that would let a resource run.
 
         Parameters
@@ -881,6 +908,8 @@ class Session(Replay):
             Resource id.
         node : str, optional
             Suggest how to place the resource on this node.
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
         lang : {"en", "ja"}, optional
             By default, the language of the session.
 
@@ -903,19 +932,14 @@ class Session(Replay):
         """
         from hasim.explain.resource import suggest_remedies
 
+        lang, now, zone = self._choose_language(lang), int(self.timestamp()), get_timezone(self.world.timezone)
+        viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
         if node is None:
-            return list(self.why(resource, lang=lang).remedies)
-        facts, timezone = collect_runtime_facts(self.world), get_timezone(self.world.timezone)
-        now, lang = int(self.timestamp()), self._choose_language(lang)
-        return suggest_remedies(
-            _require_subject(self.world, resource, node, lang),
-            now,
-            resource,
-            node,
-            lang=lang,
-            facts=facts,
-            zone=timezone,
-        )
+            remedies = list(self.why(resource, seen_from=seen_from, lang=lang).remedies)
+        else:
+            facts = collect_runtime_facts(self.world, viewpoint.node)
+            remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
+        return [replace(remedy, seen_from=viewpoint.label) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:
         check_name("language", lang or self.lang, LANGUAGES, self.lang)
@@ -1098,15 +1122,14 @@ class Session(Replay):
         return cls.loads(decode_link(text))
 
 
-def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
-    """Validate the names against the CIB that explanations use, and return that CIB."""
-    copy = cluster_status.get_node_cib(world, next(iter(cluster_status.read_statuses(world)), ""))
-    if copy is None:
+def _require_subject(world: World, name: str, node: str | None, seen_from: str | None, lang: str) -> Viewpoint:
+    """Validate the names against the CIB of the viewpoint, and return the viewpoint."""
+    if (viewpoint := choose_viewpoint(world, seen_from, lang)) is None:
         raise UnknownNameError(translate("session.cluster_down", lang))
-    cluster = cluster_status.unpack_cached(copy, int(world.now), world.timezone)
+    cluster = cluster_status.unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     if cluster.resource(name) is None:
         kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
         check_name(kind, name, [*index_resources(cluster), *nodes], lang)
     if node is not None:
         check_name("node", node, [node.name for node in cluster.nodes], lang)
-    return copy
+    return viewpoint

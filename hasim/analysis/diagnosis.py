@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property, partial
 from itertools import chain, count, permutations
 from typing import Final
@@ -18,19 +18,16 @@ from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.cluster.corosync.conf import PATH
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.sbd.state import PATH as SBD_PATH
-from hasim.cluster.status.cluster_status import get_current_cib, get_node_cib, read_statuses
+from hasim.cluster.status.cluster_status import get_current_cib, read_statuses
 from hasim.cluster.status.records import FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_subject
-from hasim.explain.resource import explain_resource
-from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.importers.missing_constraints import iter_unconstrained
 from hasim.linux.shell.quoting import quote_command
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 
@@ -174,7 +171,7 @@ def diagnose_trace(state_space: StateSpace, task: tuple[FaultTrace, str]) -> Dia
 def diagnose_inactive(world: World, names: Sequence[str], lang: str) -> Diagnosis:
     """Explain why the first of the inactive services is not running, with a verified remedy if there is one."""
     try:
-        explanation = _explain_resource(world, names[0], lang) if names else None
+        explanation = explain_subject(world, world.records, names[0], lang) if names else None
     except KeyError:
         explanation = None
     if explanation is None:
@@ -261,8 +258,8 @@ class TraceDiagnoser:
             return None
         parts = [part.id for service in self._services if service.name == outcome.service for part in service.parts]
         try:
-            whole = _explain_resource(world, outcome.service, self._lang)
-            members = (_explain_resource(world, name, self._lang) for name in parts)
+            whole = explain_subject(world, world.records, outcome.service, self._lang)
+            members = (explain_subject(world, world.records, name, self._lang) for name in parts)
             return next((item for item in chain([whole], members) if item.is_problem), whole)
         except KeyError:
             return None
@@ -344,18 +341,6 @@ class TraceDiagnoser:
             _iter_remedies(self._explanation, self._lang) if self._explanation is not None else ()
         ):
             yield description, partial(run_commands, lines=lines)
-
-
-def _explain_resource(world: World, name: str, lang: str) -> Explanation:
-    """Explain a resource's state as seen from the first node that clients can reach, or raise KeyError."""
-    members, cut_off = list(read_statuses(world)), world.network.unplugged
-    reachable = next((node for node in members if node not in cut_off), "")
-    cib = get_node_cib(world, reachable) if reachable else None
-    if cib is None or reachable == members[0]:
-        return explain_subject(world, world.records, name, lang)
-    hidden = {node: replace(stack, cib=None) for node, stack in world.stacks.items() if node in cut_off}
-    facts = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
-    return explain_resource(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
 
 
 def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:

@@ -21,7 +21,7 @@ from hasim.session import Session
 
 
 def get_view(session: Session) -> ClusterStatus:
-    """Return the status from the first node that can report it, or raise NoClusterError."""
+    """Return the status from the default viewpoint, or raise NoClusterError."""
     view = session.view()
     if view is None:
         raise NoClusterError

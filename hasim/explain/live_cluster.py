@@ -7,8 +7,9 @@ from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 
 from hasim.cib import Cib
-from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_status, read_statuses
+from hasim.cluster.status.cluster_status import find_running, read_cib_status
 from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord, TransitionRecord
+from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint, is_outside_partition
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
@@ -37,25 +38,23 @@ class PastTransition:
     cib: Cib
 
 
-def find_last_placement(records: Sequence[EventRecord], resource: str) -> PastTransition | None:
-    """Return the transition that last started, promoted or migrated a primitive, if any.
+def find_last_placement(
+    records: Sequence[EventRecord], resource: str, nodes: Sequence[str] = ()
+) -> PastTransition | None:
+    """Return the transition that last started, promoted or migrated a primitive on one of `nodes`, or on any node.
 
     During a network partition, the transitions of the other partitions are ignored.
     """
     operation: EventRecord | None = None
     for record in reversed(records):
         if operation is None:
-            if not isinstance(record, OperationRecord):
+            if not isinstance(record, OperationRecord) or (nodes and record.node not in nodes):
                 continue
             if record.resource.partition(":")[0] == resource and record.operation in PLACEMENT_OPERATIONS:
                 operation = record
-        elif isinstance(record, TransitionRecord) and not _is_outside_partition(record.cib, operation.node):
+        elif isinstance(record, TransitionRecord) and not is_outside_partition(record.cib, operation.node):
             return PastTransition(operation.node, operation.time, record.time, record.cib)
     return None
-
-
-def _is_outside_partition(cib: Cib, node: str) -> bool:
-    return any(state.get("uname") == node and state.get("in_ccm") in ("false", "0") for state in cib.status.children)
 
 
 def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Iterator[PastTransition]:
@@ -107,13 +106,23 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
         chain.append(following)
 
 
-def explain_subject(world: World, records: Sequence[EventRecord], name: str, lang: str) -> Explanation:
+def explain_subject(
+    world: World, records: Sequence[EventRecord], name: str, lang: str, seen_from: str | None = None
+) -> Explanation:
     """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
-    node = next(iter(read_statuses(world)), None)
-    cib = get_node_cib(world, node) if node is not None else None
-    if cib is None:
+    if (viewpoint := find_viewpoint(world, seen_from)) is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
-    now, facts, timezone = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
+    explanation = _explain_from(viewpoint, world, records, name, lang)
+    if not viewpoint.is_partitioned:
+        return explanation
+    return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
+
+
+def _explain_from(
+    viewpoint: Viewpoint, world: World, records: Sequence[EventRecord], name: str, lang: str
+) -> Explanation:
+    cib, facts = viewpoint.cib, collect_runtime_facts(world, viewpoint.node)
+    now, timezone = int(world.now), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
         explanation = explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone)
         notes = (*explanation.notes, *describe_firewalls(world, name, lang))
@@ -126,16 +135,16 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
     return _add_history(explanation, world, records) if explanation.situation == "running" else explanation
 
 
-def explain_problems(world: World, records: Sequence[EventRecord], lang: str) -> list[Explanation]:
+def explain_problems(
+    world: World, records: Sequence[EventRecord], lang: str, seen_from: str | None = None
+) -> list[Explanation]:
     """Explain every resource and node that has a problem. Return an empty list if no CIB manager is running."""
-    node = next(iter(read_statuses(world)), None)
-    cib = get_node_cib(world, node) if node is not None else None
-    status = read_status(world, node) if node is not None else None
-    if cib is None or status is None:
+    if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return []
+    cib, status = viewpoint.cib, read_cib_status(viewpoint.cib, int(world.now), world.timezone)
     names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
     names += [name for name, state in status.nodes.items() if state != "online"]
-    return [explain_subject(world, records, name, lang) for name in names]
+    return [explain_subject(world, records, name, lang, seen_from) for name in names]
 
 
 def describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
@@ -163,7 +172,7 @@ def describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
 
 def _add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Extend an explanation with the time and reason of the resource's placement."""
-    transition = find_last_placement(records, explanation.primitive)
+    transition = find_last_placement(records, explanation.primitive, explanation.nodes)
     if transition is None or transition.decided_ms == 0:
         return explanation
     try:

@@ -17,7 +17,8 @@ from hasim.cluster.fencing.devices import (
     read_topology,
 )
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.cluster.status.cluster_status import get_node_cib, read_status, read_statuses
+from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
 from hasim.cluster.world import Simulation, World
 
@@ -64,19 +65,18 @@ NO_FACTS = RuntimeFacts()
 
 
 def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
-    """Collect the facts as seen from a node, by default the first one that has a CIB."""
-    node = seen_from or next(iter(read_statuses(world)), None)
-    status = read_status(world, node) if node is not None else None
-    if node is None or status is None:
+    """Collect the facts as seen from a node, or from the default viewpoint."""
+    if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return RuntimeFacts()
+    node, cib = viewpoint.node, viewpoint.cib
+    status = read_cib_status(cib, int(world.now), world.timezone)
     unclean = [name for name, state in status.nodes.items() if state == "unclean"]
     sim = Simulation(world)
     fencing = {name: _diagnose_fencing(sim, node, name) for name in unclean}
     problems = {name: problem for name, problem in fencing.items() if problem is not None}
-    cib = get_node_cib(world, node)
     has_stubs = list_resource_stubs(world.stub_agents)
-    unknown = find_external_attributes(cib) if cib is not None and has_stubs else frozenset()
-    notices = find_agent_notices(sim, node, cib) if cib is not None else {}
+    unknown = find_external_attributes(cib) if has_stubs else frozenset()
+    notices = find_agent_notices(sim, node, cib)
     missing = dict(_diagnose_missing_nodes(world, node))
     return RuntimeFacts(_count_votes(world, node), problems, missing, unknown, notices=notices)
 

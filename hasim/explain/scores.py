@@ -8,6 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.cib.score import format_score
+from hasim.cluster.status.viewpoint import append_viewpoint
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
@@ -32,6 +33,8 @@ class ScoreBreakdown:
         The terms. Each has a ``score``, a ``kind``, and the terms behind it in ``because``.
     lang : str
         Language of the text.
+    seen_from : str
+        The node whose CIB was read, if the cluster is partitioned.
 
     Examples
     --------
@@ -47,6 +50,7 @@ class ScoreBreakdown:
     score: int | None
     causes: tuple[ScoreCause, ...] = ()
     lang: str = "en"
+    seen_from: str = ""
 
     def format_lines(self, lang: str = "") -> list[str]:
         """Format the breakdown.
@@ -84,7 +88,8 @@ class ScoreBreakdown:
         return list(_flatten(self.causes, 1))
 
     def __str__(self) -> str:
-        return "\n".join(self.format_lines())
+        heading, *terms = self.format_lines()
+        return "\n".join([append_viewpoint(heading, self.seen_from, self.lang), *terms])
 
     _repr_pretty_ = display_text
 

@@ -7,6 +7,8 @@ from dataclasses import replace
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from hasim.cluster.status.viewpoint import append_viewpoint
+from hasim.replay.admin_node import choose_viewpoint
 from hasim.replay.errors import check_name
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import select_primitives
@@ -19,6 +21,7 @@ if TYPE_CHECKING:
     from hasim.replay.timeline import Timeline
 
 PLOT_KINDS = ("placement", "failcounts", "history", "constraints", "transition", "scores")
+_VIEWPOINT_KINDS = ("constraints", "transition", "scores")
 _AXES_PROPERTIES = ("xlabel", "ylabel", "xticks", "yticks", "xlim", "ylim")
 _Names: TypeAlias = str | Iterable[str] | None
 
@@ -32,6 +35,9 @@ class PlotAccessor:
     ``figsize``, ``title``, ``legend``, ``grid``, ``fontsize`` (of the tick labels), ``xlabel``, ``ylabel``,
     ``xticks``, ``yticks``, ``xlim``, and ``ylim``. The label of the Axes is a description for use as alternative
     text. If some items do not fit, a note shows how many.
+
+    ``constraints``, ``transition``, and ``scores`` also accept ``seen_from``, the node whose view is used. It defaults
+    to a node of the quorate partition, or else of the largest one. If the cluster is partitioned, the title names it.
 
     Parameters
     ----------
@@ -235,10 +241,15 @@ class PlotAccessor:
         plot = getattr(import_module(f"hasim.plotting.{kind}"), f"plot_{kind}")
         properties = {name: value for name in _AXES_PROPERTIES if (value := kwargs.pop(name, None)) is not None}
         title, grid, fontsize = (kwargs.pop(name, None) for name in ("title", "grid", "fontsize"))
+        lang, seen_from = kwargs.pop("lang", None) or self._session.lang, ""
+        if kind in _VIEWPOINT_KINDS:
+            viewpoint = choose_viewpoint(self._session.world, kwargs.get("seen_from"), self._session.lang)
+            seen_from = viewpoint.label if viewpoint else ""
         with prepare_axes(ax, kwargs.pop("figsize", None)) as target:
-            result: Axes = plot(source, ax=target, lang=kwargs.pop("lang", None) or self._session.lang, **kwargs)
+            result: Axes = plot(source, ax=target, lang=lang, **kwargs)
         result.set(**properties)
-        finish_axes(result, get_title(result) if title is None else title, str(result.get_label()))
+        title = append_viewpoint(get_title(result), seen_from, lang) if title is None else title
+        finish_axes(result, title, str(result.get_label()))
         if grid is not None:
             result.grid(grid)
         if fontsize is not None:

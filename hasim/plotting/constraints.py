@@ -46,11 +46,16 @@ class _Hyperedge(NamedTuple):
 
 
 def plot_constraints(
-    source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
+    source: SchedulerSource,
+    *,
+    ax: Axes | None = None,
+    lang: str | None = None,
+    legend: bool = True,
+    seen_from: str | None = None,
 ) -> Axes:
     """Plot the constraints of a session, world or CIB. See `PlotAccessor.constraints`."""
     lang = lang or get_language(source)
-    graph = build_constraint_graph(source)
+    graph = build_constraint_graph(source, seen_from)
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
     title = translate("constraints.title", lang)
     if not _list_top_level(graph):

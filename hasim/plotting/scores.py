@@ -49,10 +49,11 @@ def plot_scores(
     legend: bool = True,
     primitives: Collection[str] | None = None,
     focus: Collection[str] = (),
+    seen_from: str | None = None,
 ) -> Axes:
     """Plot the scores of `primitives`, keeping those in `focus` if some rows do not fit. See `PlotAccessor.scores`."""
     lang = lang or get_language(source)
-    matrix = build_score_matrix(source)
+    matrix = build_score_matrix(source, seen_from)
     if matrix and primitives is not None:
         matrix = replace(matrix, rows=tuple(row for row in matrix.rows if not row.primitives.isdisjoint(primitives)))
     ax = create_axes(_compute_size(matrix, lang)) if ax is None else check_axes(ax)

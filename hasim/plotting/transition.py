@@ -36,10 +36,11 @@ def plot_transition(
     ax: Axes | None = None,
     lang: str | None = None,
     legend: bool = True,
+    seen_from: str | None = None,
 ) -> Axes:
     """Plot a transition of a session, world or CIB. See `PlotAccessor.transition`."""
     lang = lang or get_language(source)
-    graph = simplify_transition(build_transition_graph(source, number))
+    graph = simplify_transition(build_transition_graph(source, number, seen_from))
     ax = create_axes(_compute_size(graph, lang)) if ax is None else check_axes(ax)
     time = graph.graph["time"] or 0
     status = "startup" if time < 0 else graph.graph["status"]

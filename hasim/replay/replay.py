@@ -13,6 +13,7 @@ from hasim.cib import Cib
 from hasim.cluster import Simulation, World
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.cluster_status import ClusterStatus
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.i18n.display import display_text
 from hasim.replay.autosave_journal import has_same_start
 from hasim.replay.errors import check_name
@@ -247,7 +248,7 @@ class Replay:
         Parameters
         ----------
         node : str, optional
-            By default, the first node in alphabetical order that is running Pacemaker.
+            By default, a node of the quorate partition, or else of the largest one.
 
         Returns
         -------
@@ -266,8 +267,10 @@ class Replay:
         """
         if node is not None:
             self._check_node(node)
-            return cluster_status.read_status(self.world, node)
-        return next(iter(cluster_status.read_statuses(self.world).values()), None)
+        if (viewpoint := find_viewpoint(self.world, node)) is None:
+            return None
+        status = cluster_status.read_cib_status(viewpoint.cib, int(self.world.now), self.world.timezone)
+        return replace(status, seen_from=viewpoint.label)
 
     def cib(self, node: str | None = None) -> Cib | None:
         """Return one node's copy of the Cluster Information Base.
@@ -275,7 +278,7 @@ class Replay:
         Parameters
         ----------
         node : str, optional
-            By default, the first node in alphabetical order that is running Pacemaker.
+            By default, a node of the quorate partition, or else of the largest one.
 
         Returns
         -------
@@ -294,8 +297,7 @@ class Replay:
         """
         if node is not None:
             self._check_node(node)
-        names = [node] if node is not None else list(cluster_status.read_statuses(self.world))
-        return cluster_status.get_node_cib(self.world, names[0]) if names else None
+        return viewpoint.cib if (viewpoint := find_viewpoint(self.world, node)) else None
 
     def running(self) -> dict[str, list[str]]:
         """Return where each primitive actually runs, which can differ from what Pacemaker reports.

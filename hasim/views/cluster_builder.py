@@ -14,6 +14,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.http_client import find_floating_address, request_page
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
@@ -147,8 +148,10 @@ def _collect_cib(cib: Cib) -> ClusterView:
 
 
 def _collect_world(world: World) -> ClusterView:
-    # The same order as in read_fail_counts, so that this view and the timeline agree.
-    reports = dict(sorted(cluster_status.read_statuses(world).items(), key=lambda item: not item[1].quorate))
+    # The default viewpoint reports on the nodes that have no CIB, as in read_fail_counts.
+    first = viewpoint.node if (viewpoint := find_viewpoint(world)) else ""
+    statuses = cluster_status.read_statuses(world).items()
+    reports = dict(sorted(statuses, key=lambda item: (item[0] != first, not item[1].quorate)))
     current, cib = find_scheduler_input(world), cluster_status.get_current_cib(world)
     kinds = read_conditions(current).kinds if current else {}
     partitions, targets = _number_partitions(world), _find_fencing_targets(world)

@@ -25,13 +25,15 @@ if TYPE_CHECKING:
 _Edges = Iterator[tuple[str, str | None, dict[str, Any]]]
 
 
-def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
+def build_constraint_graph(source: SchedulerSource, seen_from: str | None = None) -> nx.MultiDiGraph[str]:
     """Build the constraint graph of a session, world, or CIB.
 
     Parameters
     ----------
     source : Session, World or Cib
         The cluster whose configuration to read.
+    seen_from : str, optional
+        The viewpoint. If the cluster is partitioned, the graph attribute ``seen_from`` names it.
 
     Returns
     -------
@@ -62,10 +64,12 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     """
     import networkx as nx
 
-    current = find_scheduler_input(source)
+    current = find_scheduler_input(source, seen_from)
     graph: nx.MultiDiGraph[str] = nx.MultiDiGraph(available=current is not None)
     if current is None:
         return graph
+    if current.seen_from:
+        graph.graph["seen_from"] = current.seen_from
     cluster = current.decision.cluster
     _add_resources(graph, current.cib.resources, cluster)
     for node in cluster.nodes:

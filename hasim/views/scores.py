@@ -35,9 +35,9 @@ class ScoreMatrix:
     dc: str
 
 
-def build_score_matrix(source: SchedulerSource) -> ScoreMatrix | None:
+def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) -> ScoreMatrix | None:
     """Return the current scores of a session, world or CIB, or None if no cluster is running."""
-    current = find_scheduler_input(source)
+    current = find_scheduler_input(source, seen_from)
     if current is None:
         return None
     cluster, rows = current.decision.cluster, []

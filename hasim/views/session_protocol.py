@@ -7,7 +7,8 @@ from typing import Protocol, TypeAlias
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster import World
-from hasim.cluster.status.cluster_status import get_node_cib, read_status
+from hasim.cluster.status.cluster_status import read_status
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scheduler import Decision, schedule
 from hasim.linux.time_formats import get_timezone
 
@@ -45,6 +46,8 @@ class SchedulerInput:
     now: int
     node: str = ""
     timezone: str = "UTC"
+    seen_from: str = ""
+    """The viewpoint, if the cluster is partitioned."""
 
     def __hash__(self) -> int:
         return hash((id(self.cib), self.now))
@@ -60,15 +63,16 @@ class SchedulerInput:
         return _schedule(self)
 
 
-def find_scheduler_input(source: SchedulerSource) -> SchedulerInput | None:
-    """Return the DC's scheduler input, preferring a partition with quorum, or None if no cluster is running."""
+def find_scheduler_input(source: SchedulerSource, seen_from: str | None = None) -> SchedulerInput | None:
+    """Return the scheduler input of the DC in the viewpoint's partition, or None if no cluster is running."""
     if isinstance(source, Cib):
         return SchedulerInput(source, read_timestamp(source))
     world = get_world(source)
-    reports = {name: report for name in world.nodes if (report := read_status(world, name)) is not None}
-    node = min(reports, key=lambda name: (reports[name].dc != name, not reports[name].quorate), default="")
-    copy = get_node_cib(world, node)
-    return SchedulerInput(copy, int(world.now), node, world.timezone) if copy is not None else None
+    if (viewpoint := find_viewpoint(world, seen_from)) is None:
+        return None
+    leaders = (name for name in viewpoint.members if (status := read_status(world, name)) and status.dc == name)
+    leader = find_viewpoint(world, next(leaders, viewpoint.node)) or viewpoint
+    return SchedulerInput(leader.cib, int(world.now), leader.node, world.timezone, viewpoint.label)
 
 
 @lru_cache(maxsize=4)

@@ -15,6 +15,7 @@ from hasim.cluster.status.records import (
     TransitionEndRecord,
     TransitionRecord,
 )
+from hasim.cluster.status.viewpoint import is_outside_partition
 from hasim.core.scheduler import Decision, Transition
 from hasim.core.scheduler.transition import GraphAction
 from hasim.engine import EventRecord
@@ -30,7 +31,9 @@ MAX_REDUCED_ACTIONS: Final = 400
 """The maximum graph size for transitive reduction, which takes quadratic time."""
 
 
-def build_transition_graph(source: SchedulerSource, number: int | None = None) -> nx.DiGraph[int]:
+def build_transition_graph(
+    source: SchedulerSource, number: int | None = None, seen_from: str | None = None
+) -> nx.DiGraph[int]:
     """Build the graph of a transition of a session, world, or CIB.
 
     Parameters
@@ -40,6 +43,8 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     number : int, optional
         The transition number in the log. Each DC counts from 0; the latest match is used. Defaults to the running
         transition, then to the one that the scheduler would start now, then to the most recent one with actions.
+    seen_from : str, optional
+        The viewpoint. If the cluster is partitioned, the graph attribute ``seen_from`` names it.
 
     Returns
     -------
@@ -67,12 +72,14 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     >>> [(a["key"], a["state"]) for a in build_transition_graph(session).nodes.values() if not a["pseudo"]]
     [('httpd_stop_0', 'completed')]
     """
-    current = find_scheduler_input(source)
+    current = find_scheduler_input(source, seen_from)
     world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
     records: Sequence[EventRecord] = world.records if world else ()
     if isinstance(source, Replay):
         records = [*source.scenario_world.setup_transitions, *source.records()]
     starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
+    if current and current.seen_from:
+        starts = {i: start for i, start in starts.items() if not is_outside_partition(start.cib, current.seen_from)}
     matches = [index for index, start in starts.items() if number in (None, start.number)]
 
     graph = _read_running(world, current.node, number) if world and current else None
@@ -88,6 +95,8 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     if graph is None:
         graph = _convert(current.decision.graph if current else Transition())
         graph.graph.update(status="planned" if current else "unavailable", dc=current.node or None if current else None)
+    if current and current.seen_from:
+        graph.graph["seen_from"] = current.seen_from
     if current and number is None:
         graph.graph["blocked"] = _list_blocked(current.decision)
     return graph

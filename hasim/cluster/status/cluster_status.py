@@ -14,6 +14,7 @@ from hasim.cib.score import format_score
 from hasim.cluster.agents import find_agent, is_running
 from hasim.cluster.daemons.daemon_state import list_internal_resources
 from hasim.cluster.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
 from hasim.cluster.world import Simulation, World
 from hasim.core.failcount import parse_name
@@ -48,6 +49,8 @@ class ClusterStatus:
         For each node, its transient attributes, except those that record failures.
     changing : frozenset
         The (primitive, node) pairs that have an operation in progress.
+    seen_from : str
+        The node that `Session.view` asked, if the cluster is partitioned.
     """
 
     dc: str | None
@@ -57,6 +60,7 @@ class ClusterStatus:
     failcounts: dict[str, dict[str, int]] = field(default_factory=dict)
     attributes: Table = field(default_factory=dict)
     changing: frozenset[tuple[str, str]] = frozenset()
+    seen_from: str = field(default="", compare=False)
 
     @property
     def settled(self) -> Table:
@@ -69,9 +73,9 @@ class ClusterStatus:
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        return (
-            f"<View dc={self.dc!r}, quorate={self.quorate}, nodes={len(self.nodes)}, resources={len(self.resources)}>"
-        )
+        source = f"seen_from={self.seen_from!r}, " if self.seen_from else ""
+        counts = f"nodes={len(self.nodes)}, resources={len(self.resources)}"
+        return f"<View {source}dc={self.dc!r}, quorate={self.quorate}, {counts}>"
 
     def __str__(self) -> str:
         lines = [repr(self), *(f"  {node}: {state}" for node, state in self.nodes.items())]
@@ -90,9 +94,9 @@ def get_node_cib(world: World | Simulation, node: str) -> Cib | None:
 
 
 def read_unsimulated_settings(world: World) -> dict[SettingUse, SettingSupport]:
-    """Return the settings that cause a warning, from the first node that has a CIB."""
-    cibs = (cib for node in world.nodes if (cib := get_node_cib(world, node)) is not None)
-    return next(map(find_unsimulated_settings, cibs), {})
+    """Return the settings that cause a warning."""
+    viewpoint = find_viewpoint(world)
+    return find_unsimulated_settings(viewpoint.cib) if viewpoint else {}
 
 
 def read_status(world: World, node: str) -> ClusterStatus | None:
@@ -203,10 +207,10 @@ def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
     """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
 
     Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
-    node, the counts come from the first node with quorum, or else from the first node that has a copy.
+    node, the counts come from the default viewpoint.
     """
     copies = {name: copy for name in sorted(world.nodes) if (copy := get_node_cib(world, name)) is not None}
-    fallback = max(copies.values(), key=lambda copy: copy.root.get("have-quorum") == "1", default=None)
+    fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
     return {
         (resource, node): count
         for copy in {id(copy): copy for copy in copies.values()}.values()
@@ -226,11 +230,11 @@ def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int
 
 
 def get_current_cib(world: World | Simulation) -> Cib | None:
-    """Return the CIB of the first node that has one in memory, or else the newest CIB saved on disk."""
-    live = (get_node_cib(world, name) for name in sorted(world.nodes))
-    current = next((candidate for candidate in live if candidate is not None), None)
+    """Return the CIB of the default viewpoint, or else the newest CIB saved on disk."""
+    if viewpoint := find_viewpoint(world):
+        return viewpoint.cib
     saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
-    return current or max(saved, key=lambda candidate: candidate.version, default=None)
+    return max(saved, key=lambda candidate: candidate.version, default=None)
 
 
 _LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)

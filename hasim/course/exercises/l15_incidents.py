@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, kill_httpd
@@ -100,8 +101,10 @@ BREAK_HTTPD: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
 
 def simulate_cleanup(session: Session) -> Session:
     """Return a fork in which the site's failures have been cleaned up."""
-    reachable = next((node for node in session.nodes if session.view(node) is not None), session.nodes[0])
-    return simulate(session, {"at": reachable, "run": "crm resource cleanup web"})
+    viewpoint = find_viewpoint(session.world)
+    return simulate(
+        session, {"at": viewpoint.node if viewpoint else session.nodes[0], "run": "crm resource cleanup web"}
+    )
 
 
 HALF_ALIVE: Final = TaskExercise(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from hasim.cluster.status.viewpoint import append_viewpoint
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import display_text
@@ -46,6 +47,8 @@ class Remedy:
         "protection" if the changes disable a safeguard such as fencing, otherwise empty.
     lang : str
         Language of ``str()``.
+    seen_from : str
+        The node whose CIB was read, if the cluster is partitioned.
 
     Examples
     --------
@@ -59,6 +62,7 @@ class Remedy:
     effects: tuple[SideEffect, ...] = ()
     risk: str = ""
     lang: str = "en"
+    seen_from: str = ""
 
     @property
     def commands(self) -> tuple[str, ...]:
@@ -93,7 +97,7 @@ class Remedy:
         return lines
 
     def __str__(self) -> str:
-        return self.describe(self.lang)
+        return append_viewpoint(self.describe(self.lang), self.seen_from, self.lang)
 
     _repr_pretty_ = display_text
 

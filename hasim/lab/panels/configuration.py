@@ -13,6 +13,7 @@ from hasim.analysis.dry_run import (
     find_error_lines,
     read_configuration,
 )
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
@@ -157,8 +158,7 @@ class ConfigurationPanel:
     @property
     def _node(self) -> str | None:
         """Return the node whose configuration is edited, or None if there is no cluster."""
-        session = self._controller.session
-        return next((name for name in session.nodes if session.view(name) is not None), None)
+        return viewpoint.node if (viewpoint := find_viewpoint(self._controller.session.world)) else None
 
     def refresh(self) -> None:
         """Reload the configuration unless there are edits that have not been applied or discarded."""

@@ -6,6 +6,7 @@ from html import escape
 import ipywidgets as widgets
 
 from hasim.cib.score import INFINITY, format_score
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scores import ScoreCause
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.evidence import StatementIndex
@@ -70,11 +71,12 @@ def _find_primitive(session: Session, name: str) -> str | None:
 
 def render_answer(session: Session, name: str | None, lang: str, tools: str = CRM) -> str:
     """Render the cause, evidence, remedies and scores of a resource or node. Commands use the syntax of `tools`."""
-    cib = session.cib()
-    if cib is None:
+    viewpoint = find_viewpoint(session.world)
+    if viewpoint is None:
         return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
+    cib = viewpoint.cib
     origins, explanation = StatementIndex(cib), session.why(name, lang=lang)
     parts = [
         f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
@@ -89,8 +91,7 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
         parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
-    seen_by = next(node for node in session.nodes if session.view(node) is not None)
-    parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=seen_by))}</div>')
+    parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=viewpoint.node))}</div>')
     return _wrap("".join(parts), lang)
 
 
