@@ -118,6 +118,12 @@ class ExerciseSetup:
         steps = (*session.setup_steps, *session.history)
         return cls(session.scenario, tuple(SessionInput(step.input.action).to_json() for step in steps), settings)
 
+    @classmethod
+    def from_table(cls, table: Mapping[str, Any]) -> ExerciseSetup:
+        """Return the setup for a TOML table with a ``scenario``, optional ``inputs``, and further header keys."""
+        settings = dict(table)
+        return cls(settings.pop("scenario"), tuple(settings.pop("inputs", ())), settings)
+
     def create_session(self, lang: str = "en", name: str = "") -> Session:
         """Create a session in the initial state.
 

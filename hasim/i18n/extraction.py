@@ -1,5 +1,6 @@
-"""Babel extractor that copies the keys of the English catalog into the translation template."""
+"""Babel extractors for the keys of the English catalog and for the texts in the course's data files."""
 
+import tomllib
 from collections.abc import Iterator
 from typing import IO, Any
 
@@ -13,3 +14,10 @@ def extract_keys(po_file: IO[bytes], *_: object, **__: object) -> Iterator[tuple
             forms = [message.string] if isinstance(message.string, str) else dict.fromkeys(message.string)
             comments = [*(f'"{form}"'.replace("\n", r"\n") for form in forms), *message.user_comments]
             yield message.lineno or 0, "ngettext" if message.pluralizable else "gettext", message.id, comments
+
+
+def extract_texts(toml_file: IO[bytes], *_: object, **__: object) -> Iterator[tuple[int, str, str, list[str]]]:
+    """Yield the title, text, and hints of each lesson or exercise."""
+    for table in tomllib.load(toml_file).values():
+        for text in filter(None, (table["title"], table.get("text"), *table.get("hints", {}).values())):
+            yield 0, "gettext", text, []

@@ -96,7 +96,8 @@ class Message:
     Parameters
     ----------
     text : str
-        The English text, which is also the ``msgid``. It must be a string literal, so that Babel can extract it.
+        The English text, which is also the ``msgid``. It must be a string literal or a text in the course's
+        data files, so that Babel can extract it.
     **fields
         Values for the placeholders of the text.
 

@@ -13,6 +13,7 @@ from babel.messages.pofile import read_po
 import hasim
 from hasim.i18n import LANGUAGES, Message, format_list, has_message, join_sentences, translate
 from hasim.i18n.catalog import PO_FILES
+from hasim.i18n.extraction import extract_texts
 
 PACKAGE = Path(hasim.__file__).parent
 
@@ -49,7 +50,8 @@ def find_calls() -> Iterator[tuple[str, set[str | None]]]:
 def english() -> dict[str, tuple[str, ...]]:
     """The English forms of all messages, including the texts of the exercises."""
     inline = extract_from_dir(PACKAGE / "course", keywords={"Message": None})
-    return read_entries("en") | {text: (text,) for _, _, text, _, _ in inline}
+    data = extract_from_dir(PACKAGE / "data", [(name, extract_texts) for name in ("exercises.toml", "lessons.toml")])
+    return read_entries("en") | {text: (text,) for _, _, text, _, _ in (*inline, *data)}
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

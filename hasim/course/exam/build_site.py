@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.course.exam.variants import build_setup, choose_variant
-from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import TaskExercise, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
@@ -86,26 +87,16 @@ def build_task(number: int) -> TaskExercise:
     """Build the task for an exam number."""
     site = choose_site(number)
     peer = get_peer(site.home)
-    return TaskExercise(
-        name="exam/build",
-        title=Message("Task 1: Build a cluster"),
-        text=Message(
-            "The cluster software is running on two nodes, but nothing is configured yet. Disable fencing, "
-            "and create these two resources, each with a monitor interval of 10 seconds:\n\n* `{server}`: "
-            "`ocf:heartbeat:apache` with `configfile=/etc/httpd/conf/httpd.conf` and "
-            "`statusurl=http://127.0.0.1/server-status`\n* `{address}`: `ocf:heartbeat:IPaddr2` with the "
-            "address {ip}/24 on `ens33`\n\nThe configuration must meet these requirements:\n\n1. The two "
-            "resources always run on the same node.\n2. `{server}` starts after `{address}` and stops before "
-            "it.\n3. The website runs on {home}.\n4. After {crashes} crashes of `{server}`, the website fails "
-            "over to {there}. Until then, `{server}` is restarted on the same node.\n5. If {home} fails and "
-            "later rejoins the cluster, the website does not fail back.",
-            server=site.server,
-            address=site.address,
-            ip=site.ip,
-            home=site.home,
-            crashes=site.crashes,
-            there=peer,
-        ),
+    return load_task(
+        "exam/build",
+        fields={
+            "server": site.server,
+            "address": site.address,
+            "ip": site.ip,
+            "home": site.home,
+            "crashes": site.crashes,
+            "there": peer,
+        },
         setup=build_setup(number, "two-servers", ()),
         goals=(
             TaskGoal(
@@ -134,31 +125,12 @@ def build_task(number: int) -> TaskExercise:
             ),
             TaskGoal(Message("the website does not fail back"), site.avoids_failback),
         ),
-        misconceptions=(
-            Misconception(
-                "apart",
-                lambda s: get_location(s, site.server) != get_location(s, site.address),
-                Message("The two resources are not running on the same node."),
+        misconceptions={
+            "apart": lambda s: get_location(s, site.server) != get_location(s, site.address),
+            "not-watched": lambda s: bool(site.get_active_node(s)) and not site.is_monitored(s),
+            "no-threshold": lambda s: (
+                site.get_active_node(simulate(s, *kill_httpd(site.home, site.crashes))) == site.home
             ),
-            Misconception(
-                "not-watched",
-                lambda s: bool(site.get_active_node(s)) and not site.is_monitored(s),
-                Message("A failure is not detected in time. Check the monitor operation of each resource."),
-            ),
-            Misconception(
-                "no-threshold",
-                lambda s: site.get_active_node(simulate(s, *kill_httpd(site.home, site.crashes))) == site.home,
-                Message(
-                    "The web server is still restarted on the same node when it should fail over. Check its migration "
-                    "threshold."
-                ),
-            ),
-            Misconception(
-                "runs-home",
-                lambda s: site.moves_at_threshold(s) and not site.avoids_failback(s),
-                Message(
-                    "The website fails back when the node rejoins. Which setting keeps a resource on its current node?"
-                ),
-            ),
-        ),
+            "runs-home": lambda s: site.moves_at_threshold(s) and not site.avoids_failback(s),
+        },
     )

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.course import predicates
 from hasim.course.exam import variants
-from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import TaskExercise, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
@@ -73,20 +74,14 @@ def build_task(number: int) -> TaskExercise:
         {"settle": True},
     )
 
-    return TaskExercise(
-        name="exam/maintain",
-        title=Message("Task 4: Perform a rolling reboot"),
-        text=Message(
-            "The website runs on {active_node}. A colleague made some changes on {passive_node} and has left "
-            "for the day. Reboot both nodes, with no more than five seconds of downtime in total.\n\nWhen you "
-            "finish, the cluster must meet these requirements:\n\n1. The website runs on {home}, and either "
-            "node can take it over.\n2. Failures of `httpd` expire after {minutes} minutes.\n3. No temporary "
-            "settings remain, and the settings that were correct are unchanged.",
-            minutes=scenario.minutes,
-            active_node=scenario.active_node,
-            passive_node=scenario.passive_node,
-            home=scenario.home,
-        ),
+    return load_task(
+        "exam/maintain",
+        fields={
+            "minutes": scenario.minutes,
+            "active_node": scenario.active_node,
+            "passive_node": scenario.passive_node,
+            "home": scenario.home,
+        },
         setup=variants.build_setup(number, "tutorial", inputs),
         goals=(
             TaskGoal(
@@ -111,27 +106,12 @@ def build_task(number: int) -> TaskExercise:
             ),
             variants.build_preservation_goal(scenario.typo, scenario.passive_node),
         ),
-        misconceptions=(
-            Misconception(
-                "under-running-services",
-                lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
-                Message(
-                    "The downtime is too long. Either you rebooted the node that was running the website, or you "
-                    "moved the website to a node where it could not run."
-                ),
+        misconceptions={
+            "under-running-services": lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
+            "half-done": lambda s: (
+                sum(predicates.has_rebooted(s, node) for node in NODES) == 1
+                or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
             ),
-            Misconception(
-                "half-done",
-                lambda s: (
-                    sum(predicates.has_rebooted(s, node) for node in NODES) == 1
-                    or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
-                ),
-                Message("The work is not finished. Reboot both nodes, and bring both back online."),
-            ),
-            Misconception(
-                "orders-left",
-                lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
-                Message("An unneeded location constraint is still in the configuration."),
-            ),
-        ),
+            "orders-left": lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
+        },
     )

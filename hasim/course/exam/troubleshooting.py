@@ -6,7 +6,8 @@ from dataclasses import dataclass
 
 from hasim.course import predicates
 from hasim.course.exam import variants
-from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import TaskExercise, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
@@ -58,16 +59,9 @@ def has_typo(session: Session, typo: variants.ConfigTypo) -> bool:
 def build_task(number: int) -> TaskExercise:
     """Build the task for an exam number."""
     causes = choose_causes(number)
-    return TaskExercise(
-        name="exam/find",
-        title=Message("Task 2: Troubleshoot an outage"),
-        text=Message(
-            "The website is down, and there is more than one cause. Restore it on {home} at the address {ip}, "
-            "and make sure that it survives the failure of either node. Change only the settings that are "
-            "wrong.",
-            home=causes.home,
-            ip=causes.ip,
-        ),
+    return load_task(
+        "exam/find",
+        fields={"home": causes.home, "ip": causes.ip},
         setup=variants.build_setup(
             number,
             "tutorial",
@@ -98,33 +92,15 @@ def build_task(number: int) -> TaskExercise:
             ),
             variants.build_preservation_goal(causes.typo, causes.node),
         ),
-        misconceptions=(
-            Misconception(
-                "still-told-to-stop",
-                lambda s: any(
-                    predicates.get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES
-                ),
-                Message("A resource has been stopped manually. Check target-role."),
+        misconceptions={
+            "still-told-to-stop": lambda s: any(
+                predicates.get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES
             ),
-            Misconception(
-                "still-broken",
-                lambda s: has_typo(s, causes.typo),
-                Message("httpd cannot start on one of the nodes. Test its configuration with httpd -t."),
+            "still-broken": lambda s: has_typo(s, causes.typo),
+            "still-banned": lambda s: (
+                len(predicates.list_constraints(s, "rsc_location")) > 1
+                or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
             ),
-            Misconception(
-                "still-banned",
-                lambda s: (
-                    len(predicates.list_constraints(s, "rsc_location")) > 1
-                    or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
-                ),
-                Message(
-                    "One node is not allowed to run the website. Check the node states and the location constraints."
-                ),
-            ),
-            Misconception(
-                "wrong-address",
-                lambda s: not predicates.get_serving_node(s, causes.ip),
-                Message("Compare the virtual IP address in the configuration with the one in the task."),
-            ),
-        ),
+            "wrong-address": lambda s: not predicates.get_serving_node(s, causes.ip),
+        },
     )

@@ -2,7 +2,8 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash
 from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
@@ -35,15 +36,8 @@ def has_status_page(session: Session) -> bool:
     return all(session.world.machines[node].files.is_file(STATUS_CONF) for node in NODES)
 
 
-FINISH: Final = TaskExercise(
-    name="building/finish",
-    title=Message("Exercise 1: Finish building the cluster"),
-    text=Message(
-        "A colleague started building a cluster for a website and then went on vacation. The virtual IP "
-        "address (`vip`) and Apache (`httpd`) are configured, but clients cannot load the page. Finish "
-        "the setup so that the website works and recovers automatically if either node fails or `httpd` "
-        "fails three times. **Check** tests these failures on a copy of your cluster."
-    ),
+FINISH: Final = load_task(
+    "building/finish",
     setup=ExerciseSetup(
         "two-servers",
         ({"at": "node2", "run": f"rm {STATUS_CONF}"}, {"settle": True}),
@@ -63,40 +57,14 @@ FINISH: Final = TaskExercise(
             stays_colocated,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "one-server-unprepared",
-            lambda s: get_site_node(s) in NODES and not has_status_page(s),
-            Message(
-                "vip and httpd are on the same node, but httpd cannot run on the other node. The cluster monitors "
-                "Apache through its status page, so compare the Apache configuration on the two nodes."
-            ),
+    misconceptions={
+        "one-server-unprepared": lambda s: get_site_node(s) in NODES and not has_status_page(s),
+        "repaired-not-told": lambda s: has_status_page(s) and any(get_fail_count(s, "httpd", node) for node in NODES),
+        "together-by-hand": lambda s: get_site_node(s) in NODES and not stays_colocated(s),
+        "too-weak": lambda s: (
+            bool(list_constraints(s, "rsc_colocation", "vip", "httpd")) and get_site_node(s) not in NODES
         ),
-        Misconception(
-            "repaired-not-told",
-            lambda s: has_status_page(s) and any(get_fail_count(s, "httpd", node) for node in NODES),
-            Message(
-                "Apache is now configured on both nodes, but httpd still has a fail count from an earlier "
-                "failure. Run a cleanup."
-            ),
-        ),
-        Misconception(
-            "together-by-hand",
-            lambda s: get_site_node(s) in NODES and not stays_colocated(s),
-            Message(
-                "vip and httpd are on the same node now, but vip will not follow when httpd fails over. Configure "
-                "the two resources so that they always run together."
-            ),
-        ),
-        Misconception(
-            "too-weak",
-            lambda s: bool(list_constraints(s, "rsc_colocation", "vip", "httpd")) and get_site_node(s) not in NODES,
-            Message(
-                "There is a colocation constraint, but vip and httpd are still not running together. Compare its "
-                "score with resource-stickiness, which keeps each resource on its current node."
-            ),
-        ),
-    ),
+    },
 )
 
 EXERCISES: Final = (FINISH,)

@@ -3,7 +3,8 @@
 import re
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, Inputs, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.tutorial_inputs import NODES
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
@@ -79,15 +80,8 @@ def has_firewall(session: Session) -> bool:
     return session.world.machines["node2"].is_blocking("3306/tcp")
 
 
-SILENCE: Final = TaskExercise(
-    name="installation/silence",
-    title=Message("Exercise 1: Connect two isolated nodes"),
-    text=Message(
-        "The packages and `corosync.conf` are installed, and Pacemaker is running on both nodes, but each "
-        "node sees only itself. Get the nodes to form one cluster. Company policy requires the firewall "
-        "on node2 to stay enabled, and the cluster must recover automatically if both nodes lose power. "
-        "**Check** simulates a power failure on a copy of your cluster."
-    ),
+SILENCE: Final = load_task(
+    "installation/silence",
     setup=ExerciseSetup(
         "bare",
         (
@@ -109,48 +103,15 @@ SILENCE: Final = TaskExercise(
             lambda s: is_one_cluster(simulate_blackout(s)) and has_firewall(simulate_blackout(s)),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "firewall-off",
-            lambda s: not has_firewall(s),
-            Message(
-                "The firewall on node2 is no longer filtering traffic, which violates the policy. Keep it "
-                "running, and allow only the service that the cluster needs."
-            ),
+    misconceptions={
+        "firewall-off": lambda s: not has_firewall(s),
+        "not-at-boot": lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
+        "open-until-the-next-start": lambda s: is_one_cluster(s) and not is_one_cluster(simulate_blackout(s)),
+        "only-after-the-next-start": lambda s: (
+            has_firewall(s) and not is_one_cluster(s) and is_one_cluster(simulate_blackout(s))
         ),
-        Misconception(
-            "not-at-boot",
-            lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
-            Message(
-                "The cluster works now, but Pacemaker did not start on every node after the power failure. Check "
-                "whether it is set to start at boot."
-            ),
-        ),
-        Misconception(
-            "open-until-the-next-start",
-            lambda s: is_one_cluster(s) and not is_one_cluster(simulate_blackout(s)),
-            Message(
-                "The firewall allows cluster traffic now, but the rule was lost after the power failure. Make the "
-                "rule permanent."
-            ),
-        ),
-        Misconception(
-            "only-after-the-next-start",
-            lambda s: has_firewall(s) and not is_one_cluster(s) and is_one_cluster(simulate_blackout(s)),
-            Message(
-                "The firewall rule is saved, but it will not take effect until the next boot. Reload the firewall "
-                "to apply it now."
-            ),
-        ),
-        Misconception(
-            "still-closed",
-            lambda s: has_firewall(s) and not is_one_cluster(s),
-            Message(
-                "Each node still sees only itself, even though ping succeeds. Check what could be allowing ping "
-                "but blocking Corosync's traffic."
-            ),
-        ),
-    ),
+        "still-closed": lambda s: has_firewall(s) and not is_one_cluster(s),
+    },
 )
 
 ENCRYPTED_CONF: Final = CONF.replace("cipher: none", "cipher: aes256").replace("hash: none", "hash: sha1")
@@ -173,14 +134,8 @@ def is_encrypted(session: Session) -> bool:
     )
 
 
-KEYS: Final = TaskExercise(
-    name="installation/keys",
-    title=Message("Exercise 2: Fix an encrypted cluster"),
-    text=Message(
-        "Encryption is enabled, each node has an authentication key, the cluster services are running, "
-        "and there is no firewall. However, each node sees only itself. Get the nodes to form one cluster "
-        "without disabling encryption."
-    ),
+KEYS: Final = load_task(
+    "installation/keys",
     setup=ExerciseSetup(
         "bare",
         (
@@ -199,26 +154,11 @@ KEYS: Final = TaskExercise(
         TaskGoal(Message("encryption is enabled"), is_encrypted),
         TaskGoal(Message("both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
     ),
-    misconceptions=(
-        Misconception(
-            "in-the-clear",
-            lambda s: not is_encrypted(s),
-            Message(
-                "Encryption must stay enabled. Restore the cipher setting on both nodes, restart Corosync, and "
-                "then check the keys."
-            ),
-        ),
-        Misconception(
-            "copied-but-not-read",
-            lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
-            Message("The keys match now, but Corosync reads its key only at startup. Restart it to load the new key."),
-        ),
-        Misconception(
-            "each-its-own",
-            lambda s: len(read_authkeys(s)) > 1,
-            Message("Compare the checksums of the files in /etc/corosync on the two nodes."),
-        ),
-    ),
+    misconceptions={
+        "in-the-clear": lambda s: not is_encrypted(s),
+        "copied-but-not-read": lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
+        "each-its-own": lambda s: len(read_authkeys(s)) > 1,
+    },
 )
 
 EXERCISES: Final = (SILENCE, KEYS)

@@ -3,21 +3,12 @@
 from collections.abc import Mapping
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash
-from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
-
-DNS_CONFIG: Final = """\
-property stonith-enabled=false no-quorum-policy=ignore
-primitive dns1 ocf:pacemaker:Dummy op monitor interval=10s
-primitive dns2 ocf:pacemaker:Dummy op monitor interval=10s
-location fast-one dns1 50: node1
-location fast-two dns2 50: node1
-"""
 
 
 def run_apart(session: Session) -> bool:
@@ -47,17 +38,8 @@ def survive_node_loss(session: Session) -> bool:
     )
 
 
-APART: Final = TaskExercise(
-    name="together/apart",
-    title=Message("Exercise 1: Keep two resources apart"),
-    text=Message(
-        "Two name servers, `dns1` and `dns2`, both prefer node1, so a failure of that node interrupts "
-        "both at once. Make them run on **different** nodes while both nodes are available, even after "
-        "one of them is moved. If only one node is available, both name servers must run on it. Do not "
-        "change the two existing location constraints. **Check** tests the failure of each node and a ban "
-        "on each name server."
-    ),
-    setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": DNS_CONFIG}),
+APART: Final = load_task(
+    "together/apart",
     goals=(
         TaskGoal(Message("dns1 and dns2 run on different nodes"), run_apart),
         TaskGoal(
@@ -73,41 +55,14 @@ APART: Final = TaskExercise(
             lambda s: all(get_location_score(s, name) == "50" for name in ("fast-one", "fast-two")),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "never-together",
-            lambda s: run_apart(s) and not survive_node_loss(s),
-            Message(
-                "The name servers run on different nodes, but one of them stops if only one node is available. A "
-                "score of -INFINITY allows no exceptions, so try a finite score."
-            ),
+    misconceptions={
+        "never-together": lambda s: run_apart(s) and not survive_node_loss(s),
+        "wishes-removed": lambda s: any(get_location_score(s, name) != "50" for name in ("fast-one", "fast-two")),
+        "too-weak": lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
+        "pinned-apart": lambda s: (
+            len(list_constraints(s, "rsc_location")) > 2 and not list_constraints(s, "rsc_colocation")
         ),
-        Misconception(
-            "wishes-removed",
-            lambda s: any(get_location_score(s, name) != "50" for name in ("fast-one", "fast-two")),
-            Message(
-                "One of the location constraints for node1 was changed or removed. Restore it with a score of 50, "
-                "and add a separate constraint that keeps the name servers apart."
-            ),
-        ),
-        Misconception(
-            "too-weak",
-            lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
-            Message(
-                "There is a colocation constraint, but the total scores still favor running both name servers on "
-                "the same node. Check the sign of the constraint's score, and make sure that it outweighs the "
-                "location score of 50."
-            ),
-        ),
-        Misconception(
-            "pinned-apart",
-            lambda s: len(list_constraints(s, "rsc_location")) > 2 and not list_constraints(s, "rsc_colocation"),
-            Message(
-                "You used location constraints to assign the name servers to specific nodes. Use a constraint "
-                "between the two resources instead, so that they stay apart wherever they run."
-            ),
-        ),
-    ),
+    },
 )
 
 
@@ -121,44 +76,14 @@ def get_location_score(session: Session, name: str) -> str:
     return next((constraint.get("score") or "" for constraint in constraints), "")
 
 
-CHAIN_CONFIG: Final = """\
-property stonith-enabled=false no-quorum-policy=ignore
-primitive db ocf:pacemaker:Dummy op monitor interval=10s
-primitive app ocf:pacemaker:Dummy op monitor interval=10s
-colocation together inf: db app
-order sequence Mandatory: db app
-"""
-STOP_APP: Final = ({"at": "node1", "run": "crm resource stop app"}, {"settle": True})
-
-DIRECTION: Final = QuizExercise(
-    name="together/direction",
-    title=Message("Exercise 2: Check the direction of a constraint"),
-    text=Message(
-        "The configuration contains `order sequence Mandatory: db app` and `colocation together inf: db "
-        "app`. In pcs syntax, these constraints are `order db then app` and `colocation add db with app`. "
-        "Both resources are running on the same node. If you stop `app` for an update, where will `db` "
-        "run?"
-    ),
-    setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
-    inputs=STOP_APP,
-    question=ClusterQuestion("where", "db"),
-    distractors=(
-        Distractor(
-            "same-direction-in-both",
-            lambda before, after: get_location(before, "db"),
-            Message(
-                "The ordering constraint does not make db depend on app. Now look at the colocation constraint, "
-                "in which the dependent resource comes first."
-            ),
+DIRECTION: Final = load_quiz(
+    "together/direction",
+    answers={
+        "same-direction-in-both": lambda before, after: get_location(before, "db"),
+        "it-moves-away": lambda before, after: next(
+            node for node in before.nodes if node != get_location(before, "db")
         ),
-        Distractor(
-            "it-moves-away",
-            lambda before, after: next(node for node in before.nodes if node != get_location(before, "db")),
-            Message(
-                "app is not running on the other node either. Does the colocation constraint allow db to run there?"
-            ),
-        ),
-    ),
+    },
 )
 
 EXERCISES: Final = (APART, DIRECTION)

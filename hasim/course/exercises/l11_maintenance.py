@@ -4,9 +4,8 @@ from typing import Final
 
 from hasim.cluster.status.records import ClientRecord, FailCountRecord
 from hasim.course import predicates
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.question import NOWHERE, ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
+from hasim.course.exercise import TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -29,14 +28,8 @@ def is_unmanaged(session: Session) -> bool:
     )
 
 
-REBOOT: Final = TaskExercise(
-    name="maintenance/reboot",
-    title=Message("Exercise 1: Reboot a node"),
-    text=Message(
-        "The website runs on node1, which needs a reboot after a kernel update. Reboot node1 with no more "
-        "than two seconds of website downtime. When you finish, either node must be able to take over "
-        "from the other."
-    ),
+REBOOT: Final = load_task(
+    "maintenance/reboot",
     goals=(
         TaskGoal(
             Message("node1 has been rebooted and is up"),
@@ -56,103 +49,30 @@ REBOOT: Final = TaskExercise(
             predicates.survives_node_loss,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "two-at-once",
-            had_duplicate_address,
-            Message(
-                "Both nodes held the virtual IP address for a while, because the cluster software stopped on one "
-                "node while its resources kept running. Start over, and move the website before the reboot."
-            ),
+    misconceptions={
+        "two-at-once": had_duplicate_address,
+        "pulled-the-rug": lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
+        "left-in-standby": lambda s: predicates.has_rebooted(s, "node1") and not predicates.are_all_online(s),
+        "order-left-behind": lambda s: predicates.has_rebooted(s, "node1") and bool(predicates.list_cli_constraints(s)),
+        "not-yet-rebooted": lambda s: (
+            predicates.get_location(s, "httpd") == "node2" and not predicates.has_rebooted(s, "node1")
         ),
-        Misconception(
-            "pulled-the-rug",
-            lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
-            Message(
-                "The website was down for too long. If node1 goes down while the website is running on it, node2 "
-                "has to detect the failure before it can take over. Start over, and move the website before the "
-                "reboot."
-            ),
-        ),
-        Misconception(
-            "left-in-standby",
-            lambda s: predicates.has_rebooted(s, "node1") and not predicates.are_all_online(s),
-            Message(
-                "node1 has rebooted, but it cannot run resources yet. Bring it back online so that it can take "
-                "over if node2 fails."
-            ),
-        ),
-        Misconception(
-            "order-left-behind",
-            lambda s: predicates.has_rebooted(s, "node1") and bool(predicates.list_cli_constraints(s)),
-            Message(
-                "The constraint that moved the website is still in the configuration and can affect the next "
-                "failover. Remove it."
-            ),
-        ),
-        Misconception(
-            "not-yet-rebooted",
-            lambda s: predicates.get_location(s, "httpd") == "node2" and not predicates.has_rebooted(s, "node1"),
-            Message("The website has moved to node2. You can now reboot node1."),
-        ),
-    ),
+    },
 )
 
-STOP_IN_MAINTENANCE: Final = (
-    {"at": "node1", "run": "crm node maintenance node1"},
-    {"settle": True},
-    {"at": "node1", "run": "systemctl stop pacemaker corosync"},
-    {"settle": True},
+
+SOFTWARE: Final = load_quiz(
+    "maintenance/software",
+    answers={
+        "maintenance-protects": lambda before, after: predicates.get_location(before, "httpd"),
+        "stopping-stops-all": lambda before, after: next(
+            node for node in before.nodes if node != predicates.get_location(before, "httpd")
+        ),
+    },
 )
 
-SOFTWARE: Final = QuizExercise(
-    name="maintenance/software",
-    title=Message("Exercise 2: Stop the cluster software on one node"),
-    text=Message(
-        "The website runs on node1. To install an update, an administrator puts only node1 in maintenance "
-        "mode and then stops Pacemaker and Corosync on it. Where is httpd **actually** running "
-        "afterward?"
-    ),
-    inputs=STOP_IN_MAINTENANCE,
-    choices=("node1", "node2", "node1,node2", NOWHERE),
-    question=ClusterQuestion("where", "httpd"),
-    distractors=(
-        Distractor(
-            "maintenance-protects",
-            lambda before, after: predicates.get_location(before, "httpd"),
-            Message(
-                "It is true that httpd keeps running on node1, but what does node2 do after node1 leaves the cluster?"
-            ),
-        ),
-        Distractor(
-            "stopping-stops-all",
-            lambda before, after: next(
-                node for node in before.nodes if node != predicates.get_location(before, "httpd")
-            ),
-            Message(
-                "Pacemaker normally stops a node's resources before it shuts down. Does it do so on a node in "
-                "maintenance mode?"
-            ),
-        ),
-    ),
-)
-
-UNSEEN: Final = TaskExercise(
-    name="maintenance/unseen",
-    title=Message("Exercise 3: Leave maintenance mode safely"),
-    text=Message(
-        "A colleague worked on the web server and left the cluster in maintenance mode. `crm_mon` shows "
-        "every resource as started. Turn off maintenance mode **without causing a failure to be "
-        "recorded**. The website must end up running on node1."
-    ),
-    setup=ExerciseSetup(
-        inputs=(
-            {"at": "node1", "run": "crm configure property maintenance-mode=true"},
-            {"settle": True},
-            {"at": "node1", "run": "httpd -k stop"},
-            {"settle": True},
-        )
-    ),
+UNSEEN: Final = load_task(
+    "maintenance/unseen",
     goals=(
         TaskGoal(
             Message("the cluster manages all resources again"),
@@ -171,37 +91,17 @@ UNSEEN: Final = TaskExercise(
             lambda s: not predicates.has_event(s, FailCountRecord),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "trusted-the-screen",
-            lambda s: predicates.has_event(s, FailCountRecord),
-            Message(
-                "When monitoring resumed, the cluster found that httpd was stopped. In maintenance mode, crm_mon "
-                "shows only the last known state. Start over, and check the actual state of httpd on node1 first."
-            ),
+    misconceptions={
+        "trusted-the-screen": lambda s: predicates.has_event(s, FailCountRecord),
+        "still-hands-off": lambda s: (
+            predicates.get_cluster_option(s, "maintenance-mode") in ("", "false") and is_unmanaged(s)
         ),
-        Misconception(
-            "still-hands-off",
-            lambda s: predicates.get_cluster_option(s, "maintenance-mode") in ("", "false") and is_unmanaged(s),
-            Message("Maintenance mode is off for the cluster, but the group or one of its members is still unmanaged."),
+        "not-on-node1": lambda s: predicates.get_location(s, "httpd") == "node2" or not predicates.are_all_online(s),
+        "still-in-maintenance": lambda s: (
+            predicates.get_location(s, "httpd") == "node1"
+            and predicates.get_cluster_option(s, "maintenance-mode") == "true"
         ),
-        Misconception(
-            "not-on-node1",
-            lambda s: predicates.get_location(s, "httpd") == "node2" or not predicates.are_all_online(s),
-            Message(
-                "The website has left node1, or a node is not online. You do not need to move anything to solve "
-                "this exercise."
-            ),
-        ),
-        Misconception(
-            "still-in-maintenance",
-            lambda s: (
-                predicates.get_location(s, "httpd") == "node1"
-                and predicates.get_cluster_option(s, "maintenance-mode") == "true"
-            ),
-            Message("httpd is running again. You can now turn off maintenance mode."),
-        ),
-    ),
+    },
 )
 
 EXERCISES: Final = (REBOOT, SOFTWARE, UNSEEN)

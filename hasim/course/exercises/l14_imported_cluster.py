@@ -2,7 +2,8 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.predicates import (
     can_be_fenced,
     get_cluster_option,
@@ -10,8 +11,6 @@ from hasim.course.predicates import (
     list_cli_constraints,
     list_locations,
 )
-from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.importers import parse_config
 from hasim.replay.sandbox import simulate
@@ -57,14 +56,8 @@ def survives_loss_of(session: Session, node: str) -> bool:
     return is_erp_running(simulate_power_loss(session, node))
 
 
-SIGN: Final = TaskExercise(
-    name="own/sign",
-    title=Message("Exercise 1: Review a production configuration"),
-    text=Message(
-        "This ERP system has run on alpha for a year, but nobody has tested a failover. Find out what "
-        "happens when alpha fails. Then fix the configuration so that the `erp` group keeps running after "
-        "**either** node fails. Keep fencing enabled."
-    ),
+SIGN: Final = load_task(
+    "own/sign",
     setup=build_setup(DEFECTIVE_CONFIG),
     goals=(
         TaskGoal(Message("the ERP system is running"), is_erp_running),
@@ -85,61 +78,20 @@ SIGN: Final = TaskExercise(
             lambda s: get_cluster_option(s, "stonith-enabled") in ("", "true"),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "switched-the-safety-off",
-            lambda s: get_cluster_option(s, "stonith-enabled") == "false",
-            Message(
-                "Without fencing, the group fails over even if the other node is still running and writing to the "
-                "same disk. Enable fencing again."
-            ),
-        ),
-        Misconception(
-            "nobody-can-fence-alpha",
-            lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
-            Message(
-                "The group is now allowed to run on beta, but a failure of alpha leaves that node UNCLEAN, and "
-                "nothing fails over. Check the pcmk_host_list parameter of each fence device. Which device can "
-                "fence alpha?"
-            ),
-        ),
-        Misconception(
-            "an-old-order",
-            lambda s: bool(list_cli_constraints(s)),
-            Message(
-                "A constraint prevents erp from running on beta. Look for one that a move or ban command left "
-                "behind. Its ID starts with cli-."
-            ),
-        ),
-    ),
+    misconceptions={
+        "switched-the-safety-off": lambda s: get_cluster_option(s, "stonith-enabled") == "false",
+        "nobody-can-fence-alpha": lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
+        "an-old-order": lambda s: bool(list_cli_constraints(s)),
+    },
 )
 
-BACKUP: Final = QuizExercise(
-    name="own/backup",
-    title=Message("Exercise 2: Anti-colocation with one node left"),
-    text=Message(
-        "The `erp` group runs on alpha, and `backup` runs on beta. The constraint `colocation "
-        "backup-elsewhere -inf: backup erp` keeps them apart, and fencing works. Now alpha suffers a "
-        "hardware failure and stays down. Where will `backup` run?"
-    ),
+BACKUP: Final = load_quiz(
+    "own/backup",
     setup=build_setup(ANTI_COLOCATED_CONFIG),
-    inputs=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
-    question=ClusterQuestion("where", "backup"),
-    distractors=(
-        Distractor(
-            "it-was-there-first",
-            lambda before, after: get_location(before, "backup"),
-            Message(
-                "The erp group fails over to beta, and it cannot share a node with backup. According to the "
-                "constraint, which of the two is placed first?"
-            ),
-        ),
-        Distractor(
-            "they-change-places",
-            lambda before, after: get_location(before, "vip"),
-            Message("That node has no power."),
-        ),
-    ),
+    answers={
+        "it-was-there-first": lambda before, after: get_location(before, "backup"),
+        "they-change-places": lambda before, after: get_location(before, "vip"),
+    },
 )
 
 EXERCISES: Final = (SIGN, BACKUP)

@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.course import predicates
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
@@ -38,13 +39,8 @@ def has_node_ban(session: Session) -> bool:
     return any(constraint.get("node") and constraint.get("score") == "-INFINITY" for constraint in constraints)
 
 
-NO_FAILOVER: Final = TaskExercise(
-    name="incidents/no-failover",
-    title=Message("Incident 1"),
-    text=Message(
-        "Restore the website, and make sure that it can fail over from **either** node. **Check** tests "
-        "this on a copy of the cluster by killing httpd three times on each node."
-    ),
+NO_FAILOVER: Final = load_task(
+    "incidents/no-failover",
     setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm configure location kernel-update web -inf: node2"},
@@ -60,40 +56,12 @@ NO_FAILOVER: Final = TaskExercise(
             fails_over_and_back,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "moved-on-top",
-            lambda s: bool(predicates.list_cli_constraints(s)),
-            Message(
-                "Your command added another location constraint. Remove it, and then look for an older constraint "
-                "that applies to node2."
-            ),
-        ),
-        Misconception(
-            "cleaned-the-symptom",
-            lambda s: has_node_ban(s) and predicates.get_location(s, "httpd") == "node1",
-            Message(
-                "The website is running on node1 again, but it still cannot fail over. Find out why it did not "
-                "move to node2 last night."
-            ),
-        ),
-        Misconception(
-            "nowhere-to-go",
-            lambda s: has_node_ban(s) and not predicates.list_locations(s, "httpd"),
-            Message(
-                "httpd is stopped even though node2 is healthy. Check each node separately, because the reason "
-                "that httpd cannot run is different on each one."
-            ),
-        ),
-        Misconception(
-            "up-but-scarred",
-            lambda s: not has_node_ban(s) and bool(predicates.get_view(s).failcounts),
-            Message(
-                "The website is running and the ban is gone, but one node still has a fail count. Compare it with "
-                "the migration threshold."
-            ),
-        ),
-    ),
+    misconceptions={
+        "moved-on-top": lambda s: bool(predicates.list_cli_constraints(s)),
+        "cleaned-the-symptom": lambda s: has_node_ban(s) and predicates.get_location(s, "httpd") == "node1",
+        "nowhere-to-go": lambda s: has_node_ban(s) and not predicates.list_locations(s, "httpd"),
+        "up-but-scarred": lambda s: not has_node_ban(s) and bool(predicates.get_view(s).failcounts),
+    },
 )
 
 BREAK_HTTPD: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
@@ -107,13 +75,8 @@ def simulate_cleanup(session: Session) -> Session:
     )
 
 
-HALF_ALIVE: Final = TaskExercise(
-    name="incidents/half-alive",
-    title=Message("Incident 2"),
-    text=Message(
-        "Restore the website, and make sure that it survives the failure of either node. **Check** tests "
-        "this on a copy of the cluster."
-    ),
+HALF_ALIVE: Final = load_task(
+    "incidents/half-alive",
     setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm node standby node1"},
@@ -134,64 +97,27 @@ HALF_ALIVE: Final = TaskExercise(
             predicates.survives_node_loss,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "cleanup-repairs-nothing",
-            lambda s: (
-                not predicates.list_locations(s, "httpd")
-                and any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
-            ),
-            Message(
-                "httpd fails to start, and a cleanup alone does not fix that. Test its configuration with httpd -t."
-            ),
+    misconceptions={
+        "cleanup-repairs-nothing": lambda s: (
+            not predicates.list_locations(s, "httpd")
+            and any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
         ),
-        Misconception(
-            "one-leg",
-            lambda s: (
-                len(predicates.list_locations(s, "httpd")) == 1
-                and any(predicates.get_node_state(s, node) == "standby" for node in NODES)
-            ),
-            Message(
-                "The website is running, but it has no node to fail over to. One of the changes in the change log "
-                "was never finished."
-            ),
+        "one-leg": lambda s: (
+            len(predicates.list_locations(s, "httpd")) == 1
+            and any(predicates.get_node_state(s, node) == "standby" for node in NODES)
         ),
-        Misconception(
-            "repaired-not-told",
-            lambda s: (
-                any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
-                and predicates.survives_node_loss(simulate_cleanup(s))
-            ),
-            Message(
-                "You have fixed the cause on both nodes, but a failed start is still recorded. The cluster does "
-                "not try to start httpd on the affected node until you clean up the failure."
-            ),
+        "repaired-not-told": lambda s: (
+            any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
+            and predicates.survives_node_loss(simulate_cleanup(s))
         ),
-        Misconception(
-            "the-other-node-too",
-            lambda s: len(predicates.list_locations(s, "httpd")) == 1 and not predicates.survives_node_loss(s),
-            Message(
-                "httpd is running, but it could not start on the other node. The faulty change was made on both "
-                "nodes, so fix it on both."
-            ),
+        "the-other-node-too": lambda s: (
+            len(predicates.list_locations(s, "httpd")) == 1 and not predicates.survives_node_loss(s)
         ),
-    ),
+    },
 )
 
-NETWORK: Final = TaskExercise(
-    name="incidents/network-is-fine",
-    title=Message("Incident 3"),
-    text=Message(
-        "Restore the website. It must still move away from a node that cannot reach the gateway. "
-        "**Check** tests this on a copy of the cluster."
-    ),
-    setup=ExerciseSetup(
-        inputs=(
-            {"at": "node1", "run": "crm resource param ping set host_list 192.168.0.11"},
-            {"settle": True},
-            {"wait": 60},
-        )
-    ),
+NETWORK: Final = load_task(
+    "incidents/network-is-fine",
     goals=(
         SITE_UP,
         TaskGoal(
@@ -203,39 +129,17 @@ NETWORK: Final = TaskExercise(
             lambda s: follows_connectivity(s),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "blinded",
-            lambda s: (
-                bool(predicates.list_locations(s, "httpd"))
-                and not predicates.list_constraints(s, "rsc_location", "web")
-            ),
-            Message(
-                "The website is running only because you removed the connectivity rule. The rule was correct. "
-                "Restore it, and check the node attribute that it reads."
-            ),
+    misconceptions={
+        "blinded": lambda s: (
+            bool(predicates.list_locations(s, "httpd")) and not predicates.list_constraints(s, "rsc_location", "web")
         ),
-        Misconception(
-            "asks-what-always-answers",
-            lambda s: (
-                all(get_ping_score(s, node) >= 1000 for node in NODES)
-                and bool(predicates.list_locations(s, "httpd"))
-                and not follows_connectivity(s)
-            ),
-            Message(
-                "Both nodes can reach the ping target, but they would still reach it if the gateway failed. Use "
-                "the gateway itself as the target."
-            ),
+        "asks-what-always-answers": lambda s: (
+            all(get_ping_score(s, node) >= 1000 for node in NODES)
+            and bool(predicates.list_locations(s, "httpd"))
+            and not follows_connectivity(s)
         ),
-        Misconception(
-            "right-question-wrong-host",
-            lambda s: any(get_ping_score(s, node) == 0 for node in NODES),
-            Message(
-                "The ping resource reports that its target is unreachable. Look up the target address and ping it "
-                "yourself. Is it the address of the gateway?"
-            ),
-        ),
-    ),
+        "right-question-wrong-host": lambda s: any(get_ping_score(s, node) == 0 for node in NODES),
+    },
 )
 
 

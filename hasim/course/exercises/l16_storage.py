@@ -2,10 +2,10 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, Inputs, TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location
-from hasim.course.question import NOWHERE, ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
+from hasim.course.question import NOWHERE
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
@@ -68,14 +68,8 @@ def is_colocated(session: Session) -> bool:
     return get_location(session, "disk") == get_location(session, "fs") == get_location(session, "vip") != NOWHERE
 
 
-ORDER: Final = TaskExercise(
-    name="storage/order",
-    title=Message("Exercise 1: A file server that does not start"),
-    text=Message(
-        "A colleague has configured a file server with three resources: the volume group `disk`, the file "
-        "system `fs`, and the virtual IP address `vip`. The file server has never started successfully. "
-        "Get it running, and make sure that it survives the failure of either node."
-    ),
+ORDER: Final = load_task(
+    "storage/order",
     setup=ExerciseSetup(
         "two-servers",
         ({"settle": True}, *VOLUME, *load_config(f"{DISK}{FS}{VIP}group store fs disk vip\n")),
@@ -92,40 +86,14 @@ ORDER: Final = TaskExercise(
             lambda s: get_cluster_option(s, "stonith-enabled") == "true" and find_element(s, "switch") is not None,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "switched-the-safety-off",
-            lambda s: get_cluster_option(s, "stonith-enabled") != "true",
-            Message(
-                "Without fencing, nothing prevents both nodes from mounting the same disk. Fencing did not cause "
-                "the problem, so enable it again."
-            ),
+    misconceptions={
+        "switched-the-safety-off": lambda s: get_cluster_option(s, "stonith-enabled") != "true",
+        "repaired-not-told": lambda s: (
+            not _is_misordered(s) and any(get_fail_count(s, name, node) for name in ("fs", "disk") for node in s.nodes)
         ),
-        Misconception(
-            "repaired-not-told",
-            lambda s: (
-                not _is_misordered(s)
-                and any(get_fail_count(s, name, node) for name in ("fs", "disk") for node in s.nodes)
-            ),
-            Message(
-                "The order is now correct, but the failed starts are still recorded. The cluster does not retry "
-                "until you clean them up."
-            ),
-        ),
-        Misconception(
-            "cleaned-the-symptom",
-            lambda s: _is_misordered(s),
-            Message("The file system cannot be mounted on either node. Which resource must be active first?"),
-        ),
-        Misconception(
-            "on-its-own",
-            lambda s: get_location(s, "fs") != NOWHERE and not (is_colocated(s) and fails_over(s)),
-            Message(
-                "The file system is mounted, but the three resources might not stay together after a failure. Use "
-                "a group or constraints to keep them on one node."
-            ),
-        ),
-    ),
+        "cleaned-the-symptom": lambda s: _is_misordered(s),
+        "on-its-own": lambda s: get_location(s, "fs") != NOWHERE and not (is_colocated(s) and fails_over(s)),
+    },
 )
 
 
@@ -141,15 +109,8 @@ def _list_group_members(session: Session) -> list[list[str]]:
     return [[member.id for member in group.children if member.tag == "primitive"] for group in groups]
 
 
-BLIND: Final = QuizExercise(
-    name="storage/blind",
-    title=Message("Exercise 2: A monitor that does not read the disk"),
-    text=Message(
-        "A group on node1 contains the file system `fs`, which was created directly on the partition "
-        "`/dev/sdb1`, and the virtual IP address `vip`. The monitor operation of `fs` checks only the "
-        "list of mounted file systems. Now node1 loses its connection to the disk. Where will `vip` be "
-        "running ten minutes later?"
-    ),
+BLIND: Final = load_quiz(
+    "storage/blind",
     setup=ExerciseSetup(
         "two-servers",
         (
@@ -161,26 +122,6 @@ BLIND: Final = QuizExercise(
             ),
         ),
         {"configure": FENCING},
-    ),
-    inputs=({"fault": "disk-lost", "node": "node1", "disk": "/dev/sdb"}, {"wait": 600}, {"settle": True}),
-    question=ClusterQuestion("where", "vip"),
-    distractors=(
-        Distractor(
-            "the-disk-is-watched",
-            lambda before, after: "node2",
-            Message(
-                "That would happen if the monitor operation read data from the disk. Does the list of mounted "
-                "file systems change when the disk is disconnected?"
-            ),
-        ),
-        Distractor(
-            "a-lost-disk-stops-it",
-            lambda before, after: NOWHERE,
-            Message(
-                "The cluster cannot react to a failure that it has not detected. Can this monitor operation "
-                "detect a disconnected disk?"
-            ),
-        ),
     ),
 )
 

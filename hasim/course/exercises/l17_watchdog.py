@@ -2,10 +2,9 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, Inputs, TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.predicates import get_cluster_option, get_location, list_locations
-from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
@@ -46,15 +45,8 @@ def is_sbd_running(session: Session) -> bool:
     return all(machine.processes.find_by_name("sbd") for machine in session.world.machines.values())
 
 
-ENABLE: Final = TaskExercise(
-    name="watchdog/enable",
-    title=Message("Exercise 1: Fencing without a power switch"),
-    text=Message(
-        "You rent three servers from a provider that offers no remote power control. `db` does not start, "
-        "because the cluster requires fencing and has no fence device. Get `db` running. If its node is "
-        "disconnected from the network, another node must take over, and `db` must never run on two nodes "
-        "at once."
-    ),
+ENABLE: Final = load_task(
+    "watchdog/enable",
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": list(NODES), "configure": CLUSTER}),
     goals=(
         TaskGoal(Message("db is running"), lambda s: len(list_locations(s, "db")) == 1),
@@ -67,66 +59,17 @@ ENABLE: Final = TaskExercise(
             lambda s: get_cluster_option(s, "stonith-enabled") == "true",
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "promise-without-a-guard",
-            lambda s: s.view() is None,
-            Message(
-                "Pacemaker has shut down on every node. It does this when stonith-watchdog-timeout is set but the "
-                "sbd daemon is not running."
-            ),
-        ),
-        Misconception(
-            "switched-the-safety-off",
-            lambda s: get_cluster_option(s, "stonith-enabled") != "true",
-            Message(
-                "With fencing disabled, the cluster cannot confirm that db has stopped on a disconnected node. "
-                "Enable fencing, and set up a method that needs no power switch."
-            ),
-        ),
-        Misconception(
-            "never-told-how-long",
-            is_sbd_running,
-            Message(
-                "Every node can now fence itself, but Pacemaker does not rely on self-fencing yet. Set the "
-                "cluster property that specifies how long to wait for the watchdog."
-            ),
-        ),
-    ),
+    misconceptions={
+        "promise-without-a-guard": lambda s: s.view() is None,
+        "switched-the-safety-off": lambda s: get_cluster_option(s, "stonith-enabled") != "true",
+        "never-told-how-long": is_sbd_running,
+    },
 )
 
-LAST: Final = QuizExercise(
-    name="watchdog/last",
-    title=Message("Exercise 2: The last remaining node"),
-    text=Message(
-        "A three-node cluster uses diskless SBD with a `stonith-watchdog-timeout` of 10 seconds, and `db` "
-        "runs on node3. Now node1 and node2 lose power at the same time, while node3 remains healthy. "
-        "Where will `db` be running five minutes later?"
-    ),
+LAST: Final = load_quiz(
+    "watchdog/last",
     setup=ExerciseSetup(
         "two-servers", (*ENABLE_SBD, *SET_WATCHDOG_TIMEOUT), {"nodes": list(NODES), "configure": CLUSTER}
-    ),
-    inputs=(
-        {"fault": "power-off", "node": "node1"},
-        {"fault": "power-off", "node": "node2"},
-        {"wait": 300},
-        {"settle": True},
-    ),
-    question=ClusterQuestion("where", "db"),
-    distractors=(
-        Distractor(
-            "the-survivor-keeps-it",
-            lambda before, after: "node3",
-            Message(
-                "node3 cannot tell whether the other nodes have failed or are only unreachable. How many votes "
-                "does it have, and what does sbd do without quorum?"
-            ),
-        ),
-        Distractor(
-            "somebody-takes-over",
-            lambda before, after: "node1",
-            Message("That node has no power."),
-        ),
     ),
 )
 

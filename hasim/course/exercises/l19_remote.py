@@ -2,10 +2,9 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.predicates import get_fail_count, get_location, list_locations
-from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -25,13 +24,8 @@ def has_same_key(session: Session) -> bool:
     return len({machine.files.read(KEY) if machine.files.is_file(KEY) else "" for machine in machines}) == 1
 
 
-SAME_KEY: Final = TaskExercise(
-    name="remote/key",
-    title=Message("Exercise 1: A remote node that stays offline"),
-    text=Message(
-        "The remote node web1 was reinstalled last night. It responds to ping, but the cluster cannot "
-        "connect to it, so `app` is running on another node. Get `app` running on web1 again."
-    ),
+SAME_KEY: Final = load_task(
+    "remote/key",
     setup=ExerciseSetup(
         "two-servers",
         (
@@ -52,35 +46,14 @@ SAME_KEY: Final = TaskExercise(
             ),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "cleaned-the-symptom",
-            lambda s: not has_same_key(s),
-            Message(
-                "web1 rejects every connection attempt. Check the key that the cluster nodes and web1 use to "
-                "authenticate each other."
-            ),
-        ),
-        Misconception(
-            "repaired-not-told",
-            has_same_key,
-            Message(
-                "web1 would now accept the connection, but the failed starts are still recorded. The cluster does "
-                "not retry until you clean them up."
-            ),
-        ),
-    ),
+    misconceptions={
+        "cleaned-the-symptom": lambda s: not has_same_key(s),
+        "repaired-not-told": has_same_key,
+    },
 )
 
-QUORUM: Final = QuizExercise(
-    name="remote/quorum",
-    title=Message("Exercise 2: Remote nodes and quorum"),
-    text=Message(
-        "A cluster has three cluster nodes (node1, node2, and node3) and two remote nodes (web1 and "
-        "web2). `no-quorum-policy` has its default value, fencing is disabled, and `app` runs on web1. "
-        "Now node2 and node3 lose power, which leaves three of the five nodes running. Where will `app` "
-        "run?"
-    ),
+QUORUM: Final = load_quiz(
+    "remote/quorum",
     setup=ExerciseSetup(
         "two-servers",
         ({"settle": True},),
@@ -90,23 +63,6 @@ QUORUM: Final = QuizExercise(
             "configure": CLUSTER.format("192.168.0.205")
             + "primitive web2 ocf:pacemaker:remote params server=192.168.0.206 op monitor interval=10s\n",
         },
-    ),
-    inputs=({"fault": "power-off", "node": "node2"}, {"fault": "power-off", "node": "node3"}, {"settle": True}),
-    question=ClusterQuestion("where", "app"),
-    distractors=(
-        Distractor(
-            "machines-vote",
-            lambda before, after: "web1",
-            Message("Three out of five would be a majority if every node had a vote. Which nodes have one?"),
-        ),
-        Distractor(
-            "the-last-member-takes-it",
-            lambda before, after: "node1",
-            Message(
-                "node1 is still running, but it has only one of three votes. What does a partition without quorum "
-                "do by default?"
-            ),
-        ),
     ),
 )
 

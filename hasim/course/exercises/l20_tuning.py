@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.predicates import find_element, get_site_node
 from hasim.i18n import Message
 from hasim.replay.sandbox import simulate
@@ -47,52 +48,25 @@ def recovers_in_time(session: Session) -> bool:
     return get_interval(session) + RECOVERY_MARGIN_SECONDS <= MAX_OUTAGE and bool(get_site_node(crash(session)))
 
 
-INTERVAL: Final = TaskExercise(
-    name="tuning/interval",
-    title=Message("Exercise 1: Meet a downtime target"),
-    text=Message(
-        "A crash of `httpd` must never cause an outage of more than {outage} seconds, including the restart. To limit "
-        "the load, `httpd` must not be checked more often than every {interval} seconds. Change the configuration to "
-        "meet both requirements.",
-        outage=MAX_OUTAGE,
-        interval=MIN_INTERVAL_SECONDS,
-    ),
-    setup=ExerciseSetup(
-        inputs=({"at": "node1", "run": "crm configure set httpd.monitor.interval 60s"}, {"settle": True})
-    ),
+INTERVAL: Final = load_task(
+    "tuning/interval",
+    fields={"outage": MAX_OUTAGE, "interval": MIN_INTERVAL_SECONDS},
     goals=(
         TaskGoal(Message("the longest possible outage is within the target"), recovers_in_time),
         TaskGoal(Message("httpd is not checked too often"), lambda s: get_interval(s) >= MIN_INTERVAL_SECONDS),
     ),
-    misconceptions=(
-        Misconception(
-            "too-frequent",
-            lambda s: get_interval(s) < MIN_INTERVAL_SECONDS,
-            Message("The monitor operation now runs too often. Use the longest interval that still meets the target."),
+    misconceptions={
+        "too-frequent": lambda s: get_interval(s) < MIN_INTERVAL_SECONDS,
+        "no-time-for-recovery": lambda s: (
+            MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN_SECONDS <= MAX_OUTAGE + RECOVERY_MARGIN_SECONDS
         ),
-        Misconception(
-            "no-time-for-recovery",
-            lambda s: MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN_SECONDS <= MAX_OUTAGE + RECOVERY_MARGIN_SECONDS,
-            Message("Detection alone can take a full monitor interval. Leave some time for the restart."),
-        ),
-        Misconception(
-            "average-case",
-            lambda s: MAX_OUTAGE < get_interval(s) <= 2 * MAX_OUTAGE,
-            Message("The average outage is short enough, but a crash right after a check takes longer to detect."),
-        ),
-    ),
+        "average-case": lambda s: MAX_OUTAGE < get_interval(s) <= 2 * MAX_OUTAGE,
+    },
 )
 
-THRESHOLD: Final = TaskExercise(
-    name="tuning/threshold",
-    title=Message("Exercise 2: Limit the downtime on a faulty node"),
-    text=Message(
-        "The monitor interval of `httpd` must stay at {interval} seconds. After a single crash, `httpd` "
-        "must restart on the same node. If it keeps crashing there, it must fail over with no more than "
-        "{total} seconds of downtime in total. Choose a migration threshold that meets both requirements.",
-        interval=FIXED_INTERVAL_SECONDS,
-        total=MAX_TOTAL,
-    ),
+THRESHOLD: Final = load_task(
+    "tuning/threshold",
+    fields={"interval": FIXED_INTERVAL_SECONDS, "total": MAX_TOTAL},
     setup=ExerciseSetup(
         inputs=(
             {"at": "node1", "run": f"crm configure set httpd.monitor.interval {FIXED_INTERVAL_SECONDS}s"},
@@ -110,28 +84,11 @@ THRESHOLD: Final = TaskExercise(
             lambda s: count_crashes_until_failover(s) * (get_interval(s) + RECOVERY_MARGIN_SECONDS) <= MAX_TOTAL,
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "shorter-interval",
-            lambda s: get_interval(s) < FIXED_INTERVAL_SECONDS,
-            Message("A shorter interval is not allowed in this exercise. Change `migration-threshold` instead."),
-        ),
-        Misconception(
-            "first-crash-moves",
-            lambda s: count_crashes_until_failover(s) == 1,
-            Message(
-                "The next crash would bring the fail count to the migration threshold. Raise the threshold, or "
-                "clean up earlier failures."
-            ),
-        ),
-        Misconception(
-            "late-failover",
-            lambda s: count_crashes_until_failover(s) * FIXED_INTERVAL_SECONDS > MAX_TOTAL,
-            Message(
-                "Each crash can add a whole monitor interval to the outage. Work out how many crashes fit in the target."
-            ),
-        ),
-    ),
+    misconceptions={
+        "shorter-interval": lambda s: get_interval(s) < FIXED_INTERVAL_SECONDS,
+        "first-crash-moves": lambda s: count_crashes_until_failover(s) == 1,
+        "late-failover": lambda s: count_crashes_until_failover(s) * FIXED_INTERVAL_SECONDS > MAX_TOTAL,
+    },
 )
 
 EXERCISES: Final = (INTERVAL, THRESHOLD)

@@ -3,7 +3,8 @@
 from typing import Final
 
 from hasim.cluster.status.records import MonitorFailureRecord
-from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, Inputs, SessionPredicate, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.predicates import has_event
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
@@ -116,76 +117,35 @@ GOALS: Final = (
         lambda s: all(run_manual_test(s, node)[0] for node in NODES),
     ),
 )
-COMMON_MISTAKES: Final = (
-    Misconception(
-        "not-simulated",
-        lambda s: any("not simulated by hasim" in run_manual_test(s, node)[1] for node in NODES),
-        Message(
-            "The agent uses a feature that hasim does not simulate, so it cannot be checked. Run its actions manually to see which feature it is."
-        ),
-    ),
-    Misconception(
-        "stop-does-nothing",
-        lambda s: any(len(list_process_nodes(move_to(s, node))) > 1 for node in NODES),
-        Message(
-            "`stop` reports success but leaves the process running. After the resource moves, the process "
-            "runs on both nodes."
-        ),
-    ),
-    Misconception(
-        "not-cleaned-up",
-        _needs_cleanup,
-        Message("The agent works now, but an earlier failure still affects the resource. Clean it up."),
-    ),
-    Misconception(
-        "one-node-only",
-        _is_fixed_on_one_node,
-        Message(
-            "The agent works on only one node. The cluster does not copy agents between nodes, so copy the file yourself."
-        ),
-    ),
-)
+COMMON_MISTAKES: Final[dict[str, SessionPredicate]] = {
+    "not-simulated": lambda s: any("not simulated by hasim" in run_manual_test(s, node)[1] for node in NODES),
+    "stop-does-nothing": lambda s: any(len(list_process_nodes(move_to(s, node))) > 1 for node in NODES),
+    "not-cleaned-up": _needs_cleanup,
+    "one-node-only": _is_fixed_on_one_node,
+}
 
-MONITOR: Final = TaskExercise(
-    name="agents/monitor",
-    title=Message("Exercise 1: An undetected crash"),
-    text=Message(
-        "When the `worker` process crashes, `crm_mon` continues to show the resource as `Started`. Fix "
-        "the agent `{agent}` so that the cluster detects a crash on either node and restarts the process.",
-        agent=AGENT,
-    ),
+MONITOR: Final = load_task(
+    "agents/monitor",
+    fields={"agent": AGENT},
     setup=_build_setup(format_agent(monitor="exit $OCF_SUCCESS")),
     goals=GOALS,
-    misconceptions=(
-        *COMMON_MISTAKES,
-        Misconception(
-            "pid-file-only",
-            lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),
-            Message("A PID file remains after a crash. Use `kill -0` in `monitor` to check that the process exists."),
-        ),
-    ),
+    misconceptions={
+        **COMMON_MISTAKES,
+        "pid-file-only": lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),
+    },
 )
 
-STOP: Final = TaskExercise(
-    name="agents/stop",
-    title=Message("Exercise 2: A blocked recovery"),
-    text=Message(
-        "When the `worker` process crashes, the cluster detects the failure but does not restart the "
-        "process. Find the bug in the agent `{agent}`, and fix it on both nodes.",
-        agent=AGENT,
-    ),
+STOP: Final = load_task(
+    "agents/stop",
+    fields={"agent": AGENT},
     setup=_build_setup(
         format_agent(stop='kill "$(cat "$pidfile")" || exit $OCF_ERR_GENERIC\n        rm -f "$pidfile"')
     ),
     goals=GOALS,
-    misconceptions=(
-        *COMMON_MISTAKES,
-        Misconception(
-            "stop-fails",
-            lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),
-            Message("Recovery begins with `stop`. Check what `stop` returns when the process no longer exists."),
-        ),
-    ),
+    misconceptions={
+        **COMMON_MISTAKES,
+        "stop-fails": lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),
+    },
 )
 
 EXERCISES: Final = (MONITOR, STOP)

@@ -11,7 +11,8 @@ from itertools import combinations
 from typing import Final
 
 from hasim.course.exam.variants import build_setup, choose_variant
-from hasim.course.exercise import Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import Inputs, TaskExercise, TaskGoal
+from hasim.course.exercise_data import load_task
 from hasim.course.generated.injected_faults import (
     has_all_services,
     has_fatal_fault,
@@ -180,18 +181,8 @@ def build_task(number: int) -> TaskExercise:
     imported = parse_config(generated.text)
     inputs: Inputs = (*WAIT_AND_SETTLE, *generated.inputs, *WAIT_AND_SETTLE)
     setup = build_setup(number, "own", inputs, cib=imported.cib.text(), dialect=str(imported.dialect))
-    return TaskExercise(
-        name=NAME,
-        title=Message("Exercise 3: Find the single point of failure"),
-        text=Message(
-            "This generated cluster looks healthy, but **a single fault** can either leave a service down "
-            "until manual recovery or make it run on two nodes at once.\n\n1. **Find the fault.** On the Board, "
-            "power off a node, unplug a cable, cut a link, power off the gateway, or kill a resource "
-            "(possibly several times). If the cluster recovers, click **Undo** and try another fault.\n2. "
-            "**Fix the cluster** so that it tolerates any single fault. Click **Undo** first. The fault that "
-            "you found still counts.\n\n**Check** tests every fault on a copy of the cluster. **New problem** "
-            "generates a different cluster."
-        ),
+    return load_task(
+        NAME,
         setup=setup,
         goals=(
             TaskGoal(Message("you have found a fault that the cluster does not tolerate"), has_fatal_fault),
@@ -201,43 +192,11 @@ def build_task(number: int) -> TaskExercise:
                 survives_single_faults,
             ),
         ),
-        misconceptions=(
-            Misconception(
-                "nothing-has-happened",
-                lambda s: not list_faults(s),
-                Message(
-                    "You have not injected a fault yet. Click a node, a link, or a resource in the cluster diagram, "
-                    "and choose a fault."
-                ),
-            ),
-            Misconception(
-                "a-failover-is-no-outage",
-                lambda s: not has_fatal_fault(s),
-                Message(
-                    "The cluster recovered from that fault, and a short outage during recovery is normal. Read the "
-                    "configuration, and look for a fault that it does not cover."
-                ),
-            ),
-            Misconception(
-                "fencing-switched-off",
-                lambda s: get_cluster_option(s, "stonith-enabled") == "false",
-                Message(
-                    "When two nodes cannot communicate, each one treats the other as failed. What ensures that only "
-                    "one of them runs the service?"
-                ),
-            ),
-            Misconception(
-                "one-is-left-out",
-                lambda s: not are_all_online(s),
-                Message("A node that is not online cannot take over resources. Check the state of each node."),
-            ),
-            Misconception(
-                "seen-and-not-repaired",
-                has_all_services,
-                Message(
-                    "A single fault can still cause an outage. Inject it again, click the affected resource, and "
-                    "choose “Why?”."
-                ),
-            ),
-        ),
+        misconceptions={
+            "nothing-has-happened": lambda s: not list_faults(s),
+            "a-failover-is-no-outage": lambda s: not has_fatal_fault(s),
+            "fencing-switched-off": lambda s: get_cluster_option(s, "stonith-enabled") == "false",
+            "one-is-left-out": lambda s: not are_all_online(s),
+            "seen-and-not-repaired": has_all_services,
+        },
     )
