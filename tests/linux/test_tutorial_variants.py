@@ -177,7 +177,8 @@ def test_postgres_standby_marker_depends_on_version(
     steps = f"""all$ yum install -y {package}
         a$ {setup} initdb && systemctl start {unit}
         b$ pg_basebackup -h 192.168.0.201 -D {data} -R && systemctl start {unit} && ls {data}/{marker}
-        a$ psql -At -c 'select application_name from pg_stat_replication' | grep -x b
+        a$ psql -At -c 'select application_name, client_addr from pg_stat_replication'
+        = walreceiver|192.168.0.202
         b$ $(find /usr -name pg_ctl) promote -D {data} && psql -At -c 'select pg_is_in_recovery()' | grep -x f
         b?$ ls {data}/{marker}"""
     play(steps, os="el7")

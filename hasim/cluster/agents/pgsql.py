@@ -14,6 +14,7 @@ from hasim.cluster.daemons import attributes
 from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import can_reach_peer
 from hasim.linux.process import TERM, kill, spawn
+from hasim.linux.services import postgres
 
 CHECK_MS, START_MS, STOP_MS, PROMOTE_MS = 120, 1300, 1200, 1500
 DEFAULT_PGDATA, DEFAULT_TMPDIR = "/var/lib/pgsql/data", "/var/lib/pgsql/tmp"
@@ -95,21 +96,50 @@ class Pgsql(ResourceAgent):
             self._publish(call, "PRI", "LATEST", BEST_SCORE)
         elif primary := self._find_primary(call):
             self._advance(call, self._position(call, primary))
-            mode = "sync" if call.parameters.get("rep_mode") == "sync" else "async"
-            data = "STREAMING|SYNC" if mode == "sync" else "STREAMING|ASYNC"
-            self._publish(call, f"HS:{mode}", data, STREAMING_SCORE)
+            state = self._update_sync_state(call, primary)
+            # The agent promotes only a standby that is known to have all data, or the only standby.
+            is_sync = call.parameters.get("rep_mode") == "sync"
+            can_promote = state == "sync" if is_sync else len(call.parameters.get("node_list", "").split()) <= 2
+            score = STREAMING_SCORE if can_promote else DISCONNECTED_SCORE
+            self._publish(call, f"HS:{state}", f"STREAMING|{state.upper()}", score)
+        elif self._is_outdated(call, call.node):
+            self._publish(call, "HS:alone", None, DISCONNECTED_SCORE)
         elif self._is_best(call):
             self._publish(call, "HS:alone", None, BEST_SCORE)
         else:
             self._publish(call, "HS:alone", "DISCONNECT", DISCONNECTED_SCORE)
+
+    def _update_sync_state(self, call: AgentCall, primary: str) -> str:
+        """Update the primary's ``synchronous_standby_names``, and return this standby's ``sync_state``.
+
+        The synchronous standby keeps its place while it is connected. The agent of CentOS 7 also lists the other
+        standbys, which makes them potential; later agents leave them asynchronous.
+        """
+        if call.parameters.get("rep_mode") != "sync":
+            return "async"
+        rows = postgres.list_standbys(call.sim, primary, self._data(call.parameters))
+        names = [row.application_name for row in sorted(rows, key=lambda row: row.sync_priority or len(call.sim.nodes))]
+        listed = names if call.sim.dialect.has_centos_7_programs else names[:1]
+        machine, text = call.sim.machines[primary], f"synchronous_standby_names = '{','.join(listed)}'\n"
+        if postgres.read_data_file(machine, self._get_mode_file(call)) != text:
+            call.sim.machines[primary] = machine.with_file(self._get_mode_file(call), text, now=call.sim.now)
+        return "sync" if call.node in names[:1] else "potential" if call.node in listed else "async"
+
+    def _get_mode_file(self, call: AgentCall) -> str:
+        return f"{call.parameters.get('tmpdir') or DEFAULT_TMPDIR}/rep_mode.conf"
+
+    def _is_outdated(self, call: AgentCall, node: str) -> bool:
+        """Return whether a standby may lack committed data because another standby was the synchronous one."""
+        status = attributes.get_value(call.sim, call.node, node, f"{call.request.resource}-data-status")
+        return call.parameters.get("rep_mode") == "sync" and status in ("STREAMING|ASYNC", "STREAMING|POTENTIAL")
 
     def _is_best(self, call: AgentCall) -> bool:
         """Return whether this standby has the newest data among all reachable standbys, with ties broken by name."""
         reachable = [
             n for n in call.sim.nodes if n != call.node and can_reach_peer(call.sim, call.node, n, "tcp", 5432)
         ]
-        rivals = [(-self._position(call, n), n) for n in reachable if self._role(call, n) == "standby"]
-        return all((-self._position(call), call.node) < rival for rival in rivals)
+        rivals = [n for n in reachable if self._role(call, n) == "standby" and not self._is_outdated(call, n)]
+        return all((-self._position(call), call.node) < (-self._position(call, n), n) for n in rivals)
 
     def _publish(self, call: AgentCall, status: str, data: str | None, score: str | None) -> None:
         resource = call.request.resource
@@ -136,7 +166,9 @@ class Pgsql(ResourceAgent):
 
     def _launch(self, call: AgentCall, role: str) -> None:
         command = f"/usr/bin/postgres -D {self._data(call.parameters)}"
-        data = {"pgdata": self._data(call.parameters), "role": role}
+        data = {"pgdata": self._data(call.parameters), "role": role, "include": self._get_mode_file(call)}
+        data["port"] = call.parameters.get("pgport", "")
+        data["conninfo"] = f"user={call.parameters.get('repuser') or 'postgres'} application_name={call.node}"
         spawn(call.sim, call.node, "postgres", command, user=call.parameters.get("pgdba") or "postgres", data=data)
 
     def _terminate(self, call: AgentCall) -> None:

@@ -3,17 +3,20 @@
 A data directory stores the state that ``pg_controldata`` reports and a list of timeline numbers. Promotion and
 crash recovery of a primary each start a new timeline. A standby can follow a primary only if its history is a
 prefix of the primary's history. Otherwise it must be rebuilt. Replication lag is not simulated.
+
+The pgsql agent runs servers without a database. It keeps their ``role``, ``port``, ``conninfo``, and the path of an
+extra settings file (``include``) in `Process.data`.
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.engine import on
 from hasim.linux.events import ProcessEnded, ProcessStarted
 from hasim.linux.machine import Machine
-from hasim.linux.network.reachability import find_machine, resolve
+from hasim.linux.network.reachability import can_reach_peer, find_machine, resolve
 from hasim.linux.process import Process, finish
 
 if TYPE_CHECKING:
@@ -26,10 +29,22 @@ RECOVERY_CONF = "recovery.conf"
 IN_PRODUCTION, IN_RECOVERY = "in production", "in archive recovery"
 SHUT_DOWN, SHUT_DOWN_STANDBY = "shut down", "shut down in recovery"
 PRIMARY, STANDBY = "primary", "standby"
+DEFAULT_PORT = "5432"
 CONFIG_FILES = {
     "postgresql.conf": "# listen_addresses = 'localhost'\n# wal_level = replica\n",
     "pg_hba.conf": "local   all             all                                     peer\n",
 }
+
+
+class StandbyStatus(NamedTuple):
+    """The simulated columns of ``pg_stat_replication``."""
+
+    usename: str
+    application_name: str
+    client_addr: str
+    state: str = "streaming"
+    sync_priority: int = 0
+    sync_state: str = "async"
 
 
 def get_data_directory(process: Process) -> str:
@@ -42,6 +57,25 @@ def find_server(machine: Machine, data: str) -> Process | None:
     """Return the running server of a data directory."""
     processes = (process for name in PROGRAMS for process in machine.processes.find_by_name(name))
     return next((process for process in processes if get_data_directory(process) == data.rstrip("/")), None)
+
+
+def find_listener(machine: Machine, port: str = "") -> str:
+    """Return the data directory of the server that uses a port, or "" if there is none."""
+    servers = (process for name in PROGRAMS for process in machine.processes.find_by_name(name))
+    matches = (server for server in servers if get_port(machine, server) == (port or DEFAULT_PORT))
+    return next(map(get_data_directory, matches), "")
+
+
+def get_port(machine: Machine, server: Process) -> str:
+    """Return the port of a running server."""
+    return server.data.get("port") or get_setting(machine, get_data_directory(server), "port") or DEFAULT_PORT
+
+
+def list_addresses(machine: Machine, data: str) -> list[str]:
+    """Return the addresses on which a server listens. Without a postgresql.conf, it listens on all of them."""
+    default = "localhost" if machine.files.is_file(f"{data}/postgresql.conf") else "*"
+    names = (get_setting(machine, data, "listen_addresses") or default).replace(",", " ").split()
+    return [{"*": "0.0.0.0", "localhost": "127.0.0.1"}.get(name, name) for name in names]
 
 
 def read_control(machine: Machine, data: str) -> tuple[str, tuple[int, ...]]:
@@ -83,9 +117,9 @@ def _is_standby(machine: Machine, data: str) -> bool:
 
 def get_role(machine: Machine, data: str) -> str:
     """Return the role of the server for a data directory, or "" if it is not running."""
-    if find_server(machine, data) is None:
+    if (server := find_server(machine, data)) is None:
         return ""
-    return STANDBY if _is_standby(machine, data) else PRIMARY
+    return server.data.get("role") or (STANDBY if _is_standby(machine, data) else PRIMARY)
 
 
 def read_settings(machine: Machine, data: str) -> str:
@@ -94,7 +128,15 @@ def read_settings(machine: Machine, data: str) -> str:
     automatic = f"{data}/postgresql.auto.conf"
     included = re.findall(r"^[ \t]*include(?:_if_exists)?\s*+=?\s*'([^']+)'", text, re.MULTILINE)
     paths = [path if path.startswith("/") else f"{data}/{path}" for path in included]
+    if (server := find_server(machine, data)) is not None and "include" in server.data:
+        paths.append(server.data["include"])
     return "\n".join((text, *(machine.files.read(path) for path in (*paths, automatic) if machine.files.is_file(path))))
+
+
+def get_setting(machine: Machine, data: str, name: str) -> str:
+    """Return the last value of a setting, unquoted, or "" if it is not set."""
+    values = re.findall(rf"(?m)^[ \t]*{name}[ \t=]+(?:'([^'\n]*)'|([^\s#]+))", read_settings(machine, data))
+    return "".join(values[-1]) if values else ""
 
 
 def get_primary_conninfo(machine: Machine, data: str, recovery_file: str = "") -> str:
@@ -117,6 +159,36 @@ def find_primary(sim: MutableWorld, node: str, data: str) -> str:
         return ""
     own, other = read_control(machine, data)[1], read_control(sim.machines[name], data)[1]
     return name if other[: len(own)] == own else ""
+
+
+def list_standbys(sim: MutableWorld, node: str, data: str) -> list[StandbyStatus]:
+    """Return the standbys that stream from a server, ranked according to its ``synchronous_standby_names``."""
+    rows = []
+    for name, machine in sim.machines.items():
+        server = find_server(machine, data) if machine.on and name != node else None
+        if server is None or (get_role(machine, data), get_role(sim.machines[node], data)) != (STANDBY, PRIMARY):
+            continue
+        conninfo = server.data.get("conninfo")
+        if can_reach_peer(sim, name, node, "tcp", 5432) if conninfo else find_primary(sim, name, data) == node:
+            options = dict(re.findall(r"(\w+)='*([\w.-]+)", conninfo or get_primary_conninfo(machine, data)))
+            user, application = options.get("user", "postgres"), options.get("application_name", "walreceiver")
+            rows.append(StandbyStatus(user, application, sim.network.addresses[name]))
+    return _rank_standbys(rows, get_setting(sim.machines[node], data, "synchronous_standby_names").lower())
+
+
+def _rank_standbys(rows: list[StandbyStatus], setting: str) -> list[StandbyStatus]:
+    """Set the priority and state of each standby from a setting such as ``a, b`` or ``first 2 (a, b, c)``."""
+    prefix = re.match(r"\s*(any|first|)\s*([0-9]{1,9})\s*\(", setting)
+    method, count = (prefix[1], int(prefix[2])) if prefix else ("first", 1)
+    names = re.findall(r"[\w.*-]+", setting[prefix.end() if prefix else 0 :])
+    ranked = list(rows)
+    for priority, name in enumerate(names, 1):
+        for index, row in enumerate(ranked):
+            if not row.sync_priority and name in ("*", row.application_name.lower()):
+                state = "quorum" if method == "any" else "sync" if count > 0 else "potential"
+                ranked[index] = row._replace(sync_priority=1 if method == "any" else priority, sync_state=state)
+                count -= 1
+    return ranked
 
 
 def follow(sim: MutableWorld, node: str, data: str) -> str:

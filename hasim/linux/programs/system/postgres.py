@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Sequence
 
 from hasim.cib import Unsupported
 from hasim.linux.filesystem import normalize_path
-from hasim.linux.network.reachability import find_machine, resolve
+from hasim.linux.network.reachability import ConnectFailure, connect, find_machine, resolve
 from hasim.linux.packages.executables import POSTGRES_SETUP_PROGRAMS, POSTGRES_VERSIONS
 from hasim.linux.process import TERM, kill, spawn
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.program_base import CommandUsageError, command, getopt
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.services import postgres
 
 
@@ -76,9 +76,9 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt(
         "pg_basebackup",
         arguments,
-        "h:D:R",
+        "h:D:Rp:U:",
         ("pgdata=", "host="),
-        ignored="U= X= x P c= p= w v W C S= progress xlog xlog-method= wal-method= username= checkpoint= verbose",
+        ignored="X= x P c= w v W C S= progress xlog xlog-method= wal-method= username= checkpoint= verbose",
     )
     host, data = (
         parsed.get("h") or parsed.get("host"),
@@ -86,21 +86,24 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
     )
     address = resolve(context.sim, context.node, host) if host else None
     source = find_machine(context.sim, context.node, address) if address else ""
-    if not source or not postgres.get_role(context.sim.machines[source], data):
+    origin = postgres.find_listener(context.sim.machines[source], parsed.get("p")) if source else ""
+    if not origin:
         return context.fail(
             f'pg_basebackup: error: connection to server at "{host}", port 5432 failed: Connection refused'
         )
     if context.tree.is_dir(data) and context.tree.listdir(data):
         return context.fail(f'pg_basebackup: error: directory "{data}" exists but is not empty')
     files = context.sim.machines[source].files
-    for path in files.list_tree(files.resolve(data)):
-        if files.is_file(path):
-            context.sim.machines[context.node] = context.machine.with_file(path, files.read(path), now=context.now)
+    origin = files.resolve(origin)
+    for path in filter(files.is_file, files.list_tree(origin)):
+        copy = data + path.removeprefix(origin)
+        context.sim.machines[context.node] = context.machine.with_file(copy, files.read(path), now=context.now)
     extra_files = {postgres.LABEL: "START WAL LOCATION\n"}
+    conninfo = f"primary_conninfo = 'user={parsed.get('U') or 'postgres'} host={host}'\n"
     if "R" in parsed and postgres.uses_recovery_conf(context.machine, data):
-        extra_files[postgres.RECOVERY_CONF] = f"standby_mode = 'on'\nprimary_conninfo = 'host={host}'\n"
+        extra_files[postgres.RECOVERY_CONF] = f"standby_mode = 'on'\n{conninfo}"
     elif "R" in parsed:
-        extra_files |= {postgres.SIGNAL: "", "postgresql.auto.conf": f"primary_conninfo = 'host={host}'\n"}
+        extra_files |= {postgres.SIGNAL: "", "postgresql.auto.conf": conninfo}
     for name, text in extra_files.items():
         context.sim.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
     return 0
@@ -151,42 +154,70 @@ def controldata(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _query_recovery(context: MachineContext, data: str) -> list[str]:
-    return ["t" if postgres.get_role(context.machine, data) == postgres.STANDBY else "f"]
+def _connect(context: MachineContext, host: str, port: str) -> tuple[str, str]:
+    """Return the machine and the data directory of the server at a socket or address. Raises CommandUsageError."""
+    if not host or host.startswith("/"):
+        if data := postgres.find_listener(context.machine, port):
+            return context.node, data
+        raise CommandUsageError("psql: error: connection to server on socket failed: No such file or directory", 2)
+    if (address := resolve(context.sim, context.node, host)) is None:
+        problem = f'could not translate host name "{host}" to address: Name or service not known'
+        raise CommandUsageError(f"psql: error: {problem}", 2)
+    target = connect(context.sim, context.node, address, int(port))
+    if not isinstance(target, ConnectFailure):
+        data = postgres.find_listener(context.sim.machines[target], port)
+        if data and {"0.0.0.0", address, host} & set(postgres.list_addresses(context.sim.machines[target], data)):
+            return target, data
+        target = ConnectFailure.REFUSED
+    raise CommandUsageError(f'psql: error: connection to server at "{host}", port {port} failed: {target}', 2)
 
 
-def _query_standbys(context: MachineContext, data: str) -> list[str]:
-    nodes = (node for node, machine in context.sim.machines.items() if machine.on and node != context.node)
-    return [node for node in nodes if postgres.follow(context.sim, node, data) == context.node]
-
-
-_QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
-    r"select\s+pg_is_in_recovery\s*\(\s*\)": ("pg_is_in_recovery", _query_recovery),
-    r"select\s+application_name\s+from\s+pg_stat_replication": ("application_name", _query_standbys),
-}
+def _format_rows(parsed: ParsedOptions, columns: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
+    """Format the result of a query as a table or, with ``-x``, as one record per row."""
+    footer = f"({len(rows)} row{'' if len(rows) == 1 else 's'})\n"
+    if "x" in parsed and rows:
+        left, right = max(map(len, columns)), max(len(str(cell)) for row in rows for cell in row)
+        lines = []
+        for number, row in enumerate(rows, 1):
+            title = f"-[ RECORD {number} ]"
+            lines.append(title + f"{'-' * left}-+-{'-' * right}"[len(title) :])
+            lines += (f"{name:<{left}} | {cell}" for name, cell in zip(columns, row, strict=True))
+        return "\n".join(lines) + "\n\n"
+    if "A" in parsed:
+        text = "".join("|".join(map(str, row)) + "\n" for row in rows)
+        return text if "t" in parsed else f"{'|'.join(columns)}\n{text}{footer}"
+    widths = [max(len(str(cell)) for cell in column) for column in zip(columns, *rows, strict=True)]
+    cells = (" | ".join(f"{cell:{width}}" for cell, width in zip(row, widths, strict=True)) for row in rows)
+    text = "".join(f" {line.rstrip()}\n" for line in cells)
+    header = "|".join(f" {name:^{width}} " for name, width in zip(columns, widths, strict=True))
+    rule = "+".join("-" * (width + 2) for width in widths)
+    return f"{text}\n" if "t" in parsed else f"{header}\n{rule}\n{text}{footer}\n"
 
 
 @command("psql")
 def psql(context: MachineContext, arguments: list[str]) -> int:
     """Run a query (``psql -c QUERY``). Only recovery and standby status are simulated; CREATE has no effect."""
-    parsed = getopt("psql", arguments, "c:At", ("command=",), ignored="U= d= h= p= X q w")
+    parsed = getopt("psql", arguments, "c:Atxh:p:", ("command=",), ignored="U= d= X q w")
     text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
-    handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
-    is_change = re.match(r"(?i)(create|alter|drop|grant)\s+(?!system\b)", text)
-    if handler is None and not is_change:
+    port = parsed.get("p") or context.environment.get("PGPORT") or postgres.DEFAULT_PORT
+    if not re.fullmatch("[0-9]{1,5}", port):
+        return context.fail(f'psql: error: invalid integer value "{port}" for connection option "port"', 2)
+    node, data = _connect(context, parsed.get("h") or context.environment.get("PGHOST", ""), port)
+    query, simulated = " ".join(text.lower().split()), postgres.StandbyStatus._fields
+    selected = re.fullmatch(r"select (.+) from pg_stat_replication", query)
+    columns = selected[1].replace("*", ",".join(simulated)).replace(" ", "").split(",") if selected else []
+    if re.match(r"(create|alter|drop|grant) (?!system\b)", query):
+        return context.report_no_effect(f"the SQL statement {' '.join(query.upper().split()[:2])}")
+    if re.fullmatch(r"select (\* from )?pg_is_in_recovery ?\( ?\)", query):
+        is_standby = postgres.get_role(context.sim.machines[node], data) == postgres.STANDBY
+        context.out(_format_rows(parsed, ["pg_is_in_recovery"], [["t" if is_standby else "f"]]))
+    elif columns and set(columns) <= set(simulated):
+        rows = [[getattr(row, name) for name in columns] for row in postgres.list_standbys(context.sim, node, data)]
+        context.out(_format_rows(parsed, columns, rows))
+        if "*" in query:
+            context.report_notice("the other columns of pg_stat_replication are omitted")
+    else:
         raise Unsupported(f"SQL in psql: {text or 'an interactive session'}")
-    data = _find_data_directory(context, "")
-    if postgres.find_server(context.machine, data) is None:
-        return context.fail("psql: error: connection to server on socket failed: No such file or directory")
-    if handler is None:
-        return context.report_no_effect(f"the SQL statement {' '.join(text.upper().split()[:2])}")
-    rows = handler[1](context, data)
-    if "t" in parsed:
-        context.out("".join(f"{row}\n" for row in rows))
-        return 0
-    width = max(len(handler[0]), *map(len, rows), 0)
-    context.out(f" {handler[0]:^{width}} \n{'-' * (width + 2)}\n" + "".join(f" {row}\n" for row in rows))
-    context.out(f"({len(rows)} row{'' if len(rows) == 1 else 's'})\n\n")
     return 0
 
 

@@ -11,6 +11,7 @@ from hasim.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import ParsedOptions, command, getopt
+from hasim.linux.services import postgres
 
 _FIXED_PORTS = {
     "sshd": ("tcp", 22),
@@ -32,9 +33,13 @@ def _list_sockets(context: MachineContext, node: str = "") -> list[_Socket]:
     """Return each listening socket of a node (by default the local node) with the oldest process that holds it."""
     node = node or context.node
     owners: dict[tuple[str, str], Process] = {}
-    for _, process in sorted(context.sim.machines[node].processes.by_pid.items()):
+    machine = context.sim.machines[node]
+    for _, process in sorted(machine.processes.by_pid.items()):
         for address, port in process.data["server"].listen if "server" in process.data else ():
             owners.setdefault(("tcp", f"{address or '0.0.0.0'}:{port}"), process)
+        if process.name in postgres.PROGRAMS:
+            for address in postgres.list_addresses(machine, postgres.get_data_directory(process)):
+                owners.setdefault(("tcp", f"{address}:{postgres.get_port(machine, process)}"), process)
         if process.name in _FIXED_PORTS:
             protocol, port = _FIXED_PORTS[process.name]
             address = context.sim.network.addresses[node] if protocol == "udp" else "0.0.0.0"
