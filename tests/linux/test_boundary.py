@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 
+from hasim import Session
 from hasim.data import load_toml
 from hasim.linux.programs.registry import lookup
 from hasim.replay.terminal.shell_input import split_commands
@@ -102,6 +103,13 @@ def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
         ("# pcs status", "remove the leading #"),
         ("ls \u2013l", "(U+2013); replace it with - or --"),
         ("echo \u201ca\u201d > f", '(U+201C); replace it with "'),
+        ("# ip addr", "remove the leading #"),
+        ("# mount /dev/sdb1 /mnt", "remove the leading #"),
+        ("# pcs resource create a \\\n  Dummy", "remove the leading #"),
+        ("\uff03 pcs status", "looks like a prompt"),
+        ("\uff4c\uff53", "(U+FF4C); replace it with l"),
+        ("echo a \uff1e f", "(U+FF1E); replace it with >"),
+        ("ls \u30fcl", "(U+30FC); replace it with -"),
         ("ls\u3000/", "(U+3000); replace it with a space"),
     ],
 )
@@ -112,10 +120,51 @@ def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
 
 @pytest.mark.parametrize(
     "line",
-    ["echo '\u201ca\u201d' # \u2013", "cat <<E\n\u201ca\u201d\nE", "# install it", "test 1 = 2 # x", "[ a = b ]"],
+    [
+        "echo '\u201ca\u201d' # \u2013",
+        "cat <<E\n\u201ca\u201d\nE",
+        "# install it",
+        "# pcs is the tool",
+        "# kill httpd",
+        "# pcs status\ntrue",
+        "echo サーバー、完了\uff01",
+        "test 1 = 2 # x",
+        "[ a = b ]",
+    ],
 )
 def test_ordinary_line_prints_no_hint(line: str) -> None:
     assert run_shell(create_simulation(), line).stderr == ""
+
+
+@pytest.mark.parametrize("line", ["# pcs status", "[root@node1 ~]# ls", "ls\u3000/", "\uff4c\uff53"])
+def test_hint_is_in_session_language(line: str) -> None:
+    assert Session("bare", lang="ja").run("node1", line).stderr.endswith("ください\n")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        *(
+            "systemctl status",
+            "systemctl show",
+            "systemctl show sshd -p Nice",
+            "systemctl unmask",
+            "mount",
+            "ulimit -a",
+        ),
+        *("lvmconfig", *load_toml("real_names")["missing_arguments"]),
+    ],
+)
+def test_command_does_not_succeed_silently(line: str) -> None:
+    result = run_shell(create_simulation(), line)
+    assert result.stderr if result.exit else result.stdout
+
+
+@pytest.mark.parametrize("line", ["crm ra list", "crm_resource --list-agents", "pcs resource agents"])
+def test_units_are_listed_as_agents(line: str) -> None:
+    session = Session("two-servers")
+    for class_ in ("systemd", "service"):
+        assert "httpd" in session.run("node1", f"{line} {class_}").stdout.split()
 
 
 def test_history_expansion_substitutes_previous_command() -> None:

@@ -10,6 +10,8 @@ from hasim.tools.runtime.shell_runner import CommandResult, run_line
 from tests.support.clusters import after, commit, servers
 from tests.support.storage import BASE, FS, format_shared_disk
 
+SYSTEM_MOUNTS = "/dev/sda2 on / type xfs (rw)\n/dev/sda1 on /boot type xfs (rw)\n"
+
 
 @pytest.fixture(scope="module")
 def world() -> World:
@@ -27,16 +29,16 @@ def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandRes
     if not seconds:
         return result
     sim.wait(seconds * 1000)
-    return run_line(sim, "node1", "mount; crm_mon -1f | grep fail-count")
+    return run_line(sim, "node1", "mount | grep /mnt; crm_mon -1f | grep fail-count")
 
 
 def test_mount_lists_cluster_file_system(world: World) -> None:
-    assert run_and_list_mounts(world, "mount").stdout == "/dev/sdb1 on /mnt type xfs (rw)\n"
+    assert run_and_list_mounts(world, "mount").stdout == f"{SYSTEM_MOUNTS}/dev/sdb1 on /mnt type xfs (rw)\n"
 
 
 @pytest.mark.parametrize("what", ["/mnt", "/dev/sdb1", "-l /mnt"])
 def test_cluster_remounts_unmounted_file_system(world: World, what: str) -> None:
-    assert run_and_list_mounts(world, f"umount {what} && mount") == CommandResult("", "", 0)
+    assert run_and_list_mounts(world, f"umount {what} && mount") == CommandResult(SYSTEM_MOUNTS, "", 0)
     later = run_and_list_mounts(world, f"umount {what}", 40).stdout
     assert "/dev/sdb1 on /mnt" in later
     assert "fail-count=1" in later

@@ -30,7 +30,7 @@ def build(os: str, scenario: str = "bare") -> Session:
         ("el9", "dnf -y install mariadb105-server && systemctl start mariadb", 0, "in place of mariadb105-server"),
         ("el7", "yum -y install rh-nginx118-nginx && nginx -t", 0, "successful"),
         ("ubuntu", "apt install -y haproxy=2.8.1 php8.1-mysql", 0, "using php-mysql"),
-        ("el9", "dnf -y install keepalived; systemctl enable keepalived", 3, "keepalived was skipped"),
+        ("el9", "dnf -y install keepalived; systemctl enable --now keepalived", 0, "is a placeholder"),
         ("el9", "dnf -y install rabbitmq-server; rabbitmq-plugins list", 3, "rabbitmq-server was skipped"),
         ("el9", "dnf -y install pacemaker-doc; systemctl start pacemaker", 5, "not found"),
         ("el9", "repoquery --requires pacemaker", 0, "corosync\n"),

@@ -162,6 +162,27 @@ def test_service_resource_error_names_skipped_package(line: str) -> None:
     assert "package graylog-server" in str(session.why("z"))
 
 
+def test_package_outside_catalog_has_stub_unit() -> None:
+    steps = """all$ dnf install -y mysql-router; systemctl disable mysqlrouter
+        a$ pcs property set stonith-enabled=false; pcs resource create relay systemd:mysqlrouter
+        = stub
+        runs relay a
+        a$ pcs node standby a
+        runs relay b
+        b$ pkill mysqlrouter; systemctl is-active mysqlrouter || echo stopped
+        = stopped"""
+    play(steps, scenario="two-servers")
+
+
+@pytest.mark.parametrize("install", ["yum -y install", "yum -y localinstall", "rpm -ivh"])
+def test_missing_package_file_counts_as_downloaded(install: str) -> None:
+    steps = f"""a?$ {install} repo.rpm
+        a$ {install} /tmp/pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm
+        = was downloaded
+        a$ yum -y install pacemaker-all && which crm_mon"""
+    play(steps, os="el7")
+
+
 @pytest.mark.parametrize(
     ("package", "setup", "unit", "data", "marker"),
     [

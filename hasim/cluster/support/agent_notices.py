@@ -20,7 +20,7 @@ from hasim.linux.network.interface_limits import format_interface_arguments
 from hasim.linux.network.reachability import is_internet_host, resolve
 from hasim.linux.packages.agent_files import read_agent_script
 from hasim.linux.packages.spellings import find_skipped_package, is_skipped_unit
-from hasim.linux.services.servers.lifecycle import find_placeholder_port
+from hasim.linux.services.servers.lifecycle import find_placeholder_port, is_stub_unit
 from hasim.linux.services.unitfile import normalize_unit_name
 
 if TYPE_CHECKING:
@@ -80,6 +80,8 @@ def _find_service_notice(sim: Simulation, node: str, service: str) -> AgentNotic
     unit = normalize_unit_name(service)
     if port := find_placeholder_port(sim.machines[node], unit):
         return AgentNotice("placeholder", {"service": service, "port": str(port)})
+    if is_stub_unit(sim.machines[node], unit):
+        return _make_stub_notice(f"systemd:{service}")
     for machine in sim.machines.values():
         if is_skipped_unit(machine, sim.dialect, unit):
             return AgentNotice("skipped-package", {"unit": unit, "package": find_skipped_package(machine, unit)})

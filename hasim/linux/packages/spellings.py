@@ -5,13 +5,16 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Dialect, Unsupported
+from hasim.data import load_toml
 from hasim.linux.machine import Machine
 from hasim.linux.packages.catalog import get_catalog
-from hasim.linux.services.unitfile import VENDOR, read_unit
+from hasim.linux.packages.config_files import render_service
+from hasim.linux.services.unitfile import VENDOR, normalize_unit_name, read_unit
 
 _VERSIONED_PATHS = ("postgresql",)
 """Software whose paths and unit names include the version, so that its releases are not interchangeable."""
 _MIN_STEM_LENGTH = 3
+_WITHOUT_SERVICE = re.compile(r"(lib|python|perl-|php).*|.*-(cli|clients?|common|dev|devel|docs?|libs?|tools|utils)")
 
 
 def list_plain_names(name: str) -> list[str]:
@@ -28,6 +31,33 @@ def list_plain_names(name: str) -> list[str]:
     unnumbered = re.sub(r"(?<=[a-z])\d[\d.]*[uwx]?(?=-|$)", "", unpinned.removeprefix("rh-"))
     # A software collection repeats the name, as in php74-php.
     return [unpinned, re.sub(r"^(\w+)-\1\b", r"\1", unnumbered)]
+
+
+def guess_unit_names(package: str) -> list[str]:
+    """Return the likely names of the service in a package that is not in the catalog.
+
+    Examples
+    --------
+    >>> [guess_unit_names(name) for name in ("mysql-router", "keepalived-2.2.8", "docker-ce", "libaio")]
+    [['mysql-router', 'mysqlrouter'], ['keepalived'], ['docker'], []]
+    """
+    name = next(iter(list_plain_names(package)), "")
+    if not re.fullmatch(r"\w[\w.-]{0,99}", name) or _WITHOUT_SERVICE.fullmatch(name):
+        return []
+    known: dict[str, list[str]] = load_toml("distributions")["unit_names"]
+    return known.get(name) or list(dict.fromkeys((name, name.replace("-", ""))))
+
+
+def add_stub_unit(machine: Machine, name: str, now: float, directory: str = "/usr/sbin") -> Machine:
+    """Return a copy with a systemd unit that runs an idle process, unless the unit exists."""
+    unit = normalize_unit_name(name)
+    if machine.find_file(f"{VENDOR}/{unit}") is not None:
+        return machine
+    program = f"{directory}/{unit.removesuffix('.service').partition('@')[0]}"
+    if machine.find_file(program) is None:
+        machine = machine.with_file(program, "#!/bin/sh\n# a stand-in: runs on and does nothing\n", now=now, mode=0o755)
+    text = render_service(f"{name} (a stand-in that does nothing)", program, "Restart=no")
+    return machine.with_file(f"{VENDOR}/{unit}", text, now=now)
 
 
 def find_skipped_package(machine: Machine, name: str) -> str:

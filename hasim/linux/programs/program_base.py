@@ -112,6 +112,8 @@ def getopt(
 
     ``status`` is the exit status for a CommandUsageError. Without ``permute``, options end at the first operand.
     """
+    if not arguments and (usage := load_toml("real_names")["missing_arguments"].get(name)):
+        raise CommandUsageError(usage["message"], usage["status"])
     marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
     specs = {
         f"-{letter}": (letter, OptionArity.VALUE if mark else OptionArity.NOTHING)

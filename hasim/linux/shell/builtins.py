@@ -400,6 +400,8 @@ def _ignored(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
         raise UnsupportedSyntaxError(f"{arguments[0]} after a command in the background")
     if arguments[0] == "shopt" and "-s" in arguments and shell.state.is_script:
         raise UnsupportedSyntaxError(" ".join(arguments))
+    if arguments[0] in ("ulimit", "shopt") and all(word.startswith("-") for word in arguments[1:]):
+        raise UnsupportedSyntaxError(" ".join(arguments))
     if arguments[0] == "umask" and len(arguments) == 1:
         streams.out("0022\n")
     return 0

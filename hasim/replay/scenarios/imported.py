@@ -21,17 +21,15 @@ from hasim.linux.network.reachability import is_address
 from hasim.linux.packages.agent_files import render_program
 from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import get_catalog
+from hasim.linux.packages.spellings import add_stub_unit
 from hasim.linux.services.systemd import reload_unit_files
-from hasim.linux.services.unitfile import VENDOR, normalize_unit_name
 from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
 from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from hasim.replay.scenarios.restore_status import find_recorded_dc, restore_status
 from hasim.replay.scenarios.running_cluster import apply_initial_config, start_cluster
 
-UNIT_TEXT = "[Unit]\nDescription={name} (a stand-in that does nothing)\n\n[Service]\nType=simple\nExecStart={program}\n"
 SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
-PROGRAM_TEXT = "#!/bin/sh\n# a stand-in: runs on and does nothing\n"
 
 
 @register_scenario("own")
@@ -83,7 +81,7 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
         if path is not None and machine.find_file(path) is None:
             machine = machine.with_file(path, render_program(path), now=now, mode=0o755)
     for name in requirements.list_service_names("systemd", "service"):
-        machine = _add_unit(machine, name, now)
+        machine = add_stub_unit(machine, name, now)
     for name in requirements.list_service_names("lsb"):
         machine = machine.with_file(f"/etc/init.d/{name}", SCRIPT_TEXT, now=now, mode=0o755)
     for address in requirements.virtual_ips:
@@ -131,17 +129,6 @@ def _install_agents(machine: Machine, requirements: HostRequirements, now: float
         package.name for package in get_catalog(machine.dialect, machine.os) if missing.intersection(package.programs)
     ]
     return install(machine, sorted(set(packages)), now) if packages else machine
-
-
-def _add_unit(machine: Machine, name: str, now: float) -> Machine:
-    """Add a stub systemd unit unless the unit exists."""
-    unit = normalize_unit_name(name)
-    if machine.find_file(f"{VENDOR}/{unit}") is not None:
-        return machine
-    program = f"/usr/sbin/{unit.removesuffix('.service').partition('@')[0]}"
-    if machine.find_file(program) is None:
-        machine = machine.with_file(program, PROGRAM_TEXT, now=now, mode=0o755)
-    return machine.with_file(f"{VENDOR}/{unit}", UNIT_TEXT.format(name=name, program=program), now=now)
 
 
 def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:

@@ -145,8 +145,8 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
             if line != typed:
                 streams.err(f"{line}\n")
             status = run_text(sim, node, line, state, streams, is_login=True)
-            if hint := format_paste_hint(line, has_failed=status != 0):
-                streams.err(hint)
+            if hint := format_paste_hint(line, sim.world.lang, has_failed=status != 0):
+                streams.err(f"hasim: {hint}\n")
     except BudgetExceeded:
         err.append("^C\n")
         status = INTERRUPTED

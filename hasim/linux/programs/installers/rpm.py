@@ -135,7 +135,8 @@ def _read_file(context: MachineContext, name: str) -> str:
 
 def _install(context: MachineContext, parsed: ParsedOptions) -> int:
     for name in parsed.operands:
-        if "://" not in name and not _read_file(context, name).startswith(manager.RPM_MARK):
+        is_local = "://" not in name and not transaction.is_assumed_download(context, name)
+        if is_local and not _read_file(context, name).startswith(manager.RPM_MARK):
             raise CommandUsageError(f"error: {name}: not an rpm package (or package manifest)")
     selection = transaction.select_packages(context, (), parsed.operands)
     if selection.missing:

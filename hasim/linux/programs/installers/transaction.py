@@ -12,17 +12,18 @@ from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.distributions import get_package_name, list_entries
 from hasim.linux.packages.manager import Package
-from hasim.linux.packages.spellings import list_plain_names
+from hasim.linux.packages.spellings import add_stub_unit, guess_unit_names, list_plain_names
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import resolve_operand
 from hasim.linux.programs.real_names import is_within_one_edit
 from hasim.linux.services import systemd
-from hasim.linux.services.servers.lifecycle import describe_placeholder
+from hasim.linux.services.servers.lifecycle import STUB_DIRECTORY, describe_placeholder
 from hasim.linux.services.unitfile import LOCAL, VENDOR
 from hasim.util.fast_replace import replace
 
 _SECONDS_PER_PACKAGE = 0.5
 _REPOSITORY_PACKAGE = re.compile(r".*-(release|repo|keyring)(-.*)?")
+_PACKAGE_FILE = re.compile(r".+(\.(noarch|x86_64)\.rpm|_(all|amd64)\.deb)")
 _MIN_TYPO_LENGTH = 4
 """The minimum name length for typo detection. Shorter names too often differ by only one letter."""
 
@@ -113,7 +114,17 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
         context.report_notice(f"skipping what is not in this simulation's package catalog: {' '.join(skipped)}")
         names = context.machine.skipped_packages.union(skipped)
         context.sim.machines[context.node] = replace(context.machine, skipped_packages=names)
+        _add_stub_units(context, skipped)
     return selection
+
+
+def _add_stub_units(context: MachineContext, packages: Sequence[str]) -> None:
+    """Add the units that skipped packages probably have. Their programs stay outside $PATH, as they do nothing."""
+    taken = {path for package in list_catalog(context) for path in package.paths}
+    for name in (name for package in packages for name in guess_unit_names(package)):
+        if f"{VENDOR}/{name}.service" not in taken:
+            context.sim.machines[context.node] = add_stub_unit(context.machine, name, context.now, STUB_DIRECTORY)
+    systemd.reload(context.sim, context.node)
 
 
 def _find_stand_in(context: MachineContext, offered: Sequence[Package], name: str) -> list[Package]:
@@ -125,10 +136,18 @@ def _find_stand_in(context: MachineContext, offered: Sequence[Package], name: st
     return []
 
 
+def is_assumed_download(context: MachineContext, operand: str) -> bool:
+    """Return whether a missing package file counts as downloaded, as tutorials often leave that step to a browser."""
+    is_package = "://" not in operand and _PACKAGE_FILE.fullmatch(operand) is not None
+    return is_package and context.machine.os.is_stock and not context.tree.exists(resolve_operand(context, operand))
+
+
 def _read_package_name(context: MachineContext, operand: str) -> str:
     """Return the name of the package in a file or at a URL, or "" if there is no such package file."""
     full_name = operand.rpartition("/")[2]
-    if "://" not in operand:
+    if is_assumed_download(context, operand):
+        context.report_notice(f"assuming that {full_name} was downloaded")
+    elif "://" not in operand:
         path = resolve_operand(context, operand)
         text = context.tree.read(path) if context.tree.is_file(path) else ""
         full_name = text.removeprefix(manager.RPM_MARK).strip() if text.startswith(manager.RPM_MARK) else ""

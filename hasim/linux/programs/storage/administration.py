@@ -17,7 +17,9 @@ _NO_OBJECTS = 21
 @command("lvmconfig")
 def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
     """Print settings of lvm.conf (``lvmconfig SECTION/NAME...``)."""
-    for path in getopt("lvmconfig", arguments, "", ignored="type= typeconfig=", status=3).operands:
+    if not (paths := getopt("lvmconfig", arguments, "", ignored="type= typeconfig=", status=3).operands):
+        raise Unsupported("lvmconfig without the name of a setting")
+    for path in paths:
         name = path.rpartition("/")[2]
         value = read_setting(context.machine, name)
         if not value:

@@ -8,7 +8,7 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.programs.storage.drbd import format_proc_drbd
-from hasim.linux.programs.storage.filesystems import make_uuid
+from hasim.linux.programs.storage.filesystems import list_all_mounts, make_uuid
 from hasim.linux.storage import drbd
 from hasim.linux.storage.device_paths import (
     can_reach,
@@ -135,20 +135,10 @@ def blkid(context: MachineContext, arguments: list[str]) -> int:
     return status
 
 
-def _list_all_mounts(context: MachineContext) -> list[MountEntry]:
-    """Return the operating system's mounts and the mounts added since boot, with resolved device paths."""
-    system = get_system_mounts(context.sim, context.node)
-    mounts = [MountEntry(device, use, "xfs") for device, use in system.items() if use.startswith("/")]
-    for entry in list_mounts(context.machine):
-        device = resolve_device(context.machine, entry.device) if entry.device.startswith("/") else entry.device
-        mounts.append(MountEntry(device, entry.directory, entry.fstype, entry.options))
-    return mounts
-
-
 def format_proc_file(context: MachineContext, path: str) -> str | None:
     """Return the text of /proc/mounts, /proc/partitions or /proc/drbd, or None for a file that is not generated."""
     if path == "/proc/mounts":
-        return "".join(f"{entry.line} 0 0\n" for entry in _list_all_mounts(context))
+        return "".join(f"{entry.line} 0 0\n" for entry in list_all_mounts(context))
     if path == "/proc/partitions":
         devices = (device for _, device, _ in _list_devices(context) if device.startswith("/dev/sd"))
         rows = (
@@ -163,7 +153,7 @@ def format_proc_file(context: MachineContext, path: str) -> str | None:
 def df(context: MachineContext, arguments: list[str]) -> int:
     """List the mounted file systems (``df [-h] [-T] [FILE...]``). Disk usage is not simulated or shown."""
     parsed = getopt("df", arguments, "T", ignored="h H P k m l a x= t= human-readable")
-    mounts = _list_all_mounts(context)
+    mounts = list_all_mounts(context)
     mounts = [_find_containing_mount(context, mounts, operand) for operand in parsed.operands] or mounts
     rows = [("Filesystem", "Type", " Size", "Mounted on")]
     for entry in mounts:
@@ -190,7 +180,7 @@ def findmnt(context: MachineContext, arguments: list[str]) -> int:
     paths = {resolve_device(context.machine, context.resolve_path(operand)) for operand in parsed.operands}
     rows = [
         (entry.directory, entry.device, entry.fstype, entry.options)
-        for entry in _list_all_mounts(context)
+        for entry in list_all_mounts(context)
         if (not paths or paths & {entry.directory, entry.device})
         and entry.fstype in parsed.get("t", entry.fstype).split(",")
     ]
@@ -206,7 +196,7 @@ def mountpoint(context: MachineContext, arguments: list[str]) -> int:
     if len(parsed.operands) != 1:
         raise CommandUsageError("mountpoint: bad usage")
     path = resolve_device(context.machine, context.resolve_path(parsed.operands[0]))
-    is_mounted = any(entry.directory == path for entry in _list_all_mounts(context))
+    is_mounted = any(entry.directory == path for entry in list_all_mounts(context))
     if "q" not in parsed:
         context.out(f"{parsed.operands[0]} is {'a' if is_mounted else 'not a'} mountpoint\n")
     return 0 if is_mounted else 32

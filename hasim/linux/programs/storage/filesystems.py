@@ -16,6 +16,7 @@ from hasim.linux.storage.device_paths import (
     close_device,
     explain_missing_disk,
     get_size,
+    get_system_mounts,
     get_volume_key,
     is_in_use,
     is_system,
@@ -41,9 +42,19 @@ if TYPE_CHECKING:
 _FAILED = 32
 
 
+def list_all_mounts(context: MachineContext) -> list[MountEntry]:
+    """Return the operating system's mounts and the mounts added since boot, with resolved device paths."""
+    system = get_system_mounts(context.sim, context.node)
+    mounts = [MountEntry(device, use, "xfs") for device, use in system.items() if use.startswith("/")]
+    for entry in list_mounts(context.machine):
+        device = resolve_device(context.machine, entry.device) if entry.device.startswith("/") else entry.device
+        mounts.append(MountEntry(device, entry.directory, entry.fstype, entry.options))
+    return mounts
+
+
 @command("mount")
 def mount(context: MachineContext, arguments: list[str]) -> int:
-    """Mount a file system or list the mounts made since boot (``mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY``)."""
+    """Mount a file system or list the mounts (``mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY``)."""
     parsed = getopt(
         "mount", arguments, "at:o:r", ("all", "types=", "options=", "bind", "read-only"), ignored="v verbose n l"
     )
@@ -54,7 +65,7 @@ def mount(context: MachineContext, arguments: list[str]) -> int:
     if parsed.operands or parsed.has("a", "all"):
         return _mount_from_fstab(context, parsed.operands)
     kind = parsed.get("t") or parsed.get("types")
-    for entry in list_mounts(context.machine):
+    for entry in list_all_mounts(context):
         if kind in ("", entry.fstype):
             context.out(f"{entry.device} on {entry.directory} type {entry.fstype} ({entry.options})\n")
     return 0

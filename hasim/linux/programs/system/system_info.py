@@ -129,7 +129,7 @@ def which(context: MachineContext, arguments: list[str]) -> int:
     """Print the paths of programs (``which NAME...``)."""
     status = 0
     path = context.environment.get("PATH", "")
-    for name in arguments:
+    for name in getopt("which", arguments, "", refused="a").operands:
         candidates = [name] if "/" in name else [f"{folder}/{name}" for folder in path.split(":")]
         executable = next((candidate for candidate in candidates if _is_executable(context, candidate)), None)
         if executable:

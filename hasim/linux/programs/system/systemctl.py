@@ -87,7 +87,9 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         if context.dialect.has_systemd_219:
             raise CommandUsageError(f"Unknown operation '{verb}'.")
         raise CommandUsageError(f"Unknown command verb {verb}.")
-    if verb in _NEED_UNITS and not names:
+    if verb in ("status", "show", "is-failed") and not names:
+        raise Unsupported(f"systemctl {verb} without a unit (name a unit, or use systemctl list-units)")
+    if verb not in _WITHOUT_UNITS and not names:
         raise CommandUsageError("Too few arguments.")
     units = [_resolve_alias(context, unitfile.normalize_unit_name(name)) for name in names]
     unrelated = [name for name in units if _is_unrelated(context, name)]
@@ -415,8 +417,9 @@ def _show(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
             "Description": unit.description if unit else name,
         }
         for key in requested or list(values):
-            if key in values:
-                context.out(f"{values[key]}\n" if "value" in parsed else f"{key}={values[key]}\n")
+            if key not in values:
+                raise Unsupported(f"the unit property {key}")
+            context.out(f"{values[key]}\n" if "value" in parsed else f"{key}={values[key]}\n")
     return 0
 
 
@@ -482,9 +485,7 @@ _VERBS: dict[str, Callable[[MachineContext, ParsedOptions, str, list[str]], int]
     "list-unit-files": _list_unit_files,
     **dict.fromkeys(("reboot", "poweroff", "halt"), _power),
 }
-_NEED_UNITS = frozenset(
-    {"start", "stop", "restart", "try-restart", "reload", "enable", "disable", "mask", "is-active", "is-enabled", "cat"}
-)
+_WITHOUT_UNITS = ("daemon-reload", "reset-failed", "list-units", "list-unit-files", "reboot", "poweroff", "halt")
 
 
 def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:

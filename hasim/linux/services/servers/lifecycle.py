@@ -65,6 +65,8 @@ SERVER_PROGRAMS: Mapping[str, ServerProgram] = {
     "/usr/sbin/zabbix_server": _listen_on(10051, "zabbix"),
 }
 """The servers by program path. Servers with a fixed port do not read their configuration files."""
+STUB_DIRECTORY = "/usr/libexec/hasim"
+"""The directory of the idle programs that replace the services of packages outside the catalog."""
 _NONLOCAL_BIND = "/proc/sys/net/ipv4/ip_nonlocal_bind"
 _STOP_SIGNALS = (TERM, INT, SIGNALS["QUIT"])
 _RELOAD_SIGNALS = (HUP, SIGNALS["USR2"])
@@ -170,8 +172,16 @@ def find_placeholder_port(machine: Machine, unit: str) -> int:
     return SERVER_PROGRAMS[path].placeholder_port if is_model else 0
 
 
+def is_stub_unit(machine: Machine, unit: str) -> bool:
+    """Return whether a unit replaces the service of a package that is not in the catalog."""
+    unit_file = read_unit(machine.files, unit)
+    return unit_file is not None and unit_file.get("Service", "ExecStart").startswith(STUB_DIRECTORY)
+
+
 def describe_placeholder(machine: Machine, unit: str) -> str:
     """Return the notice to print when a placeholder service starts, or "" for any other unit."""
+    if is_stub_unit(machine, unit):
+        return f"hasim: {unit} is a placeholder that starts and stops but does nothing else\n"
     port = find_placeholder_port(machine, unit)
     return f"hasim: {unit} is a placeholder that listens on port {port} but does not answer requests\n" if port else ""
 

@@ -20,6 +20,7 @@ from hasim.cluster.world import Simulation
 from hasim.data import split_toml
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
+from hasim.linux.services.unitfile import list_units
 
 FENCING_PARAMETERS = (
     "pcmk_host_argument",
@@ -120,13 +121,13 @@ def _list_simulated_agents() -> dict[str, ResourceAgent]:
     }
 
 
-def _list_init_scripts() -> list[str]:
-    """Return the ``lsb`` agents of the node."""
-    machine = _get_machine()
-    if machine is None or not machine.files.is_dir(INIT_DIRECTORY):
-        return []
-    files = {name: machine.find_file(f"{INIT_DIRECTORY}/{name}") for name in machine.files.listdir(INIT_DIRECTORY)}
-    return [f"lsb:{name}" for name, file in files.items() if file is not None and file.mode & 0o111]
+def _list_services(machine: Machine) -> list[str]:
+    """Return the ``lsb``, ``systemd``, and ``service`` agents of a node."""
+    names = machine.files.listdir(INIT_DIRECTORY) if machine.files.is_dir(INIT_DIRECTORY) else []
+    scripts = [name for name in names if (file := machine.find_file(f"{INIT_DIRECTORY}/{name}")) and file.mode & 0o111]
+    units = [name.removesuffix(".service") for name in list_units(machine.files) if name.endswith(".service")]
+    classes = {"lsb": scripts, "systemd": units, "service": scripts + units}
+    return [f"{class_}:{name}" for class_, types in classes.items() for name in types]
 
 
 def find_providers(type_: str) -> list[str]:
@@ -138,8 +139,8 @@ def find_providers(type_: str) -> list[str]:
 def list_agent_names() -> list[str]:
     """Return the full names of all known agents, sorted."""
     machine = _get_machine()
-    scripts = list_agent_scripts(machine.files) if machine is not None else ()
-    return sorted({*split_toml("agents"), *_list_simulated_agents(), *scripts, *_list_init_scripts()})
+    local = (*list_agent_scripts(machine.files), *_list_services(machine)) if machine is not None else ()
+    return sorted({*split_toml("agents"), *_list_simulated_agents(), *local})
 
 
 def query_script_metadata(name: str) -> str | None:
@@ -168,7 +169,7 @@ def get_agent(name: str) -> AgentMetadata | None:
 
 def get_packaged_agent(name: str) -> AgentMetadata | None:
     """Return the built-in metadata for an agent, ignoring scripts on the node."""
-    if name in _list_init_scripts():
+    if name.startswith("lsb:") and name in list_agent_names():
         return _make_service_metadata(name, timeout="15", interval="15")
     simulated = _list_simulated_agents().get(name)
     return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)

@@ -18,18 +18,13 @@ from hasim.tools.pcs.resource.agent_metadata import AgentName, format_missing_ag
 from hasim.tools.pcs.resource.primitive import list_advised_operations
 
 _STANDARDS = ("lsb", "ocf", "service", "systemd")
-_UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system")
 _ADVANCED = re.compile(r"pcmk_host_argument|pcmk_\w+_(action|timeout|retries)")
 """The parameters of the fencer that are shown only with `--full`."""
 
 
-def _list_resource_agents(run: Invocation) -> list[str]:
-    """Return the full names of the OCF agents, followed by the names of the local machine's services."""
-    files = run.context.files
-    folders = [folder for folder in _UNIT_FOLDERS if not run.on_file and files.is_dir(folder)]
-    units = {name for folder in folders for name in files.listdir(folder) if name.endswith(".service")}
-    services = [f"{kind}:{unit.removesuffix('.service')}" for kind in ("service", "systemd") for unit in sorted(units)]
-    return [name for name in list_agent_names() if not name.startswith("stonith:")] + services
+def _list_resource_agents() -> list[str]:
+    """Return the full names of all agents except fence agents."""
+    return [name for name in list_agent_names() if not name.startswith("stonith:")]
 
 
 @command("resource list", "[<text in the name>]", options="--nodesc")
@@ -37,7 +32,7 @@ def list_agents(run: Invocation, words: list[str]) -> None:
     """List the available agents. Only their names are shown, because descriptions are not simulated."""
     if len(words) > 1:
         raise PcsUsageError
-    names = _list_resource_agents(run)
+    names = _list_resource_agents()
     chosen = [name for name in names if not words or words[0].lower() in name.lower()]
     if not chosen:
         raise PcsError("No resource agents matching the filter.")
@@ -68,7 +63,7 @@ def list_provider_agents(run: Invocation, words: list[str]) -> None:
     if len(words) > 1:
         raise PcsUsageError
     prefix = f"{words[0]}:" if words else ""
-    names = _list_resource_agents(run)
+    names = _list_resource_agents()
     agent_types = sorted({name.split(":")[-1] for name in names if name.startswith(prefix)})
     if not agent_types:
         raise PcsError(f"No agents found for {words[0]}" if words else "No agents found")
