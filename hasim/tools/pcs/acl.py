@@ -20,11 +20,9 @@ _KINDS, _SCOPES = ("read", "write", "deny"), {"xpath": "xpath", "id": "reference
 Permissions = list[tuple[str, str, str]]
 
 
-@command("acl config", "", options="-f", default_of="acl")
+@command("acl config", "", options="-f", default_of="acl", nargs=0)
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the ACL configuration."""
-    if words:
-        raise PcsUsageError
     cib = run.cib
     enabled = is_true(get_value(cib.crm_config, "cluster_property_set", "enable-acl").lower())
     run.out("ACLs are enabled" if enabled else "ACLs are disabled, run 'pcs acl enable' to enable")
@@ -54,19 +52,15 @@ def _format_permission(permission: Element) -> str:
 register_deprecated("acl show", "acl config")
 
 
-@command("acl enable", "", options="-f")
+@command("acl enable", "", options="-f", nargs=0)
 def enable(run: Invocation, words: list[str]) -> None:
     """Enable ACLs, so that users have only the permissions of their roles."""
-    if words:
-        raise PcsUsageError
     change_properties(run, {"enable-acl": "true"})
 
 
-@command("acl disable", "", options="-f")
+@command("acl disable", "", options="-f", nargs=0)
 def disable(run: Invocation, words: list[str]) -> None:
     """Disable ACLs, which gives all users in the haclient group full access."""
-    if words:
-        raise PcsUsageError
     change_properties(run, {"enable-acl": "false"})
 
 
@@ -138,12 +132,13 @@ def _add_permissions(cib: Cib, role: Element, given: Permissions) -> Element:
 
 
 @command(
-    "acl role create", "<role id> [description=<text>] [(read|write|deny) (xpath <query>|id <id>)]...", options="-f"
+    "acl role create",
+    "<role id> [description=<text>] [(read|write|deny) (xpath <query>|id <id>)]...",
+    options="-f",
+    min_args=1,
 )
 def create_role(run: Invocation, words: list[str]) -> None:
     """Create a role, which is a set of permissions."""
-    if not words:
-        raise PcsUsageError
     id, rest = words[0], words[1:]
     description = rest.pop(0).removeprefix("description=") if rest and rest[0].startswith("description=") else ""
     if not description and words[1:2] == ["description="]:
@@ -155,11 +150,9 @@ def create_role(run: Invocation, words: list[str]) -> None:
     _store_new(run, _add_permissions(run.cib, role, given))
 
 
-@command("acl role delete|remove", "<role id>", options="-f --autodelete")
+@command("acl role delete|remove", "<role id>", options="-f --autodelete", nargs=1)
 def delete_role(run: Invocation, words: list[str]) -> None:
     """Delete a role. With --autodelete, also delete users and groups that have no roles left."""
-    if len(words) != 1:
-        raise PcsUsageError
     cib = run.cib.edit(_require_element(run, _ROLE, words[0]), None)
     for subject in cib.section("acls").all(_USER, _GROUP):
         cib = cib.edit(subject, _remove_role(subject, words[0], "--autodelete" in run.options))
@@ -215,48 +208,36 @@ def unassign_role(run: Invocation, words: list[str]) -> None:
     run.store(run.cib.edit(holder, _remove_role(holder, role, "--autodelete" in run.options)))
 
 
-@command("acl user create", "<user> [<role id>]...", options="-f")
+@command("acl user create", "<user> [<role id>]...", options="-f", min_args=1)
 def create_user(run: Invocation, words: list[str]) -> None:
     """Create an ACL user with the given roles."""
-    if not words:
-        raise PcsUsageError
     if any(user.id == words[0] for user in run.cib.section("acls").all(_USER)):
         run.abort(f"'{words[0]}' already exists")
     _store_new(run, _add_roles(run, Element(_USER, {"id": words[0]}), words[1:]))
 
 
-@command("acl group create", "<group> [<role id>]...", options="-f")
+@command("acl group create", "<group> [<role id>]...", options="-f", min_args=1)
 def create_group(run: Invocation, words: list[str]) -> None:
     """Create an ACL group with the given roles."""
-    if not words:
-        raise PcsUsageError
     _check_new(run, "ACL group", words[0])
     _store_new(run, _add_roles(run, Element(_GROUP, {"id": words[0]}), words[1:]))
 
 
-def _delete(run: Invocation, words: list[str], tag: str) -> None:
-    if len(words) != 1:
-        raise PcsUsageError
-    run.store(run.cib.edit(_require_element(run, tag, words[0]), None))
-
-
-@command("acl user delete|remove", "<user>", options="-f")
+@command("acl user delete|remove", "<user>", options="-f", nargs=1)
 def delete_user(run: Invocation, words: list[str]) -> None:
     """Delete an ACL user."""
-    _delete(run, words, _USER)
+    run.store(run.cib.edit(_require_element(run, _USER, words[0]), None))
 
 
-@command("acl group delete|remove", "<group>", options="-f")
+@command("acl group delete|remove", "<group>", options="-f", nargs=1)
 def delete_group(run: Invocation, words: list[str]) -> None:
     """Delete an ACL group."""
-    _delete(run, words, _GROUP)
+    run.store(run.cib.edit(_require_element(run, _GROUP, words[0]), None))
 
 
-@command("acl permission add", "<role id> ((read|write|deny) (xpath <query>|id <id>))...", options="-f")
+@command("acl permission add", "<role id> ((read|write|deny) (xpath <query>|id <id>))...", options="-f", min_args=4)
 def add_permission(run: Invocation, words: list[str]) -> None:
     """Add permissions to a role, creating the role if necessary."""
-    if len(words) < 4:
-        raise PcsUsageError
     given, id = _parse_permissions(words[1:]), words[0]
     _check_permissions(run, given)
     present = next((candidate for candidate in run.cib.section("acls").all(_ROLE) if candidate.id == id), None)
@@ -269,11 +250,9 @@ def add_permission(run: Invocation, words: list[str]) -> None:
     _store_new(run, _add_permissions(run.cib, Element(_ROLE, {"id": id}), given))
 
 
-@command("acl permission delete|remove", "<permission id>", options="-f")
+@command("acl permission delete|remove", "<permission id>", options="-f", nargs=1)
 def delete_permission(run: Invocation, words: list[str]) -> None:
     """Remove a permission."""
-    if len(words) != 1:
-        raise PcsUsageError
     permission = _require_element(run, _PERMISSION, words[0])
     role = next(candidate for candidate in run.cib.section("acls").all(_ROLE) if permission in candidate.children)
     run.store(run.cib.edit(role, replace_child(role, permission, None)))

@@ -17,11 +17,9 @@ _SETS = (("instance_attributes", "Options"), ("meta_attributes", "Meta options")
 _OPTIONS = " [options <name>=<value>...] [meta <name>=<value>...]"
 
 
-@command("alert config", "", options="-f", default_of="alert")
+@command("alert config", "", options="-f", default_of="alert", nargs=0)
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the configured alerts."""
-    if words:
-        raise PcsUsageError
     run.out("\n".join(format_alerts(run.cib)))
 
 
@@ -89,11 +87,10 @@ def _require_element(run: Invocation, tag: str, id: str) -> Element:
     "alert create",
     f"path=<path> [id=<id>] [description=<text>]{_OPTIONS}",
     options="-f",
+    min_args=1,
 )
 def create(run: Invocation, words: list[str]) -> None:
     """Create an alert, which runs a program when a cluster event occurs."""
-    if not words:
-        raise PcsUsageError
     main, sets = _parse_arguments(words, ("id", "description", "path"))
     if not main.get("path"):
         run.abort(format_missing_options(["path"]))
@@ -115,11 +112,10 @@ def _get_description(main: dict[str, str], default: str | None) -> dict[str, str
     "alert update",
     f"<alert id> [path=<path>] [description=<text>]{_OPTIONS}",
     options="-f",
+    min_args=1,
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change an alert. An empty value removes an option."""
-    if not words:
-        raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "path"))
     alert = _require_element(run, "alert", words[0])
     changed = alert.with_attributes(_get_description(main, alert.get("description")))
@@ -129,8 +125,6 @@ def update(run: Invocation, words: list[str]) -> None:
 
 
 def _remove(run: Invocation, words: list[str], tag: str) -> None:
-    if not words:
-        raise PcsUsageError
     cib = run.cib
     for id in words:
         element = find_element(cib, tag, id)
@@ -142,7 +136,7 @@ def _remove(run: Invocation, words: list[str], tag: str) -> None:
     run.store(cib)
 
 
-@command("alert delete|remove", "<alert id>...", options="-f")
+@command("alert delete|remove", "<alert id>...", options="-f", min_args=1)
 def delete(run: Invocation, words: list[str]) -> None:
     """Delete alerts."""
     _remove(run, words, "alert")
@@ -152,11 +146,10 @@ def delete(run: Invocation, words: list[str]) -> None:
     "alert recipient add",
     f"<alert id> value=<value> [id=<id>] [description=<text>]{_OPTIONS}",
     options="-f --force",
+    min_args=2,
 )
 def add_recipient(run: Invocation, words: list[str]) -> None:
     """Add a recipient to an alert."""
-    if len(words) < 2:
-        raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "id", "value"))
     if not main.get("value"):
         run.abort(format_missing_options(["value"]))
@@ -181,11 +174,10 @@ def _check_value(run: Invocation, alert: Element, value: str, recipient_id: str)
     "alert recipient update",
     f"<recipient id> [value=<value>] [description=<text>]{_OPTIONS}",
     options="-f --force",
+    min_args=1,
 )
 def update_recipient(run: Invocation, words: list[str]) -> None:
     """Change a recipient. An empty value removes an option."""
-    if not words:
-        raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "value"))
     if main.get("value") == "":
         run.abort("Recipient value '' is not valid.")
@@ -198,7 +190,7 @@ def update_recipient(run: Invocation, words: list[str]) -> None:
     run.store(_update_sets(run.cib.edit(recipient, changed), "recipient", recipient.id, sets))
 
 
-@command("alert recipient delete|remove", "<recipient id>...", options="-f")
+@command("alert recipient delete|remove", "<recipient id>...", options="-f", min_args=1)
 def delete_recipient(run: Invocation, words: list[str]) -> None:
     """Remove alert recipients."""
     _remove(run, words, "recipient")

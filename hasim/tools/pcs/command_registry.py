@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
+from functools import wraps
 from importlib import import_module
 from textwrap import wrap
 from typing import TYPE_CHECKING, Any
 
 from hasim.cib import Unsupported
 from hasim.data import load_table
+from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.options import list_options
 from hasim.tools.pcs.releases import PcsRelease
 
@@ -55,15 +57,28 @@ def command(
     options: str = "",
     default_of: str | None = None,
     only: Collection[PcsRelease] = (),
+    nargs: int | None = None,
+    min_args: int = 0,
+    max_args: int | None = None,
 ) -> Callable[[Function], Function]:
     """Return a decorator that registers a command. The first paragraph of the function's docstring is the help text.
 
     The last word of the path may list alternatives (`a|b`). `default_of` makes this the default subcommand of that
     path. A command is available in all releases unless `PcsRelease.lacks` excludes it. If `only` lists
     releases, it is available only in those, where it overrides a general command of the same name.
-    """
 
-    def register(function: Function) -> Function:
+    `nargs` is the exact number of arguments, and `min_args` and `max_args` are limits. The decorated function raises
+    PcsUsageError for any other number, also when another command calls it.
+    """
+    low, high = (min_args, max_args) if nargs is None else (nargs, nargs)
+
+    def register(handler: Function) -> Function:
+        @wraps(handler)
+        def function(run: Invocation, words: list[str]) -> None:
+            if len(words) < low or (high is not None and len(words) > high):
+                raise PcsUsageError
+            handler(run, words)
+
         *head, last = path.split()
         summary = (function.__doc__ or "").split("\n\n")[0].strip()
         for index, name in enumerate(last.split("|")):

@@ -10,7 +10,7 @@ from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.constraint.config_text import format_locations
 from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders, format_tickets
-from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.property import get_configured_properties
 from hasim.tools.pcs.resource.defaults import format_defaults
@@ -20,11 +20,9 @@ from hasim.tools.pcs.stonith.level import format_levels
 from hasim.tools.pcs.tag import format_tags
 
 
-@command("config show", "", options="-f --corosync_conf", default_of="config")
+@command("config show", "", options="-f --corosync_conf", default_of="config", nargs=0)
 def show(run: Invocation, words: list[str]) -> None:
     """Show the whole configuration."""
-    if words:
-        raise PcsUsageError
     print_header(run)
     run.out("")
     cib = run.cib

@@ -64,19 +64,15 @@ def _find_value_error(name: str, value: str) -> str:
     return "" if _NUMBER.match(value) else "an integer or INFINITY or -INFINITY"
 
 
-@command("property set", "<name>=<value>...", options="--force -f")
+@command("property set", "<name>=<value>...", options="--force -f", min_args=1)
 def set_properties(run: Invocation, words: list[str]) -> None:
     """Set cluster properties. An empty value removes a property."""
-    if not words:
-        raise PcsUsageError
     change_properties(run, parse_assignments(words))
 
 
-@command("property unset", "<name>...", options="--force -f")
+@command("property unset", "<name>...", options="--force -f", min_args=1)
 def unset_properties(run: Invocation, words: list[str]) -> None:
     """Remove cluster properties."""
-    if not words:
-        raise PcsUsageError
     duplicated = [name for name, count in Counter(words).items() if count > 1]
     if duplicated and not run.force:
         raise PcsUsageError(f"duplicate argument{'s' * (len(duplicated) > 1)}: {format_quoted_list(duplicated)}")
@@ -161,11 +157,15 @@ def show_defaults(run: Invocation, words: list[str]) -> None:
     run.out("\n".join(format_pairs(sorted(item for item in defaults.items() if item[0] in words or not words))))
 
 
-@command("property config", "[<property> | --all | --defaults]", options="--defaults --all -f", default_of="property")
+@command(
+    "property config",
+    "[<property> | --all | --defaults]",
+    options="--defaults --all -f",
+    default_of="property",
+    max_args=1,
+)
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the configured properties, a single property, all properties, or the default values."""
-    if len(words) > 1:
-        raise PcsUsageError
     everything, defaults = "--all" in run.options, "--defaults" in run.options
     if everything and defaults:
         raise PcsError("you cannot specify both --all and --defaults")

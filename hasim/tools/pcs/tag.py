@@ -22,11 +22,9 @@ def format_tags(tags: list[Element]) -> list[str]:
     return [line for tag in tags for line in [tag.id, *indent_lines(reference.id for reference in tag.children)]]
 
 
-@command("tag create", "<tag id> <resource id>...", options="-f")
+@command("tag create", "<tag id> <resource id>...", options="-f", min_args=2)
 def create(run: Invocation, words: list[str]) -> None:
     """Create a tag that refers to several resources."""
-    if len(words) < 2:
-        raise PcsUsageError
     id, members, cib = words[0], words[1:], run.cib
     problem = find_id_error(id)
     if problem:
@@ -82,11 +80,9 @@ def _refers_to(constraint: Element, id: str) -> bool:
     return id in (constraint.get(name) for name in ("rsc", "with-rsc", "first", "then"))
 
 
-@command("tag delete|remove", "<tag id>...", options="-f")
+@command("tag delete|remove", "<tag id>...", options="-f", min_args=1)
 def delete(run: Invocation, words: list[str]) -> None:
     """Delete tags without deleting their resources."""
-    if not words:
-        raise PcsUsageError
     cib = run.cib
     for id in words:
         match = next((tag for tag in _list_tags(cib) if tag.id == id), None)
@@ -105,11 +101,9 @@ def delete(run: Invocation, words: list[str]) -> None:
     run.store(cib)
 
 
-@command("tag update", "<tag id> [add <id>...] [remove <id>...]", options="-f --after --before")
+@command("tag update", "<tag id> [add <id>...] [remove <id>...]", options="-f --after --before", min_args=1)
 def update(run: Invocation, words: list[str]) -> None:
     """Add resources to a tag or remove them from it. --before and --after set the position of new resources."""
-    if not words:
-        raise PcsUsageError
     groups = group_by_keyword(words[1:], ("add", "remove"), repeat=False)
     if "" in groups:
         raise PcsUsageError

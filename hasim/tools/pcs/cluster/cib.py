@@ -139,11 +139,9 @@ def _push_difference(run: Invocation, old: Cib, new: Cib) -> None:
     run.store(changed)
 
 
-@command("cluster cib-upgrade", "", options="-f")
+@command("cluster cib-upgrade", "", options="-f", nargs=0)
 def upgrade(run: Invocation, words: list[str]) -> None:
     """Upgrade the CIB to the latest schema."""
-    if words:
-        raise PcsUsageError
     code, text = run.run_program("cibadmin", "--upgrade", "--force")
     if code:
         raise PcsError(f"unable to upgrade cluster: {text}")

@@ -91,11 +91,9 @@ def _get_addresses(node: ConfSection) -> dict[str, str]:
     return {str(number): node.keys[key] for number in range(8) if (key := f"ring{number}_addr") in node.keys}
 
 
-@command("cluster config show", "", options="--corosync_conf --output-format", default_of="cluster config")
+@command("cluster config show", "", options="--corosync_conf --output-format", default_of="cluster config", nargs=0)
 def show(run: Invocation, words: list[str]) -> None:
     """Show the Corosync options as text, as JSON, or as the command that creates the cluster."""
-    if words:
-        raise PcsUsageError
     form = run.options.get("--output-format", "text")
     if form not in _FORMATS:
         known = format_quoted_list(_FORMATS)

@@ -16,7 +16,7 @@ from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.pcs.status.show import print_cluster_summary
+from hasim.tools.pcs.status.show import show_cluster
 from hasim.tools.runtime.live_access import require_node_context
 
 _OFF = "Cannot initialize CMAP service"
@@ -208,11 +208,9 @@ def _parse_votes(text: str, node: str, local: str) -> int:
     return 0
 
 
-@command("cluster kill", "")
+@command("cluster kill", "", nargs=0)
 def kill(run: Invocation, words: list[str]) -> None:
     """Kill the cluster's daemons on this node."""
-    if words:
-        raise PcsUsageError
     require_node(run)
     run.run_program(
         "killall",
@@ -256,17 +254,12 @@ def _set_enabled(run: Invocation, words: list[str], verb: str, done: str) -> Non
         raise PcsError(f"unable to {verb} all nodes\n" + "\n".join(failed))
 
 
-@command("cluster status", "", options="-f")
-def show_cluster_status(run: Invocation, words: list[str]) -> None:
-    """Show the cluster summary and the status of the nodes."""
-    print_cluster_summary(run, words)
+command("cluster status", options="-f")(show_cluster)
 
 
-@command("cluster verify", "[--full]", options="-f --full")
+@command("cluster verify", "[--full]", options="-f --full", nargs=0)
 def verify(run: Invocation, words: list[str]) -> None:
     """Check the live configuration, or the file given with -f."""
-    if words:
-        raise PcsUsageError
     full = "--full" in run.options
     code, text = run.run_program("crm_verify", *(["-V", "-V"] if full else []), "--xml-text", run.cib.text())
     if code:
@@ -275,11 +268,9 @@ def verify(run: Invocation, words: list[str]) -> None:
     run.raise_if_failed()
 
 
-@command("cluster corosync", "[<node>]", options="--request-timeout")
+@command("cluster corosync", "[<node>]", options="--request-timeout", max_args=1)
 def show_conf(run: Invocation, words: list[str]) -> None:
     """Show Corosync's configuration file."""
-    if len(words) > 1:
-        raise PcsUsageError
     require_node(run)
     node = words[0] if words else LOCAL
     log_in(run, node)
@@ -289,11 +280,9 @@ def show_conf(run: Invocation, words: list[str]) -> None:
     run.out(text.rstrip())
 
 
-@command("cluster authkey corosync", "[<file>]", options="--force --skip-offline --request-timeout")
+@command("cluster authkey corosync", "[<file>]", options="--force --skip-offline --request-timeout", max_args=1)
 def set_authkey(run: Invocation, words: list[str]) -> None:
     """Distribute a new Corosync key, or one from a file, to all nodes. The cluster must be stopped."""
-    if len(words) > 1:
-        raise PcsUsageError
     require_node(run)
     nodes = list_corosync_nodes(run)
     if words and not run.context.files.exists(run.context.resolve_path(words[0])):
@@ -308,11 +297,9 @@ def set_authkey(run: Invocation, words: list[str]) -> None:
         run.err(f"{node}: successful distribution of the file 'corosync authkey'")
 
 
-@command("cluster reload corosync", "")
+@command("cluster reload corosync", "", nargs=0)
 def reload(run: Invocation, words: list[str]) -> None:
     """Reload the Corosync configuration on all nodes."""
-    if words:
-        raise PcsUsageError
     require_node(run)
     code, text = run.run_program("corosync-cfgtool", "-R")
     if code:
@@ -333,11 +320,9 @@ def sync(run: Invocation, words: list[str]) -> None:
         run.err(f"{node}: Succeeded")
 
 
-@command("cluster destroy", "[--all]", options="--all --request-timeout --force --yes")
+@command("cluster destroy", "[--all]", options="--all --request-timeout --force --yes", nargs=0)
 def destroy(run: Invocation, words: list[str]) -> None:
     """Stop the cluster and remove its configuration, on this node or on all nodes."""
-    if words:
-        raise PcsUsageError
     require_node(run)
     if run.release is PcsRelease.V0_12 and run.context.terminal is not None:
         run.confirm("This would kill all cluster processes and then PERMANENTLY remove cluster state and configuration")
@@ -375,11 +360,9 @@ def destroy_on(run: Invocation, node: str) -> None:
     run_on_node(run, node, "rm", "-f", "/var/lib/pacemaker/cib/cib.xml", "/var/lib/pacemaker/cib/cib.xml.sig")
 
 
-@command("cluster report", "[--from <time>] [--to <time>] <file>", options="--force --from --to")
+@command("cluster report", "[--from <time>] [--to <time>] <file>", options="--force --from --to", nargs=1)
 def report(run: Invocation, words: list[str]) -> None:
     """This command is accepted but does not write an archive."""
-    if len(words) != 1:
-        raise PcsUsageError
     run.context.report_no_effect("pcs cluster report, which archives logs for a support request,")
 
 

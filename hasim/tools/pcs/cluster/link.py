@@ -24,7 +24,6 @@ from hasim.tools.pcs.cluster.corosync_conf import (
 from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings
 from hasim.tools.pcs.cluster.lifecycle import require_node, require_stopped
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 _MAX_LINKS = 8
@@ -40,11 +39,10 @@ def _parse_arguments(words: list[str]) -> tuple[dict[str, str], dict[str, str]]:
     "cluster link add",
     "<node>=<address>... [options <option>=<value>...]",
     options="--force --request-timeout --skip-offline",
+    min_args=1,
 )
 def add(run: Invocation, words: list[str]) -> None:
     """Add a link, specifying each node's address on it."""
-    if not words:
-        raise PcsUsageError
     require_node(run)
     addresses, options = _parse_arguments(words)
     tree = read_conf(run)
@@ -141,11 +139,9 @@ def _set_link_options(tree: ConfSection, number: str, options: Mapping[str, str]
     return replace(tree, sections=tuple(changed if subsection is totem else subsection for subsection in tree.sections))
 
 
-@command("cluster link delete|remove", "<link number>...", options="--request-timeout --skip-offline")
+@command("cluster link delete|remove", "<link number>...", options="--request-timeout --skip-offline", min_args=1)
 def remove(run: Invocation, words: list[str]) -> None:
     """Remove links. At least one link must remain."""
-    if not words:
-        raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
     used = set(list_used_links(tree))
@@ -183,11 +179,10 @@ def _is_link(section: ConfSection, numbers: set[str]) -> bool:
     "cluster link update",
     "<link number> [<node>=<address>...] [options <option>=<value>...]",
     options="--force --request-timeout --skip-offline",
+    min_args=2,
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change the addresses and options of a link. The cluster must be stopped."""
-    if len(words) < 2:
-        raise PcsUsageError
     require_node(run)
     number = words[0]
     addresses, options = _parse_arguments(words[1:])

@@ -40,11 +40,10 @@ _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
     "cluster node add",
     "<node> [addr=<address>]... [--start] [--enable]",
     options="--wait --start --enable --force --skip-offline --no-watchdog-validation --request-timeout",
+    min_args=1,
 )
 def add(run: Invocation, words: list[str]) -> None:
     """Add a node to the cluster."""
-    if not words:
-        raise PcsUsageError
     require_node(run)
     name, options = words[0], words[1:]
     if any(option.startswith(("watchdog=", "device=")) for option in options):
@@ -125,11 +124,9 @@ def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> Con
     )
 
 
-@command("cluster node delete|remove", "<node>...", options="--force --skip-offline --request-timeout")
+@command("cluster node delete|remove", "<node>...", options="--force --skip-offline --request-timeout", min_args=1)
 def remove(run: Invocation, words: list[str]) -> None:
     """Remove nodes from the cluster, stopping their cluster services and deleting their configuration."""
-    if not words:
-        raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
     all_nodes = corosync_conf.list_node_names(tree)
@@ -177,11 +174,9 @@ def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
     )
 
 
-@command("cluster node clear", "<node>", options="--force")
+@command("cluster node clear", "<node>", options="--force", nargs=1)
 def clear(run: Invocation, words: list[str]) -> None:
     """Remove the remaining records of a node that has left the cluster."""
-    if len(words) != 1:
-        raise PcsUsageError
     require_node(run)
     name = words[0]
     if name in corosync_conf.list_node_names(read_conf(run)):

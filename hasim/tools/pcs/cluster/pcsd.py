@@ -160,11 +160,9 @@ def _require_daemon(run: Invocation, description: str) -> None:
         raise Unsupported(f"pcs {description} in a prebuilt scenario, where all hosts are authenticated (use 'bare')")
 
 
-@command("cluster auth", _CREDENTIALS, options="-u -p")
+@command("cluster auth", _CREDENTIALS, options="-u -p", nargs=0)
 def authenticate_cluster(run: Invocation, words: list[str]) -> None:
     """Authenticate with pcsd on all nodes of the local cluster."""
-    if words:
-        raise PcsUsageError
     require_node(run)
     nodes = list_corosync_nodes(run)
     if not nodes:
@@ -182,11 +180,9 @@ def authenticate_cluster(run: Invocation, words: list[str]) -> None:
         pcsd_client.send_known_hosts(run, nodes, get_known_hosts(run))
 
 
-@command("client local-auth", f"[<port>] {_CREDENTIALS}", options="-u -p")
+@command("client local-auth", f"[<port>] {_CREDENTIALS}", options="-u -p", max_args=1)
 def authenticate_locally(run: Invocation, words: list[str]) -> None:
     """Authenticate with the local pcsd."""
-    if len(words) > 1:
-        raise PcsUsageError
     require_node(run)
     authenticate_hosts(run, ["localhost"], {"localhost": _parse_address(":".join(["localhost", *words]))})
 

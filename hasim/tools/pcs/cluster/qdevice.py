@@ -117,11 +117,9 @@ def disable(run: Invocation, words: list[str]) -> None:
     _control_service(run, "disable")
 
 
-@command("qdevice status", "<model> [--full] [<cluster name>]", options="--full")
+@command("qdevice status", "<model> [--full] [<cluster name>]", options="--full", max_args=2)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show the quorum device on this host and the nodes that are connected to it."""
-    if len(words) > 2:
-        raise PcsUsageError
     _check_model(run, words[:1])
     verbose = ["-v"] if "--full" in run.options else []
     code, summary = run.run_program("corosync-qnetd-tool", "-s", *verbose)

@@ -21,11 +21,9 @@ _LAST_MAN_STANDING = "last_man_standing"
 _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all")
 
 
-@command("quorum status", "")
+@command("quorum status", "", nargs=0)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show votes and quorum."""
-    if words:
-        raise PcsUsageError
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
     code, text = run.run_program("corosync-quorumtool", "-p")
@@ -51,19 +49,15 @@ def format_quorum(run: Invocation) -> list[str]:
     return lines
 
 
-@command("quorum config", "", options="--corosync_conf", default_of="quorum")
+@command("quorum config", "", options="--corosync_conf", default_of="quorum", nargs=0)
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the quorum configuration."""
-    if words:
-        raise PcsUsageError
     run.out("\n".join(format_quorum(run)))
 
 
-@command("quorum expected-votes", "<votes>")
+@command("quorum expected-votes", "<votes>", nargs=1)
 def set_expected_votes(run: Invocation, words: list[str]) -> None:
     """Set the number of expected votes until the next restart."""
-    if len(words) != 1:
-        raise PcsUsageError
     code, text = run.run_program("corosync-quorumtool", "-e", words[0])
     if code:
         raise PcsError(f"Unable to set expected votes: {text.strip()}")
@@ -93,11 +87,9 @@ def update(run: Invocation, words: list[str]) -> None:
     push(run, remove_empty_sections(update_two_node(set_section_options(tree, "quorum", given))), stopped=True)
 
 
-@command("quorum unblock", "", options="--force --yes")
+@command("quorum unblock", "", options="--force --yes", nargs=0)
 def unblock(run: Invocation, words: list[str]) -> None:
     """Stop waiting for nodes that you have verified are powered off."""
-    if words:
-        raise PcsUsageError
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
     code, text = run.run_program("corosync-cmapctl", "-g", "runtime.votequorum.wait_for_all_status")

@@ -60,11 +60,9 @@ def add(run: Invocation, words: list[str]) -> None:
     _control_service(run, nodes, "start")
 
 
-@command("quorum device update", "[<option>=<value>...] [model <option>=<value>...]", options=_OPTIONS)
+@command("quorum device update", "[<option>=<value>...] [model <option>=<value>...]", options=_OPTIONS, min_args=1)
 def update(run: Invocation, words: list[str]) -> None:
     """Change the options of the quorum device. An empty value removes an option."""
-    if not words:
-        raise PcsUsageError
     groups = _group_words(words)
     generic, net = parse_assignments(groups[""]), parse_assignments(groups["model"])
     tree = read_conf(run)
@@ -73,20 +71,16 @@ def update(run: Invocation, words: list[str]) -> None:
     _replace_device(run, tree, _with_net_options(set_options(device, generic), net))
 
 
-@command("quorum device heuristics delete|remove", options="--skip-offline")
+@command("quorum device heuristics delete|remove", options="--skip-offline", nargs=0)
 def remove_heuristics(run: Invocation, words: list[str]) -> None:
     """Remove the quorum device's heuristics."""
-    if words:
-        raise PcsUsageError
     tree = read_conf(run)
     _replace_device(run, tree, remove_sections(_require_device(tree), lambda section: section.name == "heuristics"))
 
 
-@command("quorum device delete|remove", options="--skip-offline")
+@command("quorum device delete|remove", options="--skip-offline", nargs=0)
 def remove(run: Invocation, words: list[str]) -> None:
     """Remove the quorum device from the cluster."""
-    if words:
-        raise PcsUsageError
     tree = read_conf(run)
     _require_device(tree)
     nodes = _list_targets(run, tree)
@@ -97,11 +91,9 @@ def remove(run: Invocation, words: list[str]) -> None:
     push(run, _with_device(tree, ConfSection("device")))
 
 
-@command("quorum device status", "[--full]", options="--full")
+@command("quorum device status", "[--full]", options="--full", nargs=0)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show this node's connection to the quorum device."""
-    if words:
-        raise PcsUsageError
     require_node(run)
     code, text = run.run_program("corosync-qdevice-tool", "-sv" if "--full" in run.options else "-s")
     if code:

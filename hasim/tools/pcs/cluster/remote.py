@@ -13,7 +13,7 @@ from hasim.tools.pcs.cluster.corosync_conf import list_corosync_nodes
 from hasim.tools.pcs.cluster.pcsd_client import run_on_node, write_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_options
-from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_resource
 from hasim.tools.pcs.resource.agent_metadata import find_agent
@@ -34,12 +34,11 @@ _UNREACHABLE = "pcs is unable to connect to the node(s)"
     "<node name> [<node address>] [port=<port>] [reconnect_interval=<time>] [op <action> <option>=<value>...]... "
     "[meta <name>=<value>...]",
     options="--wait --force --skip-offline --request-timeout --no-default-ops -f",
+    min_args=1,
 )
 def add_remote(run: Invocation, words: list[str]) -> None:
     """Add a remote node: copy the authentication key to the host, start pacemaker_remote there, and connect the
     cluster to it."""
-    if not words:
-        raise PcsUsageError
     name, rest = words[0], words[1:]
     address = rest.pop(0) if rest and "=" not in rest[0] and rest[0] not in ("op", "meta") else ""
     groups = group_by_keyword(rest, ("op", "meta"))
@@ -70,11 +69,10 @@ def add_remote(run: Invocation, words: list[str]) -> None:
     "cluster node add-guest",
     "<node name> <resource id> [remote-addr=<address>] [remote-port=<port>] [remote-connect-timeout=<time>]",
     options="--wait --force --skip-offline --request-timeout -f",
+    min_args=2,
 )
 def add_guest(run: Invocation, words: list[str]) -> None:
     """Turn a virtual machine resource into a guest node that can run resources."""
-    if len(words) < 2:
-        raise PcsUsageError
     name, id, options = words[0], words[1], parse_assignments(words[2:])
     reached = _check_reachable(run, name)
     options.setdefault("remote-addr", "")
@@ -181,10 +179,11 @@ def _control_service(run: Invocation, name: str, *verbs: str) -> None:
     "cluster node delete-remote|remove-remote",
     "<node name or address>",
     options="--force --skip-offline --request-timeout -f",
+    nargs=1,
 )
 def remove_remote(run: Invocation, words: list[str]) -> None:
     """Remove a remote node from the cluster and stop pacemaker_remote on it."""
-    wanted = _require_single(words)
+    wanted = words[0]
     matches = [
         primitive
         for primitive in list_primitives(run.cib)
@@ -200,10 +199,11 @@ def remove_remote(run: Invocation, words: list[str]) -> None:
     "cluster node delete-guest|remove-guest",
     "<node name, address or resource id>",
     options="--wait --force --skip-offline --request-timeout -f",
+    nargs=1,
 )
 def remove_guest(run: Invocation, words: list[str]) -> None:
     """Turn a guest node back into an ordinary virtual machine."""
-    wanted = _require_single(words)
+    wanted = words[0]
     matches = [
         primitive
         for primitive in list_primitives(run.cib)
@@ -218,12 +218,6 @@ def remove_guest(run: Invocation, words: list[str]) -> None:
         assert present is not None
         cib = set_values(cib, present, "meta_attributes", [(name, "") for name in ("remote-node", *GUEST_OPTIONS)])
     run.store(cib)
-
-
-def _require_single(words: list[str]) -> str:
-    if len(words) != 1:
-        raise PcsUsageError
-    return words[0]
 
 
 def _check_found(run: Invocation, matches: list[Element], wanted: str, kind: str) -> None:

@@ -81,11 +81,10 @@ def format_block(name: str, keys: dict[str, str], depth: int = 0) -> str:
     "[compression|crypto <option>=<value>...]] [totem <option>=<value>...] "
     "[quorum <option>=<value>...] [--start] [--enable]",
     options="--wait --start --enable --force --overwrite --corosync_conf --no-keys-sync --no-cluster-uuid",
+    min_args=2,
 )
 def setup(run: Invocation, words: list[str]) -> None:
     """Create a cluster by writing the Corosync configuration and keys to the given nodes."""
-    if len(words) < 2:
-        raise PcsUsageError
     plan = _parse_spec(run, words[0], words[1:])
     text = plan.format_conf()
     if "--corosync_conf" in run.options:

@@ -32,11 +32,10 @@ def _parse_role(run: Invocation, text: str) -> str:
     "constraint colocation add",
     "[<role>] <resource> with [<role>] <resource> [[score=]<score>] [<option>=<value>...] [id=<id>]",
     options="-f --force",
+    min_args=3,
 )
 def add_colocation(run: Invocation, words: list[str]) -> None:
     """Colocate one resource with another. A negative score keeps them apart."""
-    if len(words) < 3:
-        raise PcsUsageError
     rest, role, other_role = list(words), "", ""
     if words[2] == "with":
         role = _parse_role(run, rest.pop(0))
@@ -99,11 +98,9 @@ def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
     return element.get("rsc"), element.get("with-rsc"), *roles
 
 
-@command("constraint colocation delete|remove", "<resource> <resource>", options="-f")
+@command("constraint colocation delete|remove", "<resource> <resource>", options="-f", min_args=2)
 def delete_colocation(run: Invocation, words: list[str]) -> None:
     """Remove the colocation constraints between two resources."""
-    if len(words) < 2:
-        raise PcsUsageError
     cib = run.cib
     matches = [
         constraint
@@ -117,11 +114,9 @@ def delete_colocation(run: Invocation, words: list[str]) -> None:
     run.store(cib)
 
 
-@command("constraint colocation config", "", options="-f --full", default_of="constraint colocation")
+@command("constraint colocation config", "", options="-f --full", default_of="constraint colocation", nargs=0)
 def show_colocations(run: Invocation, words: list[str]) -> None:
     """Show colocation constraints."""
-    if words:
-        raise PcsUsageError
     run.out("\n".join(format_colocations(run.cib, with_ids="--full" in run.options)))
 
 
@@ -133,11 +128,10 @@ register_deprecated("constraint colocation show", "constraint colocation config"
     "[<action>] <resource> then [<action>] <resource> [kind=Optional|Mandatory|Serialize] [symmetrical=true|false] "
     "[id=<id>]",
     options="-f --force",
+    min_args=3,
 )
 def add_order(run: Invocation, words: list[str]) -> None:
     """Make an action on the first resource precede an action on the second. The default action is start."""
-    if len(words) < 3:
-        raise PcsUsageError
     rest = list(words)
     first = rest.pop(0) if rest[0] in _ACTIONS else "start"
     resource_id = rest.pop(0)
@@ -208,11 +202,9 @@ def _get_order_key(element: Element) -> tuple[str | None, ...]:
     return element.get("first"), element.get("then"), *actions
 
 
-@command("constraint order delete|remove", "<resource>...", options="-f")
+@command("constraint order delete|remove", "<resource>...", options="-f", min_args=1)
 def delete_order(run: Invocation, words: list[str]) -> None:
     """Remove resources from all ordering constraints."""
-    if not words:
-        raise PcsUsageError
     cib, deleted = run.cib, False
     for id in words:
         for constraint in cib.constraints.all("rsc_order"):
@@ -239,11 +231,9 @@ def _remove_member(constraint: Element, id: str) -> Element | None:
     return constraint.with_children(children) if any(part.tag == "resource_set" for part in children) else None
 
 
-@command("constraint order config", "", options="-f --full", default_of="constraint order")
+@command("constraint order config", "", options="-f --full", default_of="constraint order", nargs=0)
 def show_orders(run: Invocation, words: list[str]) -> None:
     """Show ordering constraints."""
-    if words:
-        raise PcsUsageError
     run.out("\n".join(format_orders(run.cib, with_ids="--full" in run.options)))
 
 

@@ -11,7 +11,7 @@ from hasim.tools.pcs.constraint.config_text import (
     format_order,
     format_ticket,
 )
-from hasim.tools.pcs.errors import PcsExit, PcsUsageError
+from hasim.tools.pcs.errors import PcsExit
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.references import find_referring_constraints
 
@@ -49,11 +49,9 @@ def show_config(run: Invocation, words: list[str]) -> None:
 register_deprecated("constraint list|show", "constraint config")
 
 
-@command("constraint delete|remove", "<constraint or rule id>...", options="-f")
+@command("constraint delete|remove", "<constraint or rule id>...", options="-f", min_args=1)
 def delete(run: Invocation, words: list[str]) -> None:
     """Remove constraints or their rules by ID."""
-    if not words:
-        raise PcsUsageError
     missing = False
     for id in words:
         cib = _remove_by_id(run.cib, id)
@@ -81,11 +79,9 @@ def _remove_by_id(cib: Cib, id: str) -> Cib | None:
     return None
 
 
-@command("constraint ref", "<resource id>...", options="-f")
+@command("constraint ref", "<resource id>...", options="-f", min_args=1)
 def show_references(run: Invocation, words: list[str]) -> None:
     """List the constraints that refer to the given resources."""
-    if not words:
-        raise PcsUsageError
     for id in words:
         plain, sets = find_referring_constraints(run.cib, id)
         run.out("\n".join([f"Resource: {id}", *(f"  {line}" for line in [*plain, *sorted(sets)] or ["No Matches."])]))

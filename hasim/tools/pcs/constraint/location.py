@@ -34,11 +34,10 @@ _RULE_OPTIONS = ("id", "role", "score", "score-attribute")
     "<resource> prefers|avoids <node>[=<score>]... | "
     "<resource> rule [id=<rule id>] [constraint-id=<id>] [role=Promoted|Unpromoted] [score=<score>] <expression>",
     options="--force -f",
+    min_args=3,
 )
 def create_location(run: Invocation, words: list[str]) -> None:
     """Make a resource prefer or avoid nodes, either by name or by a rule."""
-    if len(words) < 3:
-        raise PcsUsageError
     if words[1] == "rule":
         return _add_rule_location(run, words[0], words[2:])
     if words[1] not in ("prefers", "avoids"):
@@ -86,11 +85,10 @@ def _check_node(run: Invocation, name: str) -> None:
     "constraint location add",
     "<id> <resource> <node> [score=]<score> [resource-discovery=<option>]",
     options="--force -f",
+    min_args=4,
 )
 def add_location(run: Invocation, words: list[str]) -> None:
     """Add a location constraint with the given ID."""
-    if len(words) < 4:
-        raise PcsUsageError
     id, resource, node, score = words[:4]
     if score.startswith("score=") and run.release is not PcsRelease.V0_9:
         score = score.removeprefix("score=")
@@ -129,11 +127,9 @@ def _add(run: Invocation, id: str, resource: str, node: str, score: str, options
     run.store(add_constraint(cib, Element("rsc_location", attributes)))
 
 
-@command("constraint location delete|remove", "<id>", options="-f")
+@command("constraint location delete|remove", "<id>", options="-f", nargs=1)
 def delete_location(run: Invocation, words: list[str]) -> None:
     """Remove a location constraint."""
-    if len(words) != 1:
-        raise PcsUsageError
     matches = [constraint for constraint in run.cib.constraints.all("rsc_location") if constraint.id == words[0]]
     if not matches:
         raise PcsError(f"resource location id: {words[0]} not found.")
@@ -282,11 +278,10 @@ def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
     "constraint rule add",
     "<constraint id> [id=<rule id>] [role=Promoted|Unpromoted] [score=<score>] <expression>",
     options="-f --force",
+    min_args=1,
 )
 def add_rule(run: Invocation, words: list[str]) -> None:
     """Add a rule to a location constraint."""
-    if not words:
-        raise PcsUsageError
     options, rest = _split_rule_options(words[1:])
     cib = run.cib
     _check_schema(cib, rest)
@@ -299,11 +294,9 @@ def add_rule(run: Invocation, words: list[str]) -> None:
     run.store(cib.edit(holder, changed))
 
 
-@command("constraint rule delete|remove", "<rule id>", options="-f")
+@command("constraint rule delete|remove", "<rule id>", options="-f", min_args=1)
 def delete_rule(run: Invocation, words: list[str]) -> None:
     """Remove a rule. Removing the last rule also removes its constraint."""
-    if not words:
-        raise PcsUsageError
     for constraint in run.cib.constraints.all("rsc_location"):
         for rule in constraint.all("rule"):
             if rule.id != words[0]:

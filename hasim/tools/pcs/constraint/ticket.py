@@ -18,11 +18,14 @@ from hasim.tools.pcs.roles import get_schema_role, modernize_role
 _POLICIES = ("demote", "fence", "freeze", "stop")
 
 
-@command("constraint ticket add", "<ticket> [<role>] <resource> [loss-policy=<policy>] [id=<id>]", options="--force -f")
+@command(
+    "constraint ticket add",
+    "<ticket> [<role>] <resource> [loss-policy=<policy>] [id=<id>]",
+    options="--force -f",
+    min_args=2,
+)
 def add_ticket(run: Invocation, words: list[str]) -> None:
     """Make a resource depend on a ticket."""
-    if len(words) < 2:
-        raise PcsUsageError
     ticket, rest = words[0], words[1:]
     plain = [word for word in rest if "=" not in word]
     if len(plain) not in (1, 2) or rest[: len(plain)] != plain:
@@ -101,11 +104,9 @@ def add_ticket_set(run: Invocation, words: list[str]) -> None:
     add_sets(run, words, "rsc_ticket", ("loss-policy", "ticket"), _check_options)
 
 
-@command("constraint ticket delete|remove", "<ticket> <resource>", options="-f")
+@command("constraint ticket delete|remove", "<ticket> <resource>", options="-f", nargs=2)
 def delete_ticket(run: Invocation, words: list[str]) -> None:
     """Remove a resource's dependency on a ticket."""
-    if len(words) != 2:
-        raise PcsUsageError
     cib = run.cib
     matches = [constraint for constraint in cib.constraints.all("rsc_ticket") if constraint.get("ticket") == words[0]]
     removed = [constraint for constraint in matches if constraint.get("rsc") == words[1]]
@@ -116,11 +117,9 @@ def delete_ticket(run: Invocation, words: list[str]) -> None:
     run.store(cib)
 
 
-@command("constraint ticket config", "", options="-f --full", default_of="constraint ticket")
+@command("constraint ticket config", "", options="-f --full", default_of="constraint ticket", nargs=0)
 def show_tickets(run: Invocation, words: list[str]) -> None:
     """Show ticket constraints."""
-    if words:
-        raise PcsUsageError
     run.out("\n".join(format_tickets(run.cib, with_ids="--full" in run.options)))
 
 

@@ -9,7 +9,7 @@ from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config import print_header
 from hasim.tools.pcs.config_text import format_nvset, indent_lines
-from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.property import get_configured_properties, get_default_properties, show_defaults
 from hasim.tools.pcs.quoting import format_pairs
@@ -48,11 +48,9 @@ def show_properties(run: Invocation, words: list[str]) -> None:
     return None
 
 
-@command("config show", options="-f --corosync_conf", default_of="config", only=_ONLY)
+@command("config show", options="-f --corosync_conf", default_of="config", only=_ONLY, nargs=0)
 def show_all(run: Invocation, words: list[str]) -> None:
     """Show the whole configuration."""
-    if words:
-        raise PcsUsageError
     print_header(run)
     cib = run.cib
     resource_defaults, operation_defaults = (

@@ -157,10 +157,10 @@ def _format_interface(options: dict[str, str], ring: int) -> str:
     return format_block("interface", keys | ({"ttl": options[f"ttl{ring}"]} if f"ttl{ring}" in options else {}), 4)
 
 
-@command("cluster node add", "<node>[,<second address>]", options="--start --enable --wait --force", only=_ONLY)
+@command(
+    "cluster node add", "<node>[,<second address>]", options="--start --enable --wait --force", only=_ONLY, nargs=1
+)
 def add_node(run: Invocation, words: list[str]) -> None:
     """Add a node to the cluster."""
-    if len(words) != 1:
-        raise PcsUsageError
     addresses = words[0].split(",")
     node.add(run, [addresses[0], *(f"addr={address}" for address in addresses)])

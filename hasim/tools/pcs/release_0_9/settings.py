@@ -18,7 +18,6 @@ from hasim.tools.pcs.constraint import validation
 from hasim.tools.pcs.constraint.colocation_and_order import add_colocation
 from hasim.tools.pcs.constraint.config_text import LocationFormatter
 from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders, format_tickets
-from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.property import set_properties, show_config, unset_properties
 from hasim.tools.pcs.release_0_9.resource import format_all_resources
@@ -177,11 +176,9 @@ _register_defaults("resource defaults", "rsc_defaults")
 _register_defaults("resource op defaults", "op_defaults")
 
 
-@command("config show", options="-f --corosync_conf", default_of="config", only=_ONLY)
+@command("config show", options="-f --corosync_conf", default_of="config", only=_ONLY, nargs=0)
 def show_all(run: Invocation, words: list[str]) -> None:
     """Show the whole configuration."""
-    if words:
-        raise PcsUsageError
     print_header(run)
     cib = run.cib
     lines = ["", "Resources:", *format_all_resources(run, stonith=False), ""]

@@ -27,11 +27,9 @@ def _list_resource_agents() -> list[str]:
     return [name for name in list_agent_names() if not name.startswith("stonith:")]
 
 
-@command("resource list", "[<text in the name>]", options="--nodesc")
+@command("resource list", "[<text in the name>]", options="--nodesc", max_args=1)
 def list_agents(run: Invocation, words: list[str]) -> None:
     """List the available agents. Only their names are shown, because descriptions are not simulated."""
-    if len(words) > 1:
-        raise PcsUsageError
     names = _list_resource_agents()
     chosen = [name for name in names if not words or words[0].lower() in name.lower()]
     if not chosen:
@@ -57,11 +55,9 @@ def _list(run: Invocation, words: Sequence[str], names: Sequence[str]) -> None:
     run.out("\n".join(names))
 
 
-@command("resource agents", "[<standard>[:<provider>]]")
+@command("resource agents", "[<standard>[:<provider>]]", max_args=1)
 def list_provider_agents(run: Invocation, words: list[str]) -> None:
     """List the agents of a standard and provider."""
-    if len(words) > 1:
-        raise PcsUsageError
     prefix = f"{words[0]}:" if words else ""
     names = _list_resource_agents()
     agent_types = sorted({name.split(":")[-1] for name in names if name.startswith(prefix)})
@@ -70,19 +66,15 @@ def list_provider_agents(run: Invocation, words: list[str]) -> None:
     run.out("\n".join(agent_types))
 
 
-@command("resource describe", "[<standard>:[<provider>:]]<type> [--full]", options="--full")
+@command("resource describe", "[<standard>:[<provider>:]]<type> [--full]", options="--full", nargs=1)
 def describe_resource_agent(run: Invocation, words: list[str]) -> None:
     """Show the parameters and default operations of a resource agent."""
-    if len(words) != 1:
-        raise PcsUsageError
     _describe(run, resolve_agent_name(run, words[0]))
 
 
-@command("stonith describe", "<fence agent> [--full]", options="--full")
+@command("stonith describe", "<fence agent> [--full]", options="--full", nargs=1)
 def describe_fence_agent(run: Invocation, words: list[str]) -> None:
     """Show the parameters and default operations of a fence agent."""
-    if len(words) != 1:
-        raise PcsUsageError
     _describe(run, AgentName("stonith", "", words[0]))
 
 

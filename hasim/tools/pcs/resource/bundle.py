@@ -68,11 +68,10 @@ def _parse_options(groups: dict[str, list[list[str]]]) -> _BundleOptions:
     "resource bundle create",
     f"<bundle id> container <type> <option>=<value>... {_ARGUMENTS}",
     options="--force --disabled --wait -f",
+    min_args=1,
 )
 def create(run: Invocation, words: list[str]) -> None:
     """Create an empty bundle."""
-    if not words:
-        raise PcsUsageError
     id, groups = words[0], _group_arguments(words[1:])
     kind = ""
     if "container" in groups and "=" not in groups["container"][0][0]:
@@ -166,11 +165,10 @@ def find_bundle(run: Invocation, id: str) -> Element:
     "resource bundle reset",
     f"<bundle id> [container <option>=<value>...] {_ARGUMENTS}",
     options="--force --disabled --wait -f",
+    min_args=1,
 )
 def reset(run: Invocation, words: list[str]) -> None:
     """Replace all options of a bundle, keeping its resource."""
-    if not words:
-        raise PcsUsageError
     wanted = _parse_options(_group_arguments(words[1:]))
     bundle, cib = find_bundle(run, words[0]), run.cib
     if find_container(bundle) is None:
@@ -213,11 +211,10 @@ def _replace(run: Invocation, bundle: Element, base: Element, wanted: _BundleOpt
     "[port-map (add <option>=<value>...) | (delete|remove <id>...)]... "
     "[storage-map (add <option>=<value>...) | (delete|remove <id>...)]... [meta <name>=<value>...]",
     options="--force --wait -f",
+    min_args=1,
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change a bundle. An empty value removes an option."""
-    if not words:
-        raise PcsUsageError
     groups = _group_arguments(words[1:])
     ports, removed_ports = _parse_map_changes(groups.pop("port-map", []), "port-map")
     storage, removed_storage = _parse_map_changes(groups.pop("storage-map", []), "storage-map")

@@ -169,11 +169,9 @@ def is_promotable_agent(agent: ResolvedAgent) -> bool:
     return agent.name.provider != "pacemaker" or agent.agent is None or {"promote", "demote"} <= names
 
 
-@command("resource unclone", "<clone, resource or group id>", options="-f --wait")
+@command("resource unclone", "<clone, resource or group id>", options="-f --wait", nargs=1)
 def unclone(run: Invocation, words: list[str]) -> None:
     """Remove a clone, so that its resource or group runs on only one node."""
-    if len(words) != 1:
-        raise PcsUsageError
     cib, name = run.cib, words[0]
     resource = find_resource(cib, name, "primitive", "group")
     if resource is None:

@@ -29,12 +29,11 @@ _LEGACY_CONTAINERS = ("clone", "master", "bundle")
     "<resource id> [<standard>:[<provider>:]]<type> [<parameter>=<value>]... [op <action> <option>=<value>...]... "
     "[meta <name>=<value>...] [clone [<clone id>] [<name>=<value>...] | promotable [<clone id>] [<name>=<value>...]]",
     options="--agent-validation --before --after --group --force --disabled --no-default-ops --wait -f --future",
+    min_args=2,
 )
 def create(run: Invocation, words: list[str]) -> None:
     """Create a resource, optionally as a clone or in a group. Operations that you do not specify get the values
     that the agent recommends."""
-    if len(words) < 2:
-        raise PcsUsageError
     id, name = words[:2]
     containers = _LEGACY_CONTAINERS if run.release is PcsRelease.V0_9 else _CONTAINERS
     if "--future" in run.options:

@@ -17,11 +17,10 @@ from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
     "resource group add",
     "<group id> <resource id>... [--before <resource id> | --after <resource id>]",
     options="--wait -f --after --before",
+    min_args=2,
 )
 def add_to_group(run: Invocation, words: list[str]) -> None:
     """Add resources to a group, creating the group if necessary."""
-    if len(words) < 2:
-        raise PcsUsageError
     if "--after" in run.options and "--before" in run.options:
         raise PcsUsageError("you cannot specify both --before and --after")
     cib = run.cib
@@ -127,30 +126,17 @@ def _move_into_group(cib: Cib, group: Element, resources: list[Element], adjacen
     return cib.edit(now, now.with_children((*now.children[:at], *resources, *now.children[at:])))
 
 
-@command("resource group list", options="-f")
+@command("resource group list", options="-f", nargs=0)
 def list_groups(run: Invocation, words: list[str]) -> None:
     """List groups and their members."""
-    if words:
-        raise PcsUsageError
     for group in (element for element in run.cib.resources.walk() if element.tag == "group"):
         run.out(" ".join([f"{group.id}:", *(member.id for member in group.all("primitive"))]))
 
 
 @command("resource group delete|remove", "<group id> [<resource id>...]", options="--wait -f")
-def delete_from_group(run: Invocation, words: list[str]) -> None:
-    """Remove the given resources, or all resources, from a group."""
-    _ungroup(run, words)
-
-
-@command("resource ungroup", "<group id> [<resource id>...]", options="--wait -f")
+@command("resource ungroup", "<group id> [<resource id>...]", options="--wait -f", min_args=1)
 def ungroup(run: Invocation, words: list[str]) -> None:
     """Remove the given resources, or all resources, from a group."""
-    _ungroup(run, words)
-
-
-def _ungroup(run: Invocation, words: list[str]) -> None:
-    if not words:
-        raise PcsUsageError
     run.store(move_out_of_group(run, run.cib, words[0], words[1:]))
     wait_until_idle(run)
 

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, find_defining_element, find_parent, list_members
 
@@ -41,11 +40,9 @@ class _TreeNode:
     is_repeated: bool = False
 
 
-@command("resource relations", "<resource id>", options="-f --full")
+@command("resource relations", "<resource id>", options="-f --full", nargs=1)
 def show_relations(run: Invocation, words: list[str]) -> None:
     """Show what a resource depends on, and what depends on it."""
-    if len(words) != 1:
-        raise PcsUsageError
     cib, id = run.cib, words[0]
     resource = find_any_resource(cib, id)
     if resource is None:

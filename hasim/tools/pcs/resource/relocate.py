@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
+from hasim.tools.pcs.errors import PcsError, PcsExit
 from hasim.tools.pcs.ids import collect_used_ids, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, find_parent_bundle, find_parent_clone
@@ -33,11 +33,9 @@ class _PreferredLocation:
     promoted: str = ""
 
 
-@command("resource relocate show")
+@command("resource relocate show", nargs=0)
 def show(run: Invocation, words: list[str]) -> None:
     """Show where resources would run without stickiness."""
-    if words:
-        raise PcsUsageError
     if "-f" in run.options:
         raise PcsError("Specified option '-f' is not supported in this command")
     text = simulate_transition(run, _clear_stickiness(run, ())[0]).text
@@ -69,11 +67,9 @@ def relocate(run: Invocation, words: list[str]) -> None:
     _relocate(run, words, dry=False)
 
 
-@command("resource relocate clear", "", options="-f")
+@command("resource relocate clear", "", options="-f", nargs=0)
 def clear(run: Invocation, words: list[str]) -> None:
     """Remove any constraints left by `resource relocate run`."""
-    if words:
-        raise PcsUsageError
     run.store(_remove_constraints(run, run.cib))
 
 

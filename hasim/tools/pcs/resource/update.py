@@ -36,14 +36,13 @@ Pairs = list[tuple[str, str]]
     "resource update",
     "<resource id> [<parameter>=<value>]... [op <action> <option>=<value>...]... [meta <name>=<value>...]",
     options="-f --wait --force --agent-validation",
+    min_args=1,
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change a resource's parameters, operations, and meta-attributes, or a clone's options.
 
     An empty value removes one.
     """
-    if not words:
-        raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith update")
     update_resource(run, words)
 
@@ -263,11 +262,9 @@ def format_operation(operation: Element) -> str:
     return " ".join([*parts, f"({operation.id})"])
 
 
-@command("resource op add", "<resource id> <action> [<option>=<value>]...", options="-f --force")
+@command("resource op add", "<resource id> <action> [<option>=<value>]...", options="-f --force", min_args=1)
 def add_resource_op(run: Invocation, words: list[str]) -> None:
     """Add an operation to a resource."""
-    if not words:
-        raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith op add")
     add_op(run, words)
 
@@ -279,11 +276,14 @@ def add_op(run: Invocation, words: list[str]) -> None:
     run.store(add_operation(run, run.cib, words[0], words[1], parse_option_pairs(words[2:])))
 
 
-@command("resource op delete|remove", "<resource id> <action> [<option>=<value>]... | <operation id>", options="-f")
+@command(
+    "resource op delete|remove",
+    "<resource id> <action> [<option>=<value>]... | <operation id>",
+    options="-f",
+    min_args=1,
+)
 def delete_resource_op(run: Invocation, words: list[str]) -> None:
     """Remove an operation by its ID or exact options. Without options, remove all operations for the action."""
-    if not words:
-        raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith op delete")
     delete_op(run, words)
 
@@ -312,11 +312,9 @@ def delete_op(run: Invocation, words: list[str]) -> None:
     run.store(cib)
 
 
-@command("resource meta", "<resource, group or clone id> <name>=<value>...", options="--force --wait -f")
+@command("resource meta", "<resource, group or clone id> <name>=<value>...", options="--force --wait -f", min_args=1)
 def update_meta(run: Invocation, words: list[str]) -> None:
     """Set meta-attributes. An empty value removes a meta-attribute."""
-    if not words:
-        raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith meta")
     set_meta(run, words)
 

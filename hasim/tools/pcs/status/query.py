@@ -32,11 +32,10 @@ _TAGS = ("resource", "group", "clone", "bundle", "replica")
     "[instances all|any|none] | is-in-group|is-in-clone|is-in-bundle [<id>] | get-type | get-nodes | get-members | "
     "get-index-in-group",
     options="-f --quiet",
+    min_args=2,
 )
 def query_resource(run: Invocation, words: list[str]) -> None:
     """Query the status of a resource. The exit status is 0 for True and 2 for False."""
-    if len(words) < 2:
-        raise PcsUsageError
     cib, id = run.cib, words[0]
     resource = find_any_resource(cib, id)
     if words[1:] == ["exists"]:

@@ -21,11 +21,11 @@ _MOVE_WARNING = (
 _SERVICES = ("corosync", "pacemaker", "pcsd", "sbd")
 
 
-@command("status status", "[--full] [--hide-inactive]", options="--hide-inactive --full -f", default_of="status")
+@command(
+    "status status", "[--full] [--hide-inactive]", options="--hide-inactive --full -f", default_of="status", nargs=0
+)
 def show_full_status(run: Invocation, words: list[str]) -> None:
     """Show the state of the cluster, its resources, and its services."""
-    if words:
-        raise PcsUsageError
     if "-f" in run.options and "--corosync_conf" not in run.options:
         raise PcsError("When '-f' is specified, '--corosync_conf' must be specified as well")
     full = "--full" in run.options
@@ -112,16 +112,9 @@ def _format_services(run: Invocation) -> list[str]:
     return lines
 
 
-@command("status cluster", "", options="-f")
+@command("status cluster", "", options="-f", nargs=0)
 def show_cluster(run: Invocation, words: list[str]) -> None:
     """Show the cluster summary and the status of the nodes."""
-    print_cluster_summary(run, words)
-
-
-def print_cluster_summary(run: Invocation, words: list[str]) -> None:
-    """Print what `pcs status cluster` and `pcs cluster status` show."""
-    if words:
-        raise PcsUsageError
     code, text = run.run_program("crm_mon", "-1", "-r")
     if code:
         raise PcsError("cluster is not currently running on this node")
@@ -154,22 +147,18 @@ def show_quorum(run: Invocation, words: list[str]) -> None:
     quorum_status(run, words)
 
 
-@command("status corosync", "")
+@command("status corosync", "", nargs=0)
 def show_corosync(run: Invocation, words: list[str]) -> None:
     """Show the Corosync membership."""
-    if words:
-        raise PcsUsageError
     code, text = run.run_program("corosync-quorumtool", "-l")
     if code:
         raise PcsError("corosync not running")
     run.out(text.rstrip())
 
 
-@command("status xml", "", options="-f")
+@command("status xml", "", options="-f", nargs=0)
 def show_xml(run: Invocation, words: list[str]) -> None:
     """Show the state of the cluster as XML."""
-    if words:
-        raise PcsUsageError
     code, text = run.run_program("crm_mon", "--one-shot", "--inactive", "--output-as", "xml")
     if code:
         raise PcsError(text.rstrip())
@@ -236,11 +225,9 @@ def _list_node_headings(node: Node, busy: set[str]) -> list[str]:
     return headings + (["Maintenance"] if node.maintenance else []) or ["Online"]
 
 
-@command("status wait", "[<seconds>]")
+@command("status wait", "[<seconds>]", max_args=1)
 def wait_until_settled(run: Invocation, words: list[str]) -> None:
     """Wait until the cluster is idle."""
-    if len(words) > 1:
-        raise PcsUsageError
     code, text = run.run_program("crm_resource", "--wait", *([f"--timeout={words[0]}"] if words else []))
     if code:
         raise PcsError(f"waiting timeout\n\n{text}".rstrip() if code == 124 else text.rstrip())

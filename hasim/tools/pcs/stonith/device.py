@@ -59,20 +59,21 @@ def create(run: Invocation, words: list[str]) -> None:
     wait_for(run, id, running="--disabled" not in run.options)
 
 
-@command("stonith update", "<stonith id> [<parameter>=<value>]...", options="-f --wait --force --agent-validation")
+@command(
+    "stonith update",
+    "<stonith id> [<parameter>=<value>]...",
+    options="-f --wait --force --agent-validation",
+    min_args=1,
+)
 def update(run: Invocation, words: list[str]) -> None:
     """Change a fence device. An empty value removes a parameter."""
-    if not words:
-        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource update")
     update_resource(run, words)
 
 
-@command("stonith meta", "<stonith id> <name>=<value>...", options="-f --force --wait")
+@command("stonith meta", "<stonith id> <name>=<value>...", options="-f --force --wait", min_args=1)
 def update_meta(run: Invocation, words: list[str]) -> None:
     """Set meta-attributes of a fence device."""
-    if not words:
-        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource meta")
     set_meta(run, words)
 
@@ -84,20 +85,18 @@ def delete(run: Invocation, words: list[str]) -> None:
     delete_resources(run, words)
 
 
-@command("stonith op add", "<stonith id> <action> [<option>=<value>]...", options="-f --force")
+@command("stonith op add", "<stonith id> <action> [<option>=<value>]...", options="-f --force", min_args=1)
 def add_device_op(run: Invocation, words: list[str]) -> None:
     """Add an operation to a fence device."""
-    if not words:
-        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource op add")
     add_op(run, words)
 
 
-@command("stonith op delete|remove", "<stonith id> <action> [<option>=<value>]... | <operation id>", options="-f")
+@command(
+    "stonith op delete|remove", "<stonith id> <action> [<option>=<value>]... | <operation id>", options="-f", min_args=1
+)
 def delete_device_op(run: Invocation, words: list[str]) -> None:
     """Remove an operation from a fence device."""
-    if not words:
-        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource op delete")
     delete_op(run, words)
 
@@ -148,11 +147,9 @@ command("stonith failcount show", "[<stonith id>] [node=<node>]", options="--ful
 )
 
 
-@command("stonith list", "[<text in the name>]", options="--nodesc")
+@command("stonith list", "[<text in the name>]", options="--nodesc", max_args=1)
 def list_agents(run: Invocation, words: list[str]) -> None:
     """List fence agents. Only their names are shown, because descriptions are not simulated."""
-    if len(words) > 1:
-        raise PcsUsageError
     names = [name.removeprefix("stonith:") for name in list_agent_names() if name.startswith("stonith:")]
     chosen = [name for name in names if not words or words[0].lower() in name.lower()]
     if not chosen:

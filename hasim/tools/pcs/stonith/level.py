@@ -66,11 +66,9 @@ def _is_match(level: Element, index: str, target: FencingTarget | None, devices:
     return not devices or level.get("devices") == ",".join(devices)
 
 
-@command("stonith level add", "<level> <target> <stonith id>...", options="-f --force")
+@command("stonith level add", "<level> <target> <stonith id>...", options="-f --force", min_args=3)
 def add_level(run: Invocation, words: list[str]) -> None:
     """Add a fencing level. All of its devices must succeed; otherwise, the next level is tried."""
-    if len(words) < 3:
-        raise PcsUsageError
     target = _parse_target(words[1])
     devices = _parse_devices(run, words[2:])
     warn_about_resource(run, devices)
@@ -119,11 +117,9 @@ def _check_devices(run: Invocation, cib: Cib, devices: list[str]) -> None:
         run.error_unless_forced(f"Stonith resource(s) {format_quoted_list(missing)} do not exist")
 
 
-@command("stonith level delete|remove", "<level> [target <target>] [stonith <stonith id>...]", options="-f")
+@command("stonith level delete|remove", "<level> [target <target>] [stonith <stonith id>...]", options="-f", min_args=1)
 def delete_level(run: Invocation, words: list[str]) -> None:
     """Remove a fencing level."""
-    if not words:
-        raise PcsUsageError
     older = len(words) > 1 and words[1] not in ("target", "stonith")
     target, devices = _parse_keywords(run, words[1:])
     _remove(run, words[0], target, devices, older=older)
@@ -216,21 +212,17 @@ def format_levels(cib: Cib) -> list[str]:
     return lines
 
 
-@command("stonith level config", "", options="-f", default_of="stonith level")
+@command("stonith level config", "", options="-f", default_of="stonith level", nargs=0)
 def show_levels(run: Invocation, words: list[str]) -> None:
     """Show the fencing levels."""
-    if words:
-        raise PcsUsageError
     lines = format_levels(run.cib)
     if lines:
         run.out("\n".join(lines))
 
 
-@command("stonith level verify", "", options="-f")
+@command("stonith level verify", "", options="-f", nargs=0)
 def verify_levels(run: Invocation, words: list[str]) -> None:
     """Check that all nodes and devices in the fencing levels exist."""
-    if words:
-        raise PcsUsageError
     cib = run.cib
     stonith = {element.id for element in cib.resources.walk() if element.get("class") == "stonith"}
     named = {device for level in _list_levels(cib) for device in (level.get("devices") or "").split(",")}

@@ -219,21 +219,17 @@ def _switch(run: Invocation, nodes: Sequence[str], verb: str, doing: str, done: 
     run.warn(RESTART)
 
 
-@command("stonith sbd disable", "", options="--request-timeout --skip-offline")
+@command("stonith sbd disable", "", options="--request-timeout --skip-offline", nargs=0)
 def disable(run: Invocation, words: list[str]) -> None:
     """Disable SBD on all nodes. The change takes effect when the cluster restarts."""
-    if words:
-        raise PcsUsageError
     nodes = _list_reachable(run, _list_cluster_nodes(run))
     _set_timeout(run, "0")
     _switch(run, nodes, "disable", "Disabling", "disabled")
 
 
-@command("stonith sbd status", "[--full]", options="--full --request-timeout")
+@command("stonith sbd status", "[--full]", options="--full --request-timeout", nargs=0)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show the status of SBD on each node and the messages on this node's SBD disks."""
-    if words:
-        raise PcsUsageError
     lines = ["SBD STATUS", "<node name>: <installed> | <enabled> | <running>"]
     for node in _list_cluster_nodes(run):
         reached = run_on_node(run, node, "true")[0] == 0
@@ -259,11 +255,9 @@ def _read_settings(run: Invocation, node: str) -> dict[str, str]:
     return read_sysconfig(require_node_context(run.context).sim.machines[node].files)
 
 
-@command("stonith sbd config", "", options="--request-timeout")
+@command("stonith sbd config", "", options="--request-timeout", nargs=0)
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the SBD settings."""
-    if words:
-        raise PcsUsageError
     by_node = {
         node: _read_settings(run, node) for node in _list_cluster_nodes(run) if run_on_node(run, node, "true")[0] == 0
     }
