@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.cib_edits import get_value, replace_child
@@ -12,7 +10,7 @@ from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import format_not_found, has_other_type
+from hasim.tools.pcs.lookup import format_not_found, has_other_type, require_element
 from hasim.tools.pcs.property import change_properties
 
 _ROLE, _USER, _GROUP, _PERMISSION = "acl_role", "acl_target", "acl_group", "acl_permission"
@@ -64,16 +62,6 @@ def disable(run: Invocation, words: list[str]) -> None:
     change_properties(run, {"enable-acl": "false"})
 
 
-def _require_element(run: Invocation, tag: str, id: str) -> Element:
-    """Return the element with this tag and id; abort if there is none."""
-    match = next(
-        (element for element in run.cib.section("acls").walk() if element.tag == tag and element.id == id), None
-    )
-    if match is None:
-        run.abort(format_not_found(run.cib, id, (tag,)))
-    return match
-
-
 def _require_by_name(run: Invocation, id: str) -> Element:
     """Return the user with the given name, or abort. A group must be specified with its keyword."""
     users = [user for user in run.cib.section("acls").all(_USER) if user.id == id]
@@ -81,14 +69,6 @@ def _require_by_name(run: Invocation, id: str) -> Element:
         taken = has_other_type(run.cib, id, ())
         run.abort(format_not_found(run.cib, id, (_USER,) if taken else (_GROUP, _USER)))
     return users[0]
-
-
-def _require_user(run: Invocation, id: str) -> Element:
-    return _require_element(run, _USER, id)
-
-
-def _require_group(run: Invocation, id: str) -> Element:
-    return _require_element(run, _GROUP, id)
 
 
 def _check_new(run: Invocation, description: str, id: str) -> None:
@@ -153,7 +133,7 @@ def create_role(run: Invocation, words: list[str]) -> None:
 @command("acl role delete|remove", "<role id>", options="-f --autodelete", nargs=1)
 def delete_role(run: Invocation, words: list[str]) -> None:
     """Delete a role. With --autodelete, also delete users and groups that have no roles left."""
-    cib = run.cib.edit(_require_element(run, _ROLE, words[0]), None)
+    cib = run.cib.edit(require_element(run.cib, _ROLE, words[0]), None)
     for subject in cib.section("acls").all(_USER, _GROUP):
         cib = cib.edit(subject, _remove_role(subject, words[0], "--autodelete" in run.options))
     run.store(cib)
@@ -168,21 +148,20 @@ def _remove_role(holder: Element, role: str, autodelete: bool) -> Element | None
     return holder.with_children(kept) if removed else holder
 
 
-def _parse_assignment(words: list[str], keyword: str) -> tuple[str, str, Callable[[Invocation, str], Element]]:
-    """Parse a role assignment into the role, the user or group name, and a function that looks up that name."""
-    finders = {"user": _require_user, "group": _require_group}
+def _parse_assignment(run: Invocation, words: list[str], keyword: str) -> tuple[str, Element]:
+    """Parse a role assignment into the role and the user or group."""
+    tags = {"user": _USER, "group": _GROUP}
     if len(words) == 2 or (len(words) == 3 and words[1] == keyword):
-        return words[0], words[-1], _require_by_name
-    if (len(words) == 3 or (len(words) == 4 and words[1] == keyword)) and words[-2] in finders:
-        return words[0], words[-1], finders[words[-2]]
+        return words[0], _require_by_name(run, words[-1])
+    if (len(words) == 3 or (len(words) == 4 and words[1] == keyword)) and words[-2] in tags:
+        return words[0], require_element(run.cib, tags[words[-2]], words[-1])
     raise PcsUsageError
 
 
 @command("acl role assign", "<role id> [to] [user|group] <user or group>", options="-f")
 def assign_role(run: Invocation, words: list[str]) -> None:
     """Assign a role to a user or group."""
-    role, name, find = _parse_assignment(words, "to")
-    holder = find(run, name)
+    role, holder = _parse_assignment(run, words, "to")
     run.store(run.cib.edit(holder, _add_roles(run, holder, [role])))
 
 
@@ -201,8 +180,7 @@ def _add_roles(run: Invocation, holder: Element, roles: list[str]) -> Element:
 @command("acl role unassign", "<role id> [from] [user|group] <user or group>", options="-f --autodelete")
 def unassign_role(run: Invocation, words: list[str]) -> None:
     """Unassign a role from a user or group. With --autodelete, delete the user or group if it has no roles left."""
-    role, name, find = _parse_assignment(words, "from")
-    holder = find(run, name)
+    role, holder = _parse_assignment(run, words, "from")
     if not any(reference.id == role for reference in holder.all("role")):
         run.abort(f"Role '{role}' is not assigned to '{holder.id}'")
     run.store(run.cib.edit(holder, _remove_role(holder, role, "--autodelete" in run.options)))
@@ -226,13 +204,13 @@ def create_group(run: Invocation, words: list[str]) -> None:
 @command("acl user delete|remove", "<user>", options="-f", nargs=1)
 def delete_user(run: Invocation, words: list[str]) -> None:
     """Delete an ACL user."""
-    run.store(run.cib.edit(_require_element(run, _USER, words[0]), None))
+    run.store(run.cib.edit(require_element(run.cib, _USER, words[0]), None))
 
 
 @command("acl group delete|remove", "<group>", options="-f", nargs=1)
 def delete_group(run: Invocation, words: list[str]) -> None:
     """Delete an ACL group."""
-    run.store(run.cib.edit(_require_element(run, _GROUP, words[0]), None))
+    run.store(run.cib.edit(require_element(run.cib, _GROUP, words[0]), None))
 
 
 @command("acl permission add", "<role id> ((read|write|deny) (xpath <query>|id <id>))...", options="-f", min_args=4)
@@ -253,6 +231,6 @@ def add_permission(run: Invocation, words: list[str]) -> None:
 @command("acl permission delete|remove", "<permission id>", options="-f", nargs=1)
 def delete_permission(run: Invocation, words: list[str]) -> None:
     """Remove a permission."""
-    permission = _require_element(run, _PERMISSION, words[0])
+    permission = require_element(run.cib, _PERMISSION, words[0])
     role = next(candidate for candidate in run.cib.section("acls").all(_ROLE) if permission in candidate.children)
     run.store(run.cib.edit(role, replace_child(role, permission, None)))

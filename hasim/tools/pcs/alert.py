@@ -11,7 +11,7 @@ from hasim.tools.pcs.error_messages import format_missing_options
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import format_not_found
+from hasim.tools.pcs.lookup import format_not_found, require_element
 
 _SETS = (("instance_attributes", "Options"), ("meta_attributes", "Meta options"))
 _OPTIONS = " [options <name>=<value>...] [meta <name>=<value>...]"
@@ -76,13 +76,6 @@ def _update_sets(cib: Cib, tag: str, id: str, sets: list[dict[str, str]]) -> Cib
     return cib
 
 
-def _require_element(run: Invocation, tag: str, id: str) -> Element:
-    element = find_element(run.cib, tag, id)
-    if element is None:
-        run.abort(format_not_found(run.cib, id, (tag,)))
-    return element
-
-
 @command(
     "alert create",
     f"path=<path> [id=<id>] [description=<text>]{_OPTIONS}",
@@ -117,7 +110,7 @@ def _get_description(main: dict[str, str], default: str | None) -> dict[str, str
 def update(run: Invocation, words: list[str]) -> None:
     """Change an alert. An empty value removes an option."""
     main, sets = _parse_arguments(words[1:], ("description", "path"))
-    alert = _require_element(run, "alert", words[0])
+    alert = require_element(run.cib, "alert", words[0])
     changed = alert.with_attributes(_get_description(main, alert.get("description")))
     if main.get("path"):
         changed = changed.with_attributes({"path": main["path"]})
@@ -158,7 +151,7 @@ def add_recipient(run: Invocation, words: list[str]) -> None:
         main["id"] = make_unique_id(f"{words[0]}-recipient", collect_used_ids(cib))
     elif main["id"] in collect_used_ids(cib):
         run.abort(f"'{main['id']}' already exists")
-    alert = _require_element(run, "alert", words[0])
+    alert = require_element(run.cib, "alert", words[0])
     _check_value(run, alert, main["value"], "")
     new = Element("recipient", {"id": main["id"], "value": main["value"]}).with_attributes(_get_description(main, ""))
     run.store(_update_sets(cib.edit(alert, alert.with_child(new)), "recipient", new.id, sets))
@@ -181,7 +174,7 @@ def update_recipient(run: Invocation, words: list[str]) -> None:
     main, sets = _parse_arguments(words[1:], ("description", "value"))
     if main.get("value") == "":
         run.abort("Recipient value '' is not valid.")
-    recipient = _require_element(run, "recipient", words[0])
+    recipient = require_element(run.cib, "recipient", words[0])
     changed = recipient.with_attributes(_get_description(main, recipient.get("description")))
     if "value" in main:
         alert = next(alert for alert in run.cib.section("alerts").all("alert") if recipient in alert.children)

@@ -14,12 +14,13 @@ from hasim.tools.pcs.roles import modernize_role
 
 _CONTAINERS = ("docker", "podman", "rkt")
 _CONTAINER = ("image", "replicas", "replicas-per-host", "promoted-max", "run-command", "network", "options")
-_NETWORK = ("ip-range-start", "control-port", "host-interface", "host-netmask", "add-host")
-_PORT = ("port", "internal-port", "range")
-_STORAGE = ("source-dir", "source-dir-root", "target-dir", "options")
-
+_BUNDLE_OPTIONS = {
+    **dict.fromkeys(_CONTAINERS, _CONTAINER),
+    "network": ("ip-range-start", "control-port", "host-interface", "host-netmask", "add-host"),
+    "port-mapping": ("port", "internal-port", "range"),
+    "storage-mapping": ("source-dir", "source-dir-root", "target-dir", "options"),
+}
 Pairs = list[tuple[str, str]]
-Texts = Callable[[Iterable[tuple[str, str]]], list[str]]
 
 
 def find_container(bundle: Element) -> Element | None:
@@ -27,10 +28,10 @@ def find_container(bundle: Element) -> Element | None:
     return next(iter(bundle.all(*_CONTAINERS)), None)
 
 
-def _get_pairs(element: Element, names: Sequence[str]) -> Pairs:
-    """Return (name, value) pairs for the named attributes that are set on the element."""
+def get_bundle_pairs(element: Element) -> Pairs:
+    """Return the options of a bundle's container, network, or mapping as (name, value) pairs."""
     pairs: Pairs = []
-    for name in names:
+    for name in _BUNDLE_OPTIONS[element.tag]:
         value = element.get(name)
         if name == "promoted-max" and value is None:
             value = element.get("masters")
@@ -40,46 +41,24 @@ def _get_pairs(element: Element, names: Sequence[str]) -> Pairs:
     return pairs
 
 
-def get_container_pairs(element: Element) -> Pairs:
-    """Return the container options as (name, value) pairs."""
-    return _get_pairs(element, _CONTAINER)
-
-
-def get_network_pairs(element: Element) -> Pairs:
-    """Return the network options as (name, value) pairs."""
-    return _get_pairs(element, _NETWORK)
-
-
-def get_port_pairs(element: Element) -> Pairs:
-    """Return the options of a port mapping as (name, value) pairs."""
-    return _get_pairs(element, _PORT)
-
-
-def get_storage_pairs(element: Element) -> Pairs:
-    """Return the options of a storage mapping as (name, value) pairs."""
-    return _get_pairs(element, _STORAGE)
-
-
-def format_bundle(element: Element, texts: Texts) -> list[str]:
-    """Return the lines for the container, network, ports and storage of a bundle; `texts` formats the pairs."""
+def format_bundle(element: Element) -> list[str]:
+    """Return the lines for the container, network, ports and storage of a bundle."""
     lines: list[str] = []
     container = find_container(element)
     if container is not None:
-        lines.append(" ".join([f"{container.tag.capitalize()}:", *texts(get_container_pairs(container))]))
+        lines.append(" ".join([f"{container.tag.capitalize()}:", *format_pairs(get_bundle_pairs(container))]))
     network, storage = element.first("network"), element.first("storage")
     if network is not None:
-        pairs = get_network_pairs(network)
-        lines += [" ".join(["Network:", *texts(pairs)])] if pairs else []
-        lines += _format_mappings("Port Mapping:", network.all("port-mapping"), get_port_pairs, texts)
+        pairs = get_bundle_pairs(network)
+        lines += [" ".join(["Network:", *format_pairs(pairs)])] if pairs else []
+        lines += _format_mappings("Port Mapping:", network.all("port-mapping"))
     if storage is not None:
-        lines += _format_mappings("Storage Mapping:", storage.all("storage-mapping"), get_storage_pairs, texts)
+        lines += _format_mappings("Storage Mapping:", storage.all("storage-mapping"))
     return lines
 
 
-def _format_mappings(
-    title: str, elements: Sequence[Element], pairs: Callable[[Element], Pairs], texts: Texts
-) -> list[str]:
-    lines = [f"  {' '.join([*texts(pairs(mapping)), f'({mapping.id})'])}" for mapping in elements]
+def _format_mappings(title: str, elements: Sequence[Element]) -> list[str]:
+    lines = [f"  {' '.join([*format_pairs(get_bundle_pairs(mapping)), f'({mapping.id})'])}" for mapping in elements]
     return [title, *lines] if lines else []
 
 
@@ -200,7 +179,7 @@ def _format_container(label: str) -> Callable[[Element, list[str], bool], list[s
 def _format_bundle(element: Element, output: list[str], dense: bool) -> list[str]:
     description = element.get("description")
     lines = [f"Description: {description}"] if description else []
-    lines += [*format_bundle(element, format_pairs), *_format_first_set(element, "meta_attributes", "Meta Attributes")]
+    lines += [*format_bundle(element), *_format_first_set(element, "meta_attributes", "Meta Attributes")]
     inner = [line for member in list_members(element) for line in format_resource(member, dense=dense)]
     return [f"Bundle: {element.id}", *indent_lines([*lines, *inner])]
 

@@ -181,9 +181,23 @@ class Invocation:
 
     def raise_if_failed(self) -> None:
         """Abort with pcs's final error message if any error has been reported."""
-        if self.failed and self.release is not PcsRelease.V0_9:
+        if self.failed:
+            self._exit_with_summary()
+
+    def fail(self, text: str) -> NoReturn:
+        """Report an error and abort with pcs's final error message."""
+        self.error(text)
+        self._exit_with_summary()
+
+    def _exit_with_summary(self) -> NoReturn:
+        if self.release is not PcsRelease.V0_9:
             self.err(f"Error: {CANNOT_CONTINUE}")
-        self.exit_if_failed()
+        raise PcsExit
+
+    def require_node(self) -> None:
+        """Raise PcsError if `-f` was given, for commands that need a node."""
+        if self.on_file:
+            raise PcsError("Specified option '-f' is not supported in this command")
 
     def run_program(self, *words: str) -> tuple[int, str]:
         """Run another program on this node; return its exit status and all its output."""

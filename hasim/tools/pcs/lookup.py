@@ -8,6 +8,8 @@ from hasim.cib import Cib, Element
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.pcs.cib_edits import find_element
+from hasim.tools.pcs.errors import PcsError
 
 _CLONES = ("clone", "master")
 
@@ -20,6 +22,13 @@ def find_resource(cib: Cib, id: str, *tags: str) -> Element | None:
 def find_any_resource(cib: Cib, id: str) -> Element | None:
     """Return the resource with this id, or None if there is none."""
     return find_resource(cib, id, *RESOURCE_TAGS)
+
+
+def get_resource(cib: Cib, id: str) -> Element:
+    """Return the resource with this id, which must exist."""
+    resource = find_any_resource(cib, id)
+    assert resource is not None
+    return resource
 
 
 def find_parent(cib: Cib, element: Element) -> Element | None:
@@ -114,3 +123,11 @@ def format_not_found(cib: Cib, id: str, tags: Collection[str]) -> str:
         return f"{type_names} '{id}' does not exist"
     article = "an" if type_names.startswith(("ACL", "options set")) else "a"
     return f"'{id}' is not {article} {type_names}"
+
+
+def require_element(cib: Cib, tag: str, id: str) -> Element:
+    """Return the element with this tag and id. Raises PcsError if there is none."""
+    element = find_element(cib, tag, id)
+    if element is None:
+        raise PcsError(format_not_found(cib, id, (tag,)))
+    return element

@@ -7,7 +7,7 @@ from hasim.tools.pcs.cib_edits import replace_child
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_parent, find_resource
 
-_RESOURCE_ATTRIBUTES = ("rsc", "first", "then", "with-rsc")
+RESOURCE_ATTRIBUTES = ("rsc", "first", "then", "with-rsc")
 _ORDER = ("rsc_colocation", "rsc_location", "rsc_order", "rsc_ticket")
 
 
@@ -26,7 +26,7 @@ def find_referring_constraints(cib: Cib, id: str) -> tuple[list[str], list[str]]
         constraint_ids += [
             constraint.id
             for constraint in cib.constraints.all(tag)
-            if any(constraint.get(end) == id for end in _RESOURCE_ATTRIBUTES)
+            if any(constraint.get(end) == id for end in RESOURCE_ATTRIBUTES)
         ]
     for constraint in cib.constraints.children:
         if any(ref.tag == "resource_ref" and ref.id == id for ref in constraint.walk()):

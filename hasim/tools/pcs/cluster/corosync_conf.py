@@ -162,6 +162,15 @@ def list_corosync_nodes(run: Invocation) -> list[str]:
     return [get_node_name(node_section) for node_section in conf.first("nodelist").all("node")]
 
 
+def require_corosync_nodes(run: Invocation) -> list[str]:
+    """Return the node names in corosync.conf. Raises PcsError if there are none or if `-f` was given."""
+    run.require_node()
+    nodes = list_corosync_nodes(run)
+    if not nodes:
+        raise PcsError("No nodes found in corosync.conf")
+    return nodes
+
+
 def get_cluster_name(run: Invocation) -> str:
     """Return the cluster name from corosync.conf, falling back to the cluster property."""
     conf = load_corosync_conf(run)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 
+from hasim.cluster.corosync.conf import ConfSection
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
@@ -133,3 +134,14 @@ def check_pings(run: Invocation, options: Mapping[str, str]) -> None:
     for name, other in (("ping_interval", "ping_timeout"), ("ping_timeout", "ping_interval")):
         if name in options and other not in options:
             run.error(f"If link option '{name}' is specified, link option '{other}' must be specified as well")
+
+
+def check_unused_addresses(run: Invocation, addresses: Iterable[str], nodes: Iterable[ConfSection]) -> None:
+    """Report the addresses that one of these nodes already has."""
+    taken = {value for node in nodes for key, value in node.keys.items() if key.startswith("ring")}
+    if again := taken & set(addresses):
+        plural = len(again) > 1
+        run.error(
+            f"Node address{'es' * plural} {format_quoted_list(again)} {'are' if plural else 'is'} already used by "
+            f"existing nodes; please, use other address{'es' * plural}"
+        )

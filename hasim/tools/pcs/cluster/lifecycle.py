@@ -10,7 +10,7 @@ from hasim.cib import Unsupported
 from hasim.cluster.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
 from hasim.cluster.daemons.controller import find_dc
 from hasim.cluster.world import Simulation
-from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, load_corosync_conf
+from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, load_corosync_conf, require_corosync_nodes
 from hasim.tools.pcs.cluster.pcsd_client import LOCAL, PcsdError, get_simulation, log_in, run_on_node, write_on_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -29,22 +29,13 @@ _STATE = (
 )
 
 
-def require_node(run: Invocation) -> None:
-    """Raise PcsError if `-f` was given, for commands that need a node."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
-
-
 def _select_nodes(run: Invocation, words: list[str]) -> list[str]:
     """Return the named nodes, or all cluster nodes if `--all` is given."""
     if words and "--all" in run.options:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")
     if "--all" not in run.options:
         return list(dict.fromkeys(words))
-    nodes = list_corosync_nodes(run)
-    if not nodes:
-        raise PcsError("No nodes found in corosync.conf")
-    return nodes
+    return require_corosync_nodes(run)
 
 
 def require_stopped(run: Invocation, description: str, nodes: Sequence[str]) -> None:
@@ -78,7 +69,7 @@ def control_services(run: Invocation, node: str, verb: str) -> tuple[int, str]:
 @command("cluster start", "[--all | <node>...]", options="--wait --request-timeout --all")
 def start(run: Invocation, words: list[str]) -> None:
     """Start the cluster on this node, on the given nodes, or on all nodes."""
-    require_node(run)
+    run.require_node()
     nodes = _select_nodes(run, words)
     if nodes:
         start_nodes(run, nodes)
@@ -135,7 +126,7 @@ def start_nodes(run: Invocation, nodes: list[str]) -> None:
 @command("cluster stop", "[--all | <node>...]", options="--wait --force --request-timeout --all --pacemaker --corosync")
 def stop(run: Invocation, words: list[str]) -> None:
     """Stop the cluster on this node, on the given nodes, or on all nodes. Use --force if quorum would be lost."""
-    require_node(run)
+    run.require_node()
     nodes = _select_nodes(run, words)
     if nodes:
         return _stop_nodes(run, nodes)
@@ -211,7 +202,7 @@ def _parse_votes(text: str, node: str, local: str) -> int:
 @command("cluster kill", "", nargs=0)
 def kill(run: Invocation, words: list[str]) -> None:
     """Kill the cluster's daemons on this node."""
-    require_node(run)
+    run.require_node()
     run.run_program(
         "killall",
         "-9",
@@ -241,7 +232,7 @@ def disable(run: Invocation, words: list[str]) -> None:
 
 
 def _set_enabled(run: Invocation, words: list[str], verb: str, done: str) -> None:
-    require_node(run)
+    run.require_node()
     nodes = _select_nodes(run, words)
     failed: list[str] = []
     for node in nodes or [LOCAL]:
@@ -271,7 +262,7 @@ def verify(run: Invocation, words: list[str]) -> None:
 @command("cluster corosync", "[<node>]", options="--request-timeout", max_args=1)
 def show_conf(run: Invocation, words: list[str]) -> None:
     """Show Corosync's configuration file."""
-    require_node(run)
+    run.require_node()
     node = words[0] if words else LOCAL
     log_in(run, node)
     code, text = run_on_node(run, node, "cat", PATH)
@@ -283,7 +274,7 @@ def show_conf(run: Invocation, words: list[str]) -> None:
 @command("cluster authkey corosync", "[<file>]", options="--force --skip-offline --request-timeout", max_args=1)
 def set_authkey(run: Invocation, words: list[str]) -> None:
     """Distribute a new Corosync key, or one from a file, to all nodes. The cluster must be stopped."""
-    require_node(run)
+    run.require_node()
     nodes = list_corosync_nodes(run)
     if words and not run.context.files.exists(run.context.resolve_path(words[0])):
         raise PcsError(f"Unable to read file '{words[0]}': No such file or directory: '{words[0]}'")
@@ -300,7 +291,7 @@ def set_authkey(run: Invocation, words: list[str]) -> None:
 @command("cluster reload corosync", "", nargs=0)
 def reload(run: Invocation, words: list[str]) -> None:
     """Reload the Corosync configuration on all nodes."""
-    require_node(run)
+    run.require_node()
     code, text = run.run_program("corosync-cfgtool", "-R")
     if code:
         raise PcsError(text.rstrip())
@@ -312,7 +303,7 @@ def sync(run: Invocation, words: list[str]) -> None:
     """Copy Corosync's configuration file to all nodes."""
     if words not in ([], ["corosync"]):
         raise PcsUsageError
-    require_node(run)
+    run.require_node()
     if not run.context.files.exists(PATH):
         raise PcsError(f"Unable to read {PATH}: No such file or directory")
     for node in list_corosync_nodes(run):
@@ -323,7 +314,7 @@ def sync(run: Invocation, words: list[str]) -> None:
 @command("cluster destroy", "[--all]", options="--all --request-timeout --force --yes", nargs=0)
 def destroy(run: Invocation, words: list[str]) -> None:
     """Stop the cluster and remove its configuration, on this node or on all nodes."""
-    require_node(run)
+    run.require_node()
     if run.release is PcsRelease.V0_12 and run.context.terminal is not None:
         run.confirm("This would kill all cluster processes and then PERMANENTLY remove cluster state and configuration")
     if "--all" not in run.options:
@@ -332,9 +323,7 @@ def destroy(run: Invocation, words: list[str]) -> None:
         run.err("Removing all cluster configuration files...")
         destroy_on(run, LOCAL)
         return
-    nodes = list_corosync_nodes(run)
-    if not nodes:
-        raise PcsError("No nodes found in corosync.conf")
+    nodes = require_corosync_nodes(run)
     failed: dict[str, str] = {}
     for node in nodes:
         try:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 
 from hasim.cluster.corosync.conf import ConfSection
@@ -21,8 +21,8 @@ from hasim.tools.pcs.cluster.corosync_conf import (
     remove_sections,
     set_options,
 )
-from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings
-from hasim.tools.pcs.cluster.lifecycle import require_node, require_stopped
+from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings, check_unused_addresses
+from hasim.tools.pcs.cluster.lifecycle import require_stopped
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
@@ -43,7 +43,7 @@ def _parse_arguments(words: list[str]) -> tuple[dict[str, str], dict[str, str]]:
 )
 def add(run: Invocation, words: list[str]) -> None:
     """Add a link, specifying each node's address on it."""
-    require_node(run)
+    run.require_node()
     addresses, options = _parse_arguments(words)
     tree = read_conf(run)
     used = list_used_links(tree)
@@ -73,20 +73,15 @@ def _check_new(
     names = set(list_node_names(tree))
     for name in sorted(names - set(addresses)):
         run.error(f"1 address must be specified for a node, 0 addresses specified for node '{name}'")
-    _check_addresses(run, addresses, names, _list_addresses(list_node_sections(tree)))
+    _check_addresses(run, addresses, names, list_node_sections(tree))
     check_options(run, "link", options)
     check_pings(run, options)
     if options.get("linknumber") in used:
         run.error(f"Cannot add link '{options['linknumber']}', it already exists")
 
 
-def _list_addresses(nodes: Iterable[ConfSection]) -> set[str]:
-    """Return all addresses of these nodes."""
-    return {value for node_section in nodes for key, value in node_section.keys.items() if key.startswith("ring")}
-
-
-def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], taken: set[str]) -> None:
-    """Report new addresses that are empty, duplicated, already in `taken`, or assigned to unknown nodes."""
+def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], kept: list[ConfSection]) -> None:
+    """Report new addresses that are empty, duplicated, used by the `kept` nodes, or assigned to unknown nodes."""
     for name in sorted(set(new) - names):
         run.error(f"Node '{name}' does not appear to exist in configuration")
     empty = sorted(name for name, address in new.items() if not address)
@@ -95,14 +90,7 @@ def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], t
             f"Empty address set for node{'s' * (len(empty) > 1)} "
             f"{format_quoted_list(empty)}, an address cannot be empty"
         )
-    again = taken & set(new.values())
-    if again:
-        plural = len(again) > 1
-        run.error(
-            f"Node address{'es' * plural} {format_quoted_list(again)} "
-            f"{'are' if plural else 'is'} already used by existing "
-            f"nodes; please, use other address{'es' * plural}"
-        )
+    check_unused_addresses(run, new.values(), kept)
     duplicated = [address for address, count in Counter(new.values()).items() if count > 1 and address]
     if duplicated:
         run.error(f"Node addresses must be unique, duplicate addresses: {format_quoted_list(duplicated)}")
@@ -142,14 +130,13 @@ def _set_link_options(tree: ConfSection, number: str, options: Mapping[str, str]
 @command("cluster link delete|remove", "<link number>...", options="--request-timeout --skip-offline", min_args=1)
 def remove(run: Invocation, words: list[str]) -> None:
     """Remove links. At least one link must remain."""
-    require_node(run)
+    run.require_node()
     tree = read_conf(run)
     used = set(list_used_links(tree))
     removed, left, unknown = set(words) & used, used - set(words), set(words) - used
     duplicated = {word for word in words if words.count(word) > 1}
     if get_transport(tree) != "knet":
-        run.error(f"Cluster is using {get_transport(tree)} transport which does not support removing links")
-        run.raise_if_failed()
+        run.fail(f"Cluster is using {get_transport(tree)} transport which does not support removing links")
     if duplicated:
         run.error(f"Link numbers must be unique, duplicate link numbers: {format_quoted_list(duplicated)}")
     if not left:
@@ -183,14 +170,13 @@ def _is_link(section: ConfSection, numbers: set[str]) -> bool:
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change the addresses and options of a link. The cluster must be stopped."""
-    require_node(run)
+    run.require_node()
     number = words[0]
     addresses, options = _parse_arguments(words[1:])
     tree = read_conf(run)
     used = list_used_links(tree)
     if number not in used:
-        run.error(f"Cannot set options for non-existent link '{number}', existing links: {format_quoted_list(used)}")
-        run.raise_if_failed()
+        run.fail(f"Cannot set options for non-existent link '{number}', existing links: {format_quoted_list(used)}")
     if options:
         knet = get_transport(tree) == "knet"
         check_options(run, "present link" if knet else "udp link", options, empty=True)
@@ -202,7 +188,7 @@ def update(run: Invocation, words: list[str]) -> None:
         else node_section
         for node_section in list_node_sections(tree)
     ]
-    _check_addresses(run, addresses, set(list_node_names(tree)), _list_addresses(kept))
+    _check_addresses(run, addresses, set(list_node_names(tree)), kept)
     run.raise_if_failed()
     changed = _set_addresses(tree, number, addresses)
     if options:

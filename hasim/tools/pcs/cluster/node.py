@@ -9,10 +9,10 @@ from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import ConfSection
 from hasim.tools.pcs.cluster import corosync_conf
 from hasim.tools.pcs.cluster.config import push, read_conf
+from hasim.tools.pcs.cluster.corosync_validation import check_unused_addresses
 from hasim.tools.pcs.cluster.lifecycle import (
     control_services,
     destroy_on,
-    require_node,
     start_nodes,
     wait_for_nodes,
     would_lose_quorum,
@@ -44,7 +44,7 @@ _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
 )
 def add(run: Invocation, words: list[str]) -> None:
     """Add a node to the cluster."""
-    require_node(run)
+    run.require_node()
     name, options = words[0], words[1:]
     if any(option.startswith(("watchdog=", "device=")) for option in options):
         raise Unsupported("pcs cluster node add: SBD watchdogs and devices")
@@ -74,17 +74,9 @@ def add(run: Invocation, words: list[str]) -> None:
 
 def _check_new(run: Invocation, tree: ConfSection, name: str, addresses: list[str]) -> None:
     nodes = corosync_conf.list_node_sections(tree)
-    taken = {value for node_section in nodes for key, value in node_section.keys.items() if key.startswith("ring")}
     if name in {corosync_conf.get_node_name(node_section) for node_section in nodes}:
         run.error(f"Node name '{name}' is already used by existing nodes; please, use other name")
-    again = taken & set(addresses)
-    if again:
-        plural = len(again) > 1
-        run.error(
-            f"Node address{'es' * plural} {format_quoted_list(again)} "
-            f"{'are' if plural else 'is'} already used by existing "
-            f"nodes; please, use other address{'es' * plural}"
-        )
+    check_unused_addresses(run, addresses, nodes)
     links = len(corosync_conf.list_used_links(tree))
     if len(addresses) != links:
         run.error(
@@ -127,7 +119,7 @@ def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> Con
 @command("cluster node delete|remove", "<node>...", options="--force --skip-offline --request-timeout", min_args=1)
 def remove(run: Invocation, words: list[str]) -> None:
     """Remove nodes from the cluster, stopping their cluster services and deleting their configuration."""
-    require_node(run)
+    run.require_node()
     tree = read_conf(run)
     all_nodes = corosync_conf.list_node_names(tree)
     for name in sorted(set(words) - set(all_nodes)):
@@ -177,7 +169,7 @@ def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
 @command("cluster node clear", "<node>", options="--force", nargs=1)
 def clear(run: Invocation, words: list[str]) -> None:
     """Remove the remaining records of a node that has left the cluster."""
-    require_node(run)
+    run.require_node()
     name = words[0]
     if name in corosync_conf.list_node_names(read_conf(run)):
         run.error_unless_forced(

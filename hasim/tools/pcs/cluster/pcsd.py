@@ -9,7 +9,6 @@ from hasim.linux.accounts import check_password
 from hasim.linux.network.firewall import describe_bypass
 from hasim.tools.pcs.cluster import pcsd_client
 from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes
-from hasim.tools.pcs.cluster.lifecycle import require_node
 from hasim.tools.pcs.cluster.pcsd_client import KnownHost, PcsdError, get_known_hosts, get_simulation
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
@@ -22,11 +21,10 @@ _CREDENTIALS = "[-u <user>] [-p <password>]"
 @command("pcsd status", "[<node>...]", options="--request-timeout")
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show the status of pcsd on each node."""
-    require_node(run)
+    run.require_node()
     nodes = words or list_corosync_nodes(run)
     if not nodes:
-        run.error("No nodes found in corosync.conf")
-        run.raise_if_failed()
+        run.fail("No nodes found in corosync.conf")
     lines = pcsd_client.format_pcsd_status(run, nodes)
     run.out("\n".join(lines))
     if not all(line.endswith(": Online") for line in lines):
@@ -40,7 +38,7 @@ command("cluster pcsd-status", "[<node>...]", options="--request-timeout")(show_
 @command("host auth", f"(<host> [addr=<address>[:<port>]])... {_CREDENTIALS}", options="-u -p --token")
 def auth(run: Invocation, words: list[str]) -> None:
     """Authenticate with pcsd on the given hosts so that pcs can manage them."""
-    require_node(run)
+    run.require_node()
     if not words:
         raise PcsUsageError("No host specified")
     if "--token" in run.options:
@@ -132,7 +130,7 @@ def _read_credentials(run: Invocation) -> tuple[str, str | None]:
 @command("host deauth", "[<host>...]")
 def deauth(run: Invocation, words: list[str]) -> None:
     """Delete the tokens of these hosts, or of all hosts, on all nodes of the cluster."""
-    require_node(run)
+    run.require_node()
     _require_daemon(run, "host deauth")
     known = get_known_hosts(run)
     if missing := set(words) - set(known):
@@ -146,7 +144,7 @@ def deauth(run: Invocation, words: list[str]) -> None:
 @command("pcsd deauth", "[<token>...]")
 def revoke_tokens(run: Invocation, words: list[str]) -> None:
     """Make the local pcsd reject these tokens, or all tokens that it has issued."""
-    require_node(run)
+    run.require_node()
     _require_daemon(run, "pcsd deauth")
     sim, node = get_simulation(run), run.context.node
     tokens = pcsd_client.read_tokens(sim.machines[node])
@@ -163,7 +161,7 @@ def _require_daemon(run: Invocation, description: str) -> None:
 @command("cluster auth", _CREDENTIALS, options="-u -p", nargs=0)
 def authenticate_cluster(run: Invocation, words: list[str]) -> None:
     """Authenticate with pcsd on all nodes of the local cluster."""
-    require_node(run)
+    run.require_node()
     nodes = list_corosync_nodes(run)
     if not nodes:
         raise PcsError(f"Unable to read Corosync configuration '{PATH}': No such file or directory: '{PATH}'")
@@ -183,7 +181,7 @@ def authenticate_cluster(run: Invocation, words: list[str]) -> None:
 @command("client local-auth", f"[<port>] {_CREDENTIALS}", options="-u -p", max_args=1)
 def authenticate_locally(run: Invocation, words: list[str]) -> None:
     """Authenticate with the local pcsd."""
-    require_node(run)
+    run.require_node()
     authenticate_hosts(run, ["localhost"], {"localhost": _parse_address(":".join(["localhost", *words]))})
 
 

@@ -147,11 +147,10 @@ def require_known_hosts(run: Invocation, names: Sequence[str]) -> None:
     unknown = set(names) - set(get_known_hosts(run))
     if unknown:
         hosts, verb = ("hosts", "are") if len(unknown) > 1 else ("host", "is")
-        run.error(
+        run.fail(
             f"{hosts.capitalize()} {format_quoted_list(unknown)} {verb} not known to pcs, try to authenticate the "
             f"{hosts} using '{_format_auth(run, unknown)}' command"
         )
-        run.raise_if_failed()
 
 
 def select_reachable(run: Invocation, names: Sequence[str]) -> list[str]:

@@ -6,7 +6,6 @@ import re
 
 from hasim.cluster.corosync.qdevice import QNETD, QNETD_DATABASE
 from hasim.linux.machine import Machine
-from hasim.tools.pcs.cluster.lifecycle import require_node
 from hasim.tools.pcs.cluster.pcsd_client import get_simulation
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.error_messages import format_invalid_value
@@ -31,7 +30,7 @@ def is_initialized(machine: Machine) -> bool:
 def _check_model(run: Invocation, words: list[str]) -> None:
     if len(words) != 1:
         raise PcsUsageError
-    require_node(run)
+    run.require_node()
     if words[0] != "net":
         raise PcsError(format_invalid_value("model", words[0], "'net'"))
 

@@ -24,8 +24,7 @@ _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window",
 @command("quorum status", "", nargs=0)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show votes and quorum."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     code, text = run.run_program("corosync-quorumtool", "-p")
     if code not in (0, 2):
         raise PcsError(f"Unable to get quorum status: {text.strip()}")
@@ -90,8 +89,7 @@ def update(run: Invocation, words: list[str]) -> None:
 @command("quorum unblock", "", options="--force --yes", nargs=0)
 def unblock(run: Invocation, words: list[str]) -> None:
     """Stop waiting for nodes that you have verified are powered off."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     code, text = run.run_program("corosync-cmapctl", "-g", "runtime.votequorum.wait_for_all_status")
     if "CS_ERR_NOT_EXIST" in text or (code == 0 and text.rsplit("=", 1)[-1].strip() != "1"):
         raise PcsError("cluster is not waiting for nodes to establish quorum")

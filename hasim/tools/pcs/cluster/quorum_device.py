@@ -14,7 +14,6 @@ from hasim.tools.pcs.cluster import corosync_conf
 from hasim.tools.pcs.cluster.config import push, read_conf
 from hasim.tools.pcs.cluster.corosync_conf import map_sections, remove_sections, set_options, set_section_options
 from hasim.tools.pcs.cluster.corosync_validation import check_options
-from hasim.tools.pcs.cluster.lifecycle import require_node
 from hasim.tools.pcs.cluster.pcsd_client import get_simulation, log_in, run_on_node, select_reachable
 from hasim.tools.pcs.cluster.qdevice import SERVICE_WORDS, is_initialized
 from hasim.tools.pcs.command_registry import command
@@ -94,7 +93,7 @@ def remove(run: Invocation, words: list[str]) -> None:
 @command("quorum device status", "[--full]", options="--full", nargs=0)
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show this node's connection to the quorum device."""
-    require_node(run)
+    run.require_node()
     code, text = run.run_program("corosync-qdevice-tool", "-sv" if "--full" in run.options else "-s")
     if code:
         raise PcsError(f"Unable to get quorum status: {text.strip()}")
@@ -171,8 +170,7 @@ def _check_hosts(run: Invocation, nodes: Sequence[str], qnetd_host: str) -> None
     if (resolve(sim, run.context.node, qnetd_host) or qnetd_host) in sim.network.hosts:
         return
     if not is_initialized(sim.machines[log_in(run, qnetd_host)]):
-        run.error(f"{qnetd_host}: Unable to read certificate: quorum device 'net' has not been initialized yet")
-        run.raise_if_failed()
+        run.fail(f"{qnetd_host}: Unable to read certificate: quorum device 'net' has not been initialized yet")
     for node in nodes:
         if _has_qdevice(run, node):
             run.err(f"{node}: Succeeded")

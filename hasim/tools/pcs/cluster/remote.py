@@ -15,7 +15,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_options
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_resource
+from hasim.tools.pcs.lookup import find_resource, get_resource
 from hasim.tools.pcs.resource.agent_metadata import find_agent
 from hasim.tools.pcs.resource.delete import delete_resource
 from hasim.tools.pcs.resource.primitive import make_primitive
@@ -101,10 +101,9 @@ def _check_reachable(run: Invocation, name: str) -> bool:
         return False
     reached = run_on_node(run, name, "true")[0] == 0
     if not reached and "--skip-offline" not in run.options:
-        run.error(
+        run.fail(
             f"Host '{name}' is not known to pcs, try to authenticate the host using 'pcs host auth {name}' command"
         )
-        run.raise_if_failed()
     return reached
 
 
@@ -141,13 +140,12 @@ def _prepare(run: Invocation, name: str, reached: bool) -> None:
     ]
     if active:
         plural = len(active) > 1
-        run.error(
+        run.fail(
             f"{name}: The host seems to be in a cluster already as the following service{'s' * plural} "
             f"{'are' if plural else 'is'} found to be running: "
             f"{format_quoted_list(active)}. If the host is not part of a "
             f"cluster, stop the service{'s' * plural} and retry"
         )
-        run.raise_if_failed()
     run.err(f"Sending 'pacemaker authkey' to '{name}'")
     if not run.context.files.exists(KEY):
         _create_key(run)
@@ -214,8 +212,7 @@ def remove_guest(run: Invocation, words: list[str]) -> None:
     _tear_down(run, [get_value(primitive, "meta_attributes", "remote-node") for primitive in matches])
     cib = run.cib
     for primitive in matches:
-        present = find_resource(cib, primitive.id, "primitive")
-        assert present is not None
+        present = get_resource(cib, primitive.id)
         cib = set_values(cib, present, "meta_attributes", [(name, "") for name in ("remote-node", *GUEST_OPTIONS)])
     run.store(cib)
 

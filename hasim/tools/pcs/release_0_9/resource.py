@@ -99,7 +99,7 @@ def _list_attributes(element: Element, *hidden: str) -> list[tuple[str, str]]:
 def _format_resource(element: Element) -> list[str]:
     label = "Resource" if element.tag == "primitive" else element.tag.capitalize()
     attributes = " ".join(format_pairs(_list_attributes(element)))
-    lines = format_bundle(element, format_pairs) if element.tag == "bundle" else []
+    lines = format_bundle(element) if element.tag == "bundle" else []
     for tag, title in _SETS.items():
         if pairs := [pair for nvset in element.all(tag) for pair in get_pairs(nvset)]:
             lines.append(" ".join([f"{title}:", *format_pairs(sorted(pairs))]))

@@ -101,12 +101,11 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
         try:
             return split_name(text)
         except PcsUsageError:
-            run.error(
+            run.fail(
                 f"Invalid resource agent name '{text}'. Use standard:provider:type when standard is 'ocf' or "
                 "standard:type otherwise. List of standards and providers can be obtained by using commands 'pcs "
                 "resource standards' and 'pcs resource providers'."
             )
-            run.raise_if_failed()
     matching = [
         name for name in list_agent_names() if name.startswith("ocf:") and name.split(":")[2].lower() == text.lower()
     ]

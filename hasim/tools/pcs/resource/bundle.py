@@ -14,7 +14,7 @@ from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_new_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_resource, format_not_found, list_members
+from hasim.tools.pcs.lookup import get_resource, list_members, require_element
 from hasim.tools.pcs.resource import bundle_validation
 from hasim.tools.pcs.resource.wait import wait_for
 
@@ -144,21 +144,12 @@ def _apply_disabled(run: Invocation, cib: Cib, id: str) -> Cib:
     """Return the CIB with the bundle's target-role set to Stopped if `--disabled` was given."""
     if "--disabled" not in run.options:
         return cib
-    bundle = find_resource(cib, id, "bundle")
-    assert bundle is not None
+    bundle = get_resource(cib, id)
     return set_values_in_first_set(cib, bundle, "meta_attributes", [("target-role", "Stopped")])
 
 
 def _wait(run: Invocation, id: str, wanted: _BundleOptions) -> None:
     wait_for(run, id, running="--disabled" not in run.options and wanted.meta.get("target-role") != "Stopped")
-
-
-def find_bundle(run: Invocation, id: str) -> Element:
-    """Return the bundle with this id; abort if there is none."""
-    bundle = find_resource(run.cib, id, "bundle")
-    if bundle is None:
-        run.abort(format_not_found(run.cib, id, ("bundle",)))
-    return bundle
 
 
 @command(
@@ -170,10 +161,9 @@ def find_bundle(run: Invocation, id: str) -> Element:
 def reset(run: Invocation, words: list[str]) -> None:
     """Replace all options of a bundle, keeping its resource."""
     wanted = _parse_options(_group_arguments(words[1:]))
-    bundle, cib = find_bundle(run, words[0]), run.cib
+    bundle, cib = require_element(run.cib, "bundle", words[0]), run.cib
     if find_container(bundle) is None:
-        run.error(bundle_validation.format_unsupported_container(bundle.id))
-        run.raise_if_failed()
+        run.fail(bundle_validation.format_unsupported_container(bundle.id))
     bare = bundle.with_children(_strip_options(child) for child in bundle.children)
     used = collect_used_ids(cib.edit(bundle, bare))
     bundle_validation.check_container(run, wanted.container)
@@ -199,8 +189,7 @@ def _replace(run: Invocation, bundle: Element, base: Element, wanted: _BundleOpt
         base = _replace_part(base, container.with_attributes(_to_attribute_changes(wanted.container)))
     cib = run.cib.edit(bundle, _apply_options(base, wanted, used))
     if wanted.meta:
-        now = find_resource(cib, bundle.id, "bundle")
-        assert now is not None
+        now = get_resource(cib, bundle.id)
         cib = set_values_in_first_set(cib, now, "meta_attributes", wanted.meta.items())
     run.store(_apply_disabled(run, cib, bundle.id))
 
@@ -221,7 +210,7 @@ def update(run: Invocation, words: list[str]) -> None:
     wanted = _parse_options(groups)
     wanted.ports, wanted.removed_ports = ports, removed_ports
     wanted.storage, wanted.removed_storage = storage, removed_storage
-    bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
+    bundle, used = require_element(run.cib, "bundle", words[0]), collect_used_ids(run.cib)
     if wanted.container:
         bundle_validation.check_container_change(run, bundle, wanted.container)
     bundle_validation.check_network(run, wanted.network, bundle)
@@ -278,7 +267,7 @@ def check_accessible(run: Invocation, bundle: Element, id: str) -> None:
 
 def add_to_bundle(run: Invocation, cib: Cib, primitive: Element, id: str) -> Cib:
     """Return the CIB with a new primitive added to the bundle. Abort if the bundle already has a primitive."""
-    bundle = find_bundle(run, id)
+    bundle = require_element(run.cib, "bundle", id)
     check_accessible(run, bundle, primitive.id)
     run.raise_if_failed()
     if list_members(bundle):

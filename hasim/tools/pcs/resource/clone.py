@@ -13,12 +13,11 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import FORCE, Invocation
 from hasim.tools.pcs.lookup import find_parent, find_parent_bundle, find_parent_clone, find_resource, list_members
-from hasim.tools.pcs.references import remove_references
+from hasim.tools.pcs.references import RESOURCE_ATTRIBUTES, remove_references
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, format_missing_agent, resolve_resource_agent
 from hasim.tools.pcs.resource.wait import wait_for
-
-_RESOURCE_ATTRIBUTES = ("rsc", "first", "then", "with-rsc")
+from hasim.tools.pcs.stonith.deprecation import warn_about_ability
 
 
 @command(
@@ -43,7 +42,8 @@ def clone_resource(run: Invocation, words: list[str], *, promotable: bool = Fals
         raise PcsUsageError
     cib, name = run.cib, words[0]
     element = find_resource(cib, name, "primitive", "group")
-    _warn_about_stonith(run, element)
+    if element is not None and element.get("class") == "stonith":
+        warn_about_ability(run, "stonith resources")
     if element is None:
         raise PcsError(f"unable to find group or resource: {name}")
     if find_parent_bundle(cib, element) is not None:
@@ -78,13 +78,6 @@ def format_stonith_clone_message(device: str) -> str:
         f"No need to clone stonith resource '{device}', any node can use a stonith resource (unless specifically "
         "banned) regardless of whether the stonith resource is running on that node or not"
     )
-
-
-def _warn_about_stonith(run: Invocation, element: Element | None) -> None:
-    if element is not None and element.get("class") == "stonith":
-        run.warn_deprecated(
-            "Ability of this command to accept stonith resources is deprecated and will be removed in a future release."
-        )
 
 
 def _parse_arguments(words: list[str], promotable: bool) -> tuple[str, dict[str, str]]:
@@ -123,7 +116,7 @@ def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
 def _redirect_constraints(cib: Cib, name: str, clone_id: str) -> Cib:
     """Return the CIB with the resource's constraints redirected to its clone."""
     for constraint in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
-        changes: dict[str, str | None] = {end: clone_id for end in _RESOURCE_ATTRIBUTES if constraint.get(end) == name}
+        changes: dict[str, str | None] = {end: clone_id for end in RESOURCE_ATTRIBUTES if constraint.get(end) == name}
         if changes:
             cib = cib.edit(constraint, constraint.with_attributes(changes))
     return cib

@@ -173,12 +173,10 @@ def _add_to_group(run: Invocation, cib: Cib, primitive: Element) -> Cib:
             raise PcsError(problem)
         neighbor = run.options.get("--after") or run.options.get("--before")
         if neighbor:
-            run.error(_format_not_in_group(cib, neighbor, id))
-            run.raise_if_failed()
+            run.fail(_format_not_in_group(cib, neighbor, id))
         return cib.with_section(cib.resources.with_child(Element("group", {"id": id}, (primitive,))))
     if group.tag != "group":
-        run.error(f"'{id}' is not a group")
-        run.raise_if_failed()
+        run.fail(f"'{id}' is not a group")
     return cib.edit(group, insert_members(run, cib, group, [primitive]))
 
 
@@ -196,7 +194,6 @@ def insert_members(run: Invocation, cib: Cib, group: Element, new: list[Element]
         return group.with_children((*group.children, *new))
     present = next((member for member in list_members(group) if member.id == neighbor), None)
     if present is None:
-        run.error(_format_not_in_group(cib, neighbor, group.id))
-        run.raise_if_failed()
+        run.fail(_format_not_in_group(cib, neighbor, group.id))
     at = next(index for index, child in enumerate(group.children) if child is present) + (1 if after else 0)
     return group.with_children((*group.children[:at], *new, *group.children[at:]))

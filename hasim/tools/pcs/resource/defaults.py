@@ -96,10 +96,6 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
 @_register_for_all_kinds("update", "<name>=<value>...", "-f")
 def update(run: Invocation, words: list[str], section: str) -> None:
     """Set default values, unless several sets of defaults exist. An empty value removes a default."""
-    _update(run, words, section)
-
-
-def _update(run: Invocation, words: list[str], section: str) -> None:
     pairs = parse_assignments(words)
     if not pairs:
         return
@@ -111,10 +107,9 @@ def _update(run: Invocation, words: list[str], section: str) -> None:
     present = _list_sets(cib, section)
     if len(present) > 1:
         noun = "resource defaults" if section == "rsc_defaults" else "resource op defaults"
-        run.error(
+        run.fail(
             f"Several options sets exist, please use the 'pcs {noun} set update' command and specify an option set ID"
         )
-        run.raise_if_failed()
     run.warn(OVERRIDDEN)
     if present:
         run.store(cib.edit(present[0], update_nvset(present[0], pairs.items(), collect_used_ids(cib))))
@@ -152,7 +147,8 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
     groups = group_by_keyword(words, ("meta", "rule"), repeat=False)
     pairs = parse_assignments(groups.get("meta", [[]])[0])
     options = parse_assignments(groups.get("", [[]])[0])
-    rule, problem = _read(" ".join(groups.get("rule", [[]])[0]))
+    text = " ".join(groups.get("rule", [[]])[0])
+    rule, problem = parse(text) if text else (None, "")
     unknown = [name for name in options if name not in _OPTIONS]
     if unknown:
         run.report_unknown(format_invalid_options(unknown, _OPTIONS))
@@ -169,36 +165,25 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
     run.store(_add_set(run.cib, section, pairs, options, rule))
 
 
-def _read(text: str) -> tuple[RuleNode | None, str]:
-    return parse(text) if text else (None, "")
-
-
 @_register_for_all_kinds("set delete|remove", "[<set id>...]", "-f")
 def delete_set(run: Invocation, words: list[str], section: str) -> None:
     """Remove sets of defaults."""
-    _remove(run, words, section)
-
-
-def _remove(run: Invocation, words: list[str], section: str) -> None:
     cib = run.cib
     if not words:
         return
     for id in words:
         match = next((nvset for nvset in _list_sets(cib, section) if nvset.id == id), None)
         if match is None:
-            _report_missing(run, cib, id, section)
+            run.error(_format_missing(cib, id))
         else:
             cib = cib.edit(match, None)
     run.raise_if_failed()
     run.store(cib)
 
 
-def _report_missing(run: Invocation, cib: Cib, id: str, section: str) -> None:
-    """Report that there is no set with this id in the section."""
-    if id in collect_used_ids(cib):
-        run.error(f"'{id}' is not an options set")
-    else:
-        run.error(f"options set '{id}' does not exist")
+def _format_missing(cib: Cib, id: str) -> str:
+    """Return the message for an id that is not a set of defaults."""
+    return f"'{id}' is not an options set" if id in collect_used_ids(cib) else f"options set '{id}' does not exist"
 
 
 @_register_for_all_kinds("set update", "<set id> [meta <name>=<value>...]", "-f")
@@ -212,9 +197,7 @@ def update_set(run: Invocation, words: list[str], section: str) -> None:
     pairs = parse_assignments(groups.get("meta", [[]])[0])
     target = next((nvset for nvset in _list_sets(run.cib, section) if nvset.id == words[0]), None)
     if target is None:
-        _report_missing(run, run.cib, words[0], section)
-        run.raise_if_failed()
-    assert target is not None
+        run.fail(_format_missing(run.cib, words[0]))
     run.warn(OVERRIDDEN)
     run.store(run.cib.edit(target, update_nvset(target, pairs.items(), collect_used_ids(run.cib))))
 
@@ -226,4 +209,4 @@ def update_legacy(run: Invocation, words: list[str], section: str) -> None:
         raise PcsUsageError
     noun = "resource defaults" if section == "rsc_defaults" else "resource op defaults"
     run.deprecate_command(f"{noun} update")
-    _update(run, words, section)
+    update(run, words, section)

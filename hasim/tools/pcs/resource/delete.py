@@ -7,11 +7,10 @@ from dataclasses import replace
 from hasim.cib import Cib, Element
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.common.cib_file import CibFile
-from hasim.tools.pcs.cib_edits import set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_any_resource, find_parent, find_resource, list_members
+from hasim.tools.pcs.lookup import find_any_resource, find_parent, get_resource, list_members
 from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.state import set_meta_for_all
@@ -134,11 +133,7 @@ def _check_tags(cib: Cib, resource: Element) -> None:
 def _list_deleted(cib: Cib, resource: Element) -> list[Element]:
     """List the resources deleted with a resource. These are its members, its clone, and its group if left empty."""
     container = find_parent(cib, resource)
-    result = [
-        descendant
-        for descendant in resource.walk()
-        if descendant.tag in ("primitive", "group", "clone", "master", "bundle")
-    ]
+    result = [descendant for descendant in resource.walk() if descendant.tag in RESOURCE_TAGS]
     if container is not None and (
         container.tag in ("clone", "master") or (container.tag == "group" and len(list_members(container)) == 1)
     ):
@@ -151,9 +146,7 @@ def _list_deleted(cib: Cib, resource: Element) -> list[Element]:
 def _delete_group(run: Invocation, group: Element) -> None:
     run.err(f"Removing group: {group.id} (and all resources within group)")
     run.err(f"Stopping all resources in group: {group.id}...")
-    now = find_any_resource(run.cib, group.id)
-    assert now is not None
-    run.store(set_values_in_first_set(run.cib, now, "meta_attributes", [("target-role", "Stopped")]))
+    run.store(set_meta_for_all(run.cib, [group.id], "target-role", "Stopped"))
     if not run.force and not run.on_file:
         _, text = run.run_program("crm_resource", "--wait")
         if any(find_running_nodes(run, member.id) for member in list_members(group)):
@@ -168,18 +161,11 @@ def _delete_bundle(run: Invocation, bundle: Element) -> None:
     run.err(f"Deleting bundle '{bundle.id}'{more}")
     running = not run.force and not run.on_file and bool(find_running_nodes(run, bundle.id))
     if running:
-        run.err(f"Stopping bundle '{bundle.id}'... ", end="")
-        run.store(set_values_in_first_set(run.cib, bundle, "meta_attributes", [("target-role", "Stopped")]))
-        _, text = run.run_program("crm_resource", "--wait")
-        if find_running_nodes(run, bundle.id):
-            raise PcsError(_make_stop_error(bundle.id, text))
-        run.err("Stopped")
+        _stop_and_wait(run, bundle.id, f"Stopping bundle '{bundle.id}'... ")
     for member in inner:
         _delete_primitive(run, member.id, verbose=not _stop(run, member.id))
     cib = remove_references(run, run.cib, bundle.id, verbose=not running)
-    last = find_any_resource(cib, bundle.id)
-    assert last is not None
-    run.store(cib.edit(last, None))
+    run.store(cib.edit(get_resource(cib, bundle.id), None))
 
 
 def _stop(run: Invocation, id: str) -> bool:
@@ -189,15 +175,17 @@ def _stop(run: Invocation, id: str) -> bool:
     """
     if run.force or run.on_file or not find_running_nodes(run, id):
         return False
-    run.err(f"Attempting to stop: {id}... ", end="")
-    primitive = find_resource(run.cib, id, "primitive")
-    assert primitive is not None
-    run.store(set_values_in_first_set(run.cib, primitive, "meta_attributes", [("target-role", "Stopped")]))
+    _stop_and_wait(run, id, f"Attempting to stop: {id}... ")
+    return True
+
+
+def _stop_and_wait(run: Invocation, id: str, announcement: str) -> None:
+    run.err(announcement, end="")
+    run.store(set_meta_for_all(run.cib, [id], "target-role", "Stopped"))
     _, text = run.run_program("crm_resource", "--wait")
     if find_running_nodes(run, id):
         raise PcsError(_make_stop_error(id, text))
     run.err("Stopped")
-    return True
 
 
 def _make_stop_error(description: str, text: str) -> str:
@@ -207,8 +195,7 @@ def _make_stop_error(description: str, text: str) -> str:
 def _delete_primitive(run: Invocation, id: str, *, verbose: bool) -> None:
     """Delete a primitive, its constraints and any emptied containers; `verbose` prints what is removed."""
     cib = remove_references(run, run.cib, id, verbose=verbose)
-    primitive = find_resource(cib, id, "primitive")
-    assert primitive is not None
+    primitive = get_resource(cib, id)
     group = find_parent(cib, primitive)
     if group is None or group.tag != "group" or len(list_members(group)) > 1:
         outer = group if group is not None and group.tag in ("clone", "master") else primitive
@@ -226,6 +213,4 @@ def _delete_primitive(run: Invocation, id: str, *, verbose: bool) -> None:
         description = "and group and clone" if clone.tag == "clone" else "and group and M/S"
     if verbose:
         run.err(f"Deleting Resource ({description}) - {id}")
-    last = find_any_resource(cib, (clone or group).id)
-    assert last is not None
-    run.store(cib.edit(last, None))
+    run.store(cib.edit(get_resource(cib, (clone or group).id), None))

@@ -6,7 +6,7 @@ from collections import Counter
 
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.resource.state import list_unique_ids, resolve_resources, set_meta_for_all, warn_unmanaged
 from hasim.tools.pcs.resource.wait import wait_for
@@ -51,8 +51,7 @@ def _check_options(run: Invocation) -> None:
 @command("resource safe-disable", "<resource or tag id>...", options="--brief --force --no-strict --simulate --wait")
 def safe_disable(run: Invocation, words: list[str]) -> None:
     """Disable resources, provided that no other resource is affected. --force skips this check."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     conflicting = [name for name in ("--no-strict", "--simulate") if name in run.options]
     if run.force and conflicting:
         raise PcsUsageError(f"'--force' cannot be used with {format_quoted_list(conflicting)}")

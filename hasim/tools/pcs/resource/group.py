@@ -11,6 +11,7 @@ from hasim.tools.pcs.ids import find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
+from hasim.tools.pcs.stonith.deprecation import warn_about_ability
 
 
 @command(
@@ -26,8 +27,7 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
     cib = run.cib
     adjacent = run.options.get("--after") or run.options.get("--before") or ""
     if adjacent and lookup.find_defining_element(cib, adjacent) is None:
-        run.error(f"'{adjacent}' does not exist")
-        run.raise_if_failed()
+        run.fail(f"'{adjacent}' does not exist")
     group = lookup.find_defining_element(cib, words[0])
     if group is None and find_id_error(words[0], "group name"):
         run.error(find_id_error(words[0], "group name"))
@@ -37,9 +37,7 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
             run.error(f"'{id}' does not exist")
     resources = [resource for resource in elements if resource is not None]
     if any(resource.get("class") == "stonith" for resource in resources):
-        run.warn_deprecated(
-            "Ability of this command to accept stonith resource is deprecated and will be removed in a future release."
-        )
+        warn_about_ability(run, "stonith resource")
     group = group or Element("group", {"id": words[0]})
     _check_members(run, cib, group, resources, adjacent)
     run.raise_if_failed()
@@ -118,8 +116,7 @@ def _move_into_group(cib: Cib, group: Element, resources: list[Element], adjacen
         cib = cib.with_section(cib.resources.with_child(group))
     for resource in resources:
         cib = cib.edit(next(old for old in cib.resources.walk() if old is resource), None)
-    now = lookup.find_any_resource(cib, group.id)
-    assert now is not None
+    now = lookup.get_resource(cib, group.id)
     at = len(now.children)
     if adjacent:
         at = next(index for index, child in enumerate(now.children) if child.id == adjacent) + (1 if after else 0)
@@ -162,13 +159,11 @@ def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) 
     for member in moved:
         cib = cib.edit(member, None)
     if len(moved) == len(inside):
-        emptied = lookup.find_resource(cib, group_id, "group")
-        assert emptied is not None
+        emptied = lookup.get_resource(cib, group_id)
         cib = cib.edit(emptied, None)
         if stays:
             assert container is not None
-            clone = lookup.find_any_resource(cib, container.id)
-            assert clone is not None
+            clone = lookup.get_resource(cib, container.id)
             cib = cib.edit(clone, clone.with_child(moved[0]))
         cib = remove_references(run, cib, group_id, verbose=True)
     return cib if stays else cib.with_section(cib.resources.with_children((*cib.resources.children, *moved)))

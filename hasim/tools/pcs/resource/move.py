@@ -17,6 +17,7 @@ from hasim.tools.pcs.lookup import find_any_resource, find_node, find_parent_clo
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.resource.wait import find_running_nodes, wait_for
 from hasim.tools.pcs.simulation import simulate_transition
+from hasim.tools.pcs.stonith.deprecation import warn_about_ability
 
 _BAN = "using the clear option or by editing the CIB with an appropriate tool"
 _PROMOTED = "when specifying --promoted you must use the promotable clone id"
@@ -90,9 +91,7 @@ def _require_resource(run: Invocation, id: str) -> Element | None:
     if resource is None:
         run.error(format_not_found(run.cib, id, RESOURCE_TAGS))
     elif resource.get("class") == "stonith":
-        run.warn_deprecated(
-            "Ability of this command to accept stonith device is deprecated and will be removed in a future release."
-        )
+        warn_about_ability(run, "stonith device")
     return resource
 
 
@@ -173,8 +172,7 @@ def move(run: Invocation, words: list[str]) -> None:
         run.warn_deprecated(
             "Option '--autodelete' is deprecated. There is no need to use it as its functionality is default now."
         )
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     _move(run, words[0], words[1] if len(words) > 1 else "")
 
 

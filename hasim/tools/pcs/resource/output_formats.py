@@ -9,16 +9,7 @@ from dataclasses import dataclass
 
 from hasim.cib import Element
 from hasim.cib.value_parsing import is_true
-from hasim.tools.pcs.config_text import (
-    find_container,
-    get_container_pairs,
-    get_network_pairs,
-    get_operation_pairs,
-    get_pairs,
-    get_port_pairs,
-    get_storage_pairs,
-    indent_lines,
-)
+from hasim.tools.pcs.config_text import find_container, get_bundle_pairs, get_operation_pairs, get_pairs, indent_lines
 from hasim.tools.pcs.constraint.config_text import unparse_rule
 from hasim.tools.pcs.lookup import list_members
 from hasim.tools.pcs.roles import modernize_role
@@ -278,13 +269,13 @@ def _format_primitive_commands(element: Element, bundle: str) -> list[list[str]]
 def _format_bundle_command(element: Element) -> list[str]:
     container = find_container(element)
     assert container is not None
-    lines = [_quote(["container", container.tag]), *indent_lines([_format_pairs(get_container_pairs(container))])]
+    lines = [_quote(["container", container.tag]), *indent_lines([_format_pairs(get_bundle_pairs(container))])]
     for network in element.all("network")[:1]:
-        pairs = get_network_pairs(network)
+        pairs = get_bundle_pairs(network)
         lines += [f"network {_format_pairs(pairs)}"] if pairs else []
     ports = [mapping for part in element.all("network") for mapping in part.all("port-mapping")]
     storage = [mapping for part in element.all("storage") for mapping in part.all("storage-mapping")]
-    lines += [f"port-map {_format_pairs(get_port_pairs(mapping))}" for mapping in ports]
-    lines += [f"storage-map {_format_pairs(get_storage_pairs(mapping))}" for mapping in storage]
+    lines += [f"port-map {_format_pairs(get_bundle_pairs(mapping))}" for mapping in ports]
+    lines += [f"storage-map {_format_pairs(get_bundle_pairs(mapping))}" for mapping in storage]
     lines += _format_set(element, "meta_attributes", "meta")
     return [_quote(["pcs", "resource", "bundle", "create", element.id]), *indent_lines(lines)]

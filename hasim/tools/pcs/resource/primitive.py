@@ -14,23 +14,16 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, check_new
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
 
-_ATTRIBUTES: tuple[str, ...] = (
-    "OCF_CHECK_LEVEL",
-    "description",
-    "enabled",
-    "id",
-    "interval",
-    "interval-origin",
-    "name",
-    "on-fail",
-)
-_ATTRIBUTES += ("record-pending", "role", "start-delay", "timeout")
 _ON_FAIL = ("block", "demote", "fence", "ignore", "restart", "restart-container", "standby", "stop")
 _BOOLEAN = ("0", "1", "false", "true")
 _STANDARD_ACTIONS = ("meta-data", "validate-all")
 """Actions that every OCF agent has."""
 _NO_DEFAULT_ACTIONS = ("meta-data", "status", "validate-all")
 CHECK_LEVEL = "OCF_CHECK_LEVEL"
+OPERATION_OPTIONS = (
+    *("id", "name", "interval", "description", "start-delay", "interval-origin", "timeout", "enabled"),
+    *("record-pending", "role", "on-fail", CHECK_LEVEL),
+)
 
 Operation = dict[str, str]
 
@@ -107,9 +100,9 @@ def _normalize_operation(operation: Operation) -> Operation:
 
 
 def _check_operation(run: Invocation, resolved: ResolvedAgent, operation: Operation, typed: Operation) -> None:
-    unknown = [name for name in operation if name not in _ATTRIBUTES]
+    unknown = [name for name in operation if name not in OPERATION_OPTIONS]
     if unknown:
-        run.error(format_invalid_options(unknown, _ATTRIBUTES, "resource operation"))
+        run.error(format_invalid_options(unknown, OPERATION_OPTIONS, "resource operation"))
     usual = _STANDARD_ACTIONS if resolved.name.standard == "ocf" and resolved.agent is not None else ()
     actions = sorted({*(action.name for action in resolved.actions), *usual})
     if operation["name"] not in actions:

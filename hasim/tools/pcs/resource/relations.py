@@ -9,6 +9,7 @@ from hasim.cib import Cib, Element
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, find_defining_element, find_parent, list_members
+from hasim.tools.pcs.stonith.deprecation import warn_about_ability
 
 _RANK = ("inner", "outer", "order", "order set")
 _TITLES = {"inner": "inner resource(s)", "outer": "outer resource", "order": "order", "order set": "order set"}
@@ -49,9 +50,7 @@ def show_relations(run: Invocation, words: list[str]) -> None:
         problem = "does not exist" if find_defining_element(cib, id) is None else "is not a resource"
         run.abort(f"resource '{id}' {problem}" if problem == "does not exist" else f"'{id}' {problem}")
     if resource.get("class") == "stonith":
-        run.warn_deprecated(
-            "Ability of this command to accept stonith resource is deprecated and will be removed in a future release."
-        )
+        warn_about_ability(run, "stonith resource")
     for line in _format_tree(_build_tree(cib, resource), "", "", "--full" in run.options):
         run.out(line)
 

@@ -11,7 +11,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsExit
 from hasim.tools.pcs.ids import collect_used_ids, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import find_any_resource, find_parent_bundle, find_parent_clone
+from hasim.tools.pcs.lookup import find_any_resource, find_parent_bundle, find_parent_clone, get_resource
 from hasim.tools.pcs.roles import get_schema_role
 from hasim.tools.pcs.simulation import SimulatedOperation, simulate_transition
 from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
@@ -62,8 +62,7 @@ def dry_run(run: Invocation, words: list[str]) -> None:
 @command("resource relocate run", "[<resource id>...]")
 def relocate(run: Invocation, words: list[str]) -> None:
     """Move resources to their preferred nodes by using temporary constraints."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     _relocate(run, words, dry=False)
 
 
@@ -94,8 +93,7 @@ def _clear_stickiness(run: Invocation, ids: Sequence[str]) -> tuple[Cib, set[str
         raise PcsExit
     changed = {inner.id for resource in chosen for inner in resource.walk() if inner.tag in _TAGS}
     for id in changed:
-        element = find_any_resource(cib, id)
-        assert element is not None
+        element = get_resource(cib, id)
         cib = cib.edit(element, _zero_stickiness(element, collect_used_ids(cib)))
     return cib, changed
 

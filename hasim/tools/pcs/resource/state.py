@@ -21,6 +21,7 @@ from hasim.tools.pcs.lookup import (
     find_parent,
     find_parent_clone,
     format_not_found,
+    get_resource,
     list_members,
 )
 from hasim.tools.pcs.resource.wait import wait_for
@@ -127,8 +128,7 @@ def list_unique_ids(elements: list[Element]) -> list[str]:
 def set_meta_for_all(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
     """Return the CIB with this meta-attribute set for all these resources; an empty value deletes it."""
     for id in ids:
-        element = find_any_resource(cib, id)
-        assert element is not None
+        element = get_resource(cib, id)
         cib = set_values_in_first_set(cib, element, "meta_attributes", [(name, value)])
     return cib
 
@@ -136,8 +136,7 @@ def set_meta_for_all(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
 def warn_unmanaged(run: Invocation, ids: list[str]) -> None:
     """Write a warning for each of these resources that the cluster does not manage."""
     for id in ids:
-        element = find_any_resource(run.cib, id)
-        assert element is not None
+        element = get_resource(run.cib, id)
         if not _is_managed(run.cib, element):
             run.warn(f"'{id}' is unmanaged")
 
@@ -235,8 +234,7 @@ def manage(run: Invocation, words: list[str]) -> None:
 def _set_monitors_enabled(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
     """Return the CIB with `enabled` set on the monitors of these resources. None deletes the attribute."""
     for id in ids:
-        element = find_any_resource(cib, id)
-        assert element is not None
+        element = get_resource(cib, id)
         for monitor in [op for op in element.walk() if op.tag == "op" and op.get("name") == "monitor"]:
             cib = cib.edit(monitor, monitor.with_attributes({"enabled": enabled}))
     return cib
@@ -244,8 +242,7 @@ def _set_monitors_enabled(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
 
 def _warn_without_monitors(run: Invocation, cib: Cib, element: Element) -> None:
     for inner in (descendant for descendant in element.walk() if descendant.tag == "primitive"):
-        now = find_any_resource(cib, inner.id)
-        assert now is not None
+        now = get_resource(cib, inner.id)
         monitors = [op for op in now.walk() if op.tag == "op" and op.get("name") == "monitor"]
         if monitors and not any(is_true(op.get("enabled", "true")) for op in monitors):
             run.warn(f"Resource '{inner.id}' has no enabled monitor operations. {_RERUN}")
@@ -256,8 +253,7 @@ def restart(run: Invocation, words: list[str]) -> None:
     """Stop a resource, wait, and start it again."""
     if not words:
         raise PcsError("You must specify a resource to restart")
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     id = words[0]
     warn_about_stonith(run, [id])
     element = find_any_resource(run.cib, id)
@@ -309,8 +305,7 @@ def _parse_cleanup_arguments(words: list[str], names: tuple[str, ...]) -> tuple[
 
 def _clear_history(run: Invocation, action: str, id: str, options: list[str], problem: str) -> None:
     """Run crm_resource with this action (cleanup or refresh)."""
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     strict = ["--force"] if "--strict" in run.options else []
     status, text = run.run_program("crm_resource", action, *options, *strict)
     if status:
@@ -354,8 +349,7 @@ for _name in _FORCED:
 def _run_agent(run: Invocation, words: list[str], name: str) -> None:
     """Run an action of the resource's agent on this node, without the cluster."""
     action = f"debug-{name}"
-    if run.on_file:
-        raise PcsError("Specified option '-f' is not supported in this command")
+    run.require_node()
     if not words:
         raise PcsError(f"You must specify a resource to {action}")
     if len(words) > 1:

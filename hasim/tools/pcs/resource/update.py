@@ -10,25 +10,14 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_any_resource, find_resource, list_members
+from hasim.tools.pcs.lookup import find_any_resource, find_resource, get_resource, list_members
 from hasim.tools.pcs.resource.agent_metadata import check_changed, format_missing_agent, resolve_resource_agent
 from hasim.tools.pcs.resource.clone import check_promotable, format_stonith_clone_message
-from hasim.tools.pcs.resource.primitive import CHECK_LEVEL, get_default_interval
+from hasim.tools.pcs.resource.primitive import CHECK_LEVEL, OPERATION_OPTIONS, get_default_interval
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
 from hasim.tools.pcs.stonith.deprecation import warn_about_stonith
 
-_OP_OPTIONS: tuple[str, ...] = (
-    "id",
-    "name",
-    "interval",
-    "description",
-    "start-delay",
-    "interval-origin",
-    "timeout",
-    "enabled",
-)
-_OP_OPTIONS += ("record-pending", "role", "on-fail", CHECK_LEVEL)
 Pairs = list[tuple[str, str]]
 
 
@@ -61,19 +50,13 @@ def update_resource(run: Invocation, words: list[str]) -> None:
     values, operations, meta = _split_arguments(words[1:])
     _check(run, primitive, dict(values))
     cib = set_values(cib, primitive, "instance_attributes", values)
-    cib = set_values(cib, _require_primitive(cib, id), "meta_attributes", meta)
+    cib = set_values(cib, get_resource(cib, id), "meta_attributes", meta)
     cib = _ensure_operations(cib, id)
     for operation_words in operations:
         cib = _update_operation(run, cib, id, operation_words)
     run.store(cib)
     wait_for(run, id)
     return None
-
-
-def _require_primitive(cib: Cib, id: str) -> Element:
-    primitive = find_resource(cib, id, "primitive")
-    assert primitive is not None
-    return primitive
 
 
 def _split_arguments(words: list[str]) -> tuple[Pairs, list[list[str]], Pairs]:
@@ -125,7 +108,7 @@ def _update_clone(run: Invocation, clone: Element, words: list[str]) -> None:
 
 def _ensure_operations(cib: Cib, id: str) -> Cib:
     """Return the CIB with an `operations` element added to the primitive if it is missing."""
-    primitive = _require_primitive(cib, id)
+    primitive = get_resource(cib, id)
     return cib if primitive.first("operations") else cib.edit(primitive, primitive.with_child(Element("operations")))
 
 
@@ -139,7 +122,7 @@ def _update_operation(run: Invocation, cib: Cib, id: str, words: list[str]) -> C
     if len(words) < 2:
         return cib
     role = next((modernize_role(value) for key, value in given if key == "role"), "")
-    operations = _require_primitive(cib, id).first("operations")
+    operations = get_resource(cib, id).first("operations")
     assert operations is not None
     present = [existing for existing in operations.all("op") if _get_name_and_role(existing) == (name, role)]
     before: int | None = None
@@ -188,7 +171,7 @@ def _check_operation(run: Invocation, given: Pairs) -> None:
         return
     roles = run.release.roles
     for key, value in given:
-        if key not in _OP_OPTIONS:
+        if key not in OPERATION_OPTIONS:
             raise PcsError(f"{key} is not a valid op option (use --force to override)")
         if key == "role" and value not in roles:
             raise PcsError(f"role must be: {format_quoted_list(roles[:-1])} or '{roles[-1]}' (use --force to override)")

@@ -33,8 +33,7 @@ def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
     if running == bool(nodes):
         run.err(text)
     else:
-        run.error(text)
-        run.raise_if_failed()
+        run.fail(text)
 
 
 def find_running_nodes(run: Invocation, resource: str) -> list[str]:

@@ -28,6 +28,11 @@ def _report(run: Invocation, kind: str, instead: str) -> None:
     more = f" Please use '{instead}' instead." if instead else ""
     if run.release is PcsRelease.V0_12:
         run.abort(f"This command does not accept {kind}.{more}")
+    warn_about_ability(run, kind, more)
+
+
+def warn_about_ability(run: Invocation, kind: str, more: str = "") -> None:
+    """Warn that a future release will not accept arguments of this kind."""
     run.warn_deprecated(
         f"Ability of this command to accept {kind} is deprecated and will be removed in a future release.{more}"
     )

@@ -41,11 +41,10 @@ def create(run: Invocation, words: list[str]) -> None:
     meta, parameters = parse_assignments(flat.get("meta", [])), parse_assignments(flat.get("", []))
     described = parse_operations(groups.get("op", []))
     if ":" in type_:
-        run.error(
+        run.fail(
             f"Invalid stonith agent name '{type_}'. Agent name cannot contain the ':' character, do not use the "
             "'stonith:' prefix. List of agents can be obtained by using command 'pcs stonith list'."
         )
-        run.raise_if_failed()
     agent = resolve_agent(AgentName("stonith", "", type_))
     if agent.agent is None:
         run.report_unknown(format_missing_agent(agent.name))

@@ -14,10 +14,10 @@ from hasim.tools.pcs.cluster.corosync_conf import (
     list_corosync_nodes,
     load_corosync_conf,
     remove_empty_sections,
+    require_corosync_nodes,
     set_section_options,
     update_two_node,
 )
-from hasim.tools.pcs.cluster.lifecycle import require_node
 from hasim.tools.pcs.cluster.pcsd_client import run_on_node, write_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_value
@@ -39,14 +39,6 @@ TIMES = {"watchdog-timeout": "-1", "allocate-timeout": "-2", "loop-timeout": "-3
 MAX_DEVICES = 3
 PROPERTY = "stonith-watchdog-timeout"
 RESTART = "Cluster restart is required in order to apply these changes."
-
-
-def _list_cluster_nodes(run: Invocation) -> list[str]:
-    require_node(run)
-    nodes = list_corosync_nodes(run)
-    if not nodes:
-        raise PcsError("No nodes found in corosync.conf")
-    return nodes
 
 
 def _list_reachable(run: Invocation, nodes: Sequence[str]) -> list[str]:
@@ -96,7 +88,7 @@ def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, lis
 )
 def enable(run: Invocation, words: list[str]) -> None:
     """Enable SBD on all nodes. The change takes effect when the cluster restarts."""
-    nodes = _list_cluster_nodes(run)
+    nodes = require_corosync_nodes(run)
     several, options = _split(words, ("watchdog", "device"))
     options = {name.upper(): value for name, value in options.items()}
     watchdogs = {node: paths or [WATCHDOG] for node, paths in _group_by_node(several["watchdog"], nodes).items()}
@@ -222,7 +214,7 @@ def _switch(run: Invocation, nodes: Sequence[str], verb: str, doing: str, done: 
 @command("stonith sbd disable", "", options="--request-timeout --skip-offline", nargs=0)
 def disable(run: Invocation, words: list[str]) -> None:
     """Disable SBD on all nodes. The change takes effect when the cluster restarts."""
-    nodes = _list_reachable(run, _list_cluster_nodes(run))
+    nodes = _list_reachable(run, require_corosync_nodes(run))
     _set_timeout(run, "0")
     _switch(run, nodes, "disable", "Disabling", "disabled")
 
@@ -231,7 +223,7 @@ def disable(run: Invocation, words: list[str]) -> None:
 def show_status(run: Invocation, words: list[str]) -> None:
     """Show the status of SBD on each node and the messages on this node's SBD disks."""
     lines = ["SBD STATUS", "<node name>: <installed> | <enabled> | <running>"]
-    for node in _list_cluster_nodes(run):
+    for node in require_corosync_nodes(run):
         reached = run_on_node(run, node, "true")[0] == 0
         tests = (("test", "-x", "/usr/sbin/sbd"), *(("systemctl", verb, "sbd") for verb in ("is-enabled", "is-active")))
         states = ["N/A" if not reached else " NO" if run_on_node(run, node, *words)[0] else "YES" for words in tests]
@@ -259,7 +251,9 @@ def _read_settings(run: Invocation, node: str) -> dict[str, str]:
 def show_config(run: Invocation, words: list[str]) -> None:
     """Show the SBD settings."""
     by_node = {
-        node: _read_settings(run, node) for node in _list_cluster_nodes(run) if run_on_node(run, node, "true")[0] == 0
+        node: _read_settings(run, node)
+        for node in require_corosync_nodes(run)
+        if run_on_node(run, node, "true")[0] == 0
     }
     if not by_node:
         raise PcsError("No config obtained.")
@@ -288,7 +282,7 @@ def show_config(run: Invocation, words: list[str]) -> None:
 )
 def set_up_device(run: Invocation, words: list[str]) -> None:
     """Initialize disks for SBD. Without a terminal, --force is required."""
-    require_node(run)
+    run.require_node()
     several, options = _split(words, ("device",))
     devices = several["device"]
     if not devices:
@@ -314,13 +308,12 @@ def set_up_device(run: Invocation, words: list[str]) -> None:
 @command("stonith sbd device message", "<device> <node> <message>")
 def send_device_message(run: Invocation, words: list[str]) -> None:
     """Write a message to a node's slot on a disk."""
-    require_node(run)
+    run.require_node()
     if len(words) != 3:
         raise PcsUsageError
     device, node, message = words
     if message not in MESSAGES:
-        run.error(format_invalid_value("message", message, format_quoted_list(MESSAGES)))
-        run.raise_if_failed()
+        run.fail(format_invalid_value("message", message, format_quoted_list(MESSAGES)))
     code, text = run.run_program("sbd", "-d", device, "message", node, message)
     if code:
         raise PcsError(f"Unable to set message '{message}' for node '{node}' on device '{device}': {text}")
@@ -329,7 +322,7 @@ def send_device_message(run: Invocation, words: list[str]) -> None:
 @command("stonith sbd watchdog list", "")
 def list_watchdogs(run: Invocation, words: list[str]) -> None:
     """Show the watchdogs of this node."""
-    require_node(run)
+    run.require_node()
     if words:
         raise PcsUsageError
     watchdogs = [
@@ -344,7 +337,7 @@ def list_watchdogs(run: Invocation, words: list[str]) -> None:
 @command("stonith sbd watchdog test", "[<watchdog>]", options="--force --yes")
 def trigger_watchdog(run: Invocation, words: list[str]) -> None:
     """Test a watchdog by letting it reset this node. Without a terminal, --force is required."""
-    require_node(run)
+    run.require_node()
     if len(words) > 1:
         raise PcsUsageError
     run.confirm("This operation is expected to force-reboot this system without following any shutdown procedures")
