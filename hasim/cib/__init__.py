@@ -5,6 +5,7 @@ from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError, Unsupported
 from hasim.cib.status import HistoryEntry
+from hasim.cib.value_parsing import is_number
 from hasim.cib.xml import CDATA, parse_xml, write_xml, write_xml_line
 
 INFINITY = 1_000_000
@@ -19,6 +20,7 @@ __all__ = [
     "Element",
     "HistoryEntry",
     "Unsupported",
+    "is_number",
     "parse_xml",
     "write_xml",
     "write_xml_line",

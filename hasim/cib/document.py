@@ -8,6 +8,7 @@ from functools import cached_property
 
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
+from hasim.cib.value_parsing import is_number
 from hasim.cib.xml import parse_xml, write_xml
 
 SECTIONS = ("crm_config", "nodes", "resources", "constraints")
@@ -98,14 +99,14 @@ class Cib:
     def version(self) -> tuple[int, int, int]:
         """The tuple (admin_epoch, epoch, num_updates), which is greater for a newer document."""
         numbers = (self.root.get(name, "0") or "0" for name in ("admin_epoch", "epoch", "num_updates"))
-        admin, epoch, updates = (int(text) if text.isdecimal() else 0 for text in numbers)
+        admin, epoch, updates = (int(text) if is_number(text) else 0 for text in numbers)
         return admin, epoch, updates
 
     @cached_property
     def feature_set(self) -> tuple[int, ...]:
         """The CRM feature set as a tuple such as (3, 16, 2), or an empty tuple if it is missing or invalid."""
         parts = (self.root.get("crm_feature_set") or "").split(".")
-        return tuple(int(part) for part in parts) if all(part.isdecimal() for part in parts) else ()
+        return tuple(int(part) for part in parts) if all(is_number(part) for part in parts) else ()
 
     def by_id(self, id: str) -> Element | None:
         """Return the first configuration element with this id, or None."""

@@ -31,6 +31,17 @@ def is_true(text: str | None) -> bool:
     return text is not None and text.lower() in _TRUE
 
 
+def is_number(text: str) -> bool:
+    """Return whether the text consists of 1 to 100 ASCII digits, so that `int` and `float` can convert it.
+
+    Use this instead of `str.isdigit` and `str.isdecimal`, which accept digits that the real programs reject.
+
+    >>> is_number("042"), is_number("-1"), is_number("\\u2460"), is_number("9" * 5000)
+    (True, False, False, False)
+    """
+    return text.isascii() and text.isdigit() and len(text) <= 100
+
+
 @lru_cache(maxsize=1024)
 def parse_integer(text: str | None) -> int | None:
     """Parse the leading integer of `text`, allowing whitespace and a sign, or return None if there is none.

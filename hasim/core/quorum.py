@@ -13,6 +13,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import NamedTuple
 
+from hasim.cib import is_number
+
 
 class Quorum(NamedTuple):
     """The result of a vote count.
@@ -84,7 +86,7 @@ def has_tie_breaker_node(members: Collection[int], last_majority: Collection[int
         return False
     if choice in ("lowest", "highest"):
         return (min if choice == "lowest" else max)(last_majority) in members
-    preferred = (int(node_id) for node_id in choice.split() if node_id.isdecimal())
+    preferred = (int(node_id) for node_id in choice.split() if is_number(node_id))
     return next((node_id for node_id in preferred if node_id in last_majority), 0) in members
 
 

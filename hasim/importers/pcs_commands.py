@@ -138,7 +138,7 @@ def find_nodes(text: str) -> tuple[str, ...]:
     for words in (match[1] for mention in _NODE_MENTIONS for match in mention.finditer(text)):
         for word in re.split(r"[\s,;]+", re.split(r"\s-|\s\w+ (?=\w+=)", words)[0]):
             name = word.partition("=")[0]
-            if is_host_name(name) and (word == name or word[-1:].isdigit() or "INF" in word):
+            if is_host_name(name) and (word == name or word[-1:].isdecimal() or "INF" in word):
                 names.setdefault(name)
     return tuple(name for name in names if name not in remote)[:MAX_NODES] or DEFAULT_NODES
 

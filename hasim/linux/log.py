@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from hasim.linux.time_formats import format_journal_time, format_syslog_time
@@ -12,9 +13,10 @@ if TYPE_CHECKING:
 
 
 def append_log(sim: MutableWorld, node: str, path: str, line: str) -> None:
-    """Append a line to a log file. Do nothing if the file's directory is missing."""
+    """Append a line to a log file. Do nothing if the file cannot be written."""
     if sim.logs:
-        sim.machines[node] = sim.machines[node].append_to_file(path, line + "\n", now=sim.now)
+        with suppress(OSError):
+            sim.machines[node] = sim.machines[node].append_to_file(path, line + "\n", now=sim.now)
 
 
 def syslog(sim: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> None:

@@ -73,13 +73,13 @@ class NetworkInterface:
         return replace(self, addresses=(), lacking=(*own, *self.lacking), active=False)
 
     def activate(self) -> NetworkInterface:
-        """Return a copy whose connection is up again, with its permanent addresses."""
-        count = self.activations + 1
-        return replace(self, addresses=self.lacking, lacking=(), up=True, active=True, activations=count)
+        """Return a copy whose connection is up again, with its permanent addresses and no others."""
+        own = self.deactivate().lacking
+        return replace(self, addresses=own, lacking=(), up=True, active=True, activations=self.activations + 1)
 
     def reset(self) -> NetworkInterface:
         """Return a copy in its post-boot state, with only the permanent addresses and an activation count of 1."""
-        return replace(self.deactivate().activate(), activations=1)
+        return replace(self.activate(), activations=1)
 
     def without_address(self, address: InterfaceAddress) -> NetworkInterface:
         """Return a copy with an address removed. A permanent address is restored at the next activation."""
@@ -228,8 +228,11 @@ class Machine:
         return replace(self, files=self.files.append(path, text, now=now)) if self.files.is_dir(directory) else self
 
     def without_file(self, path: str) -> Machine:
-        """Return a copy without a file, ignoring a missing one."""
-        return replace(self, files=self.files.remove(path)) if self.files.find(path, follow=False) else self
+        """Return a copy without a file, or the same machine if the file is missing or cannot be removed."""
+        try:
+            return replace(self, files=self.files.remove(path))
+        except OSError:
+            return self
 
     def find_file(self, path: str) -> FileEntry | None:
         """Return the entry at a path, or None."""

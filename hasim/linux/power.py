@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from hasim.engine import on
@@ -64,7 +65,8 @@ def _reset_run_directory(files: FileSystem, directories: tuple[str, ...]) -> Fil
         return files
     files = files.remove_tree("/run").put("/run", FileEntry(FileType.DIRECTORY, mode=0o755))
     for directory in directories:
-        files = files.mkdir(directory, parents=True)
+        with suppress(OSError):
+            files = files.mkdir(directory, parents=True)
     return files
 
 

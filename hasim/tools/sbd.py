@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.cluster.daemons import events
 from hasim.cluster.sbd.disk import (
     EXIT,
@@ -92,7 +92,7 @@ def _parse(arguments: Sequence[str], environment: str) -> SbdArgs:
 
 
 def _store_option(given: SbdArgs, letter: str, value: str) -> None:
-    if letter in NUMERIC_OPTIONS and not value.strip().isdecimal():
+    if letter in NUMERIC_OPTIONS and not is_number(value.strip()):
         raise SbdUsageError(f'Invalid value "{value}" for option -{letter}')
     if letter == "d":
         if not value.startswith("/"):
@@ -182,7 +182,7 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
 def _get_watchdog_timeout(context: NodeContext) -> int:
     """Return the watchdog timeout from the environment, falling back to the default."""
     text = context.environment.get("SBD_WATCHDOG_TIMEOUT", "")
-    return int(text) if text.isdecimal() else DEFAULT_WATCHDOG_SECONDS
+    return int(text) if is_number(text) else DEFAULT_WATCHDOG_SECONDS
 
 
 def _dump(context: NodeContext, given: SbdArgs) -> bool:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Element, write_xml
+from hasim.cib.value_parsing import is_number
 
 _VERSION = ("admin_epoch", "epoch", "num_updates")
 
@@ -164,7 +165,7 @@ def _at(element: Element, steps: list[tuple[str, str]], change: Element, operati
 
 def _position(change: Element, number: int) -> int:
     text = change.get("position") or ""
-    return min(int(text), number) if text.isdigit() else number
+    return min(int(text), number) if is_number(text) else number
 
 
 def _apply_change(element: Element, change: Element, operation: str) -> Element | None:

@@ -12,6 +12,8 @@ from hasim.linux.services.unitfile import VENDOR
 
 QUERY_MS, POLL_INTERVAL_MS = 30, 500
 """Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
+_EXECUTOR_ERROR = 4
+"""The execution status of an action that systemd refuses."""
 
 
 def resolve_unit(machine: Machine, name: str) -> str:
@@ -58,7 +60,11 @@ class SystemdUnit(ResourceAgent):
             return ActionResult(OK, after=QUERY_MS)
         if call.phase:
             return self._wait_for_job(call, failed=("failed", "inactive"))
-        systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        try:
+            systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        except systemd.MaskedUnitError:
+            reason = "Unable to invoke systemd DBus method" if call.sim.dialect.explains_missing_agents else ""
+            return ActionResult(ERROR, reason, QUERY_MS, _EXECUTOR_ERROR)
         return ActionPending("look", QUERY_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:

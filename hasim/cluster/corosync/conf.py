@@ -10,7 +10,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from hasim.cib import Dialect
+from hasim.cib import Dialect, is_number
 
 PATH = "/etc/corosync/corosync.conf"
 AUTHKEY = "/etc/corosync/authkey"
@@ -52,7 +52,7 @@ class ConfSection:
         text = self.keys.get(key)
         if text is None:
             return default
-        if not text.isdecimal():
+        if not is_number(text):
             raise ConfError(f"parse error in config: Value of {key} must be a number, got '{text}'")
         return int(text)
 
@@ -181,7 +181,7 @@ _PATHS = {"device": "quorum.device"}
 def _check_value(section: str, key: str, value: str, line: int) -> None:
     """Raise ConfError if the value of a numeric key is not a number or is too large."""
     most = 255 if key in _BYTE_KEYS else 4294967295
-    if key in _NUMERIC_KEYS.get(section, ()) and not (value.isdecimal() and int(value) <= most):
+    if key in _NUMERIC_KEYS.get(section, ()) and not (is_number(value) and int(value) <= most):
         text = f'Value of key "{_PATHS.get(section, section)}.{key}" is expected to be integer in range (0..{most})'
         raise ConfError(f'parser error: {PATH}:{line}: {text}, but "{value}" was given')
 

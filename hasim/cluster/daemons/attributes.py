@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import INFINITY, Cib, Element
+from hasim.cib import INFINITY, Cib, Element, is_number
 from hasim.cluster.corosync.totem import get_delivery_delay
 from hasim.cluster.daemons import events, status_edits
 from hasim.cluster.daemons.backlog import is_frozen, requires
@@ -47,13 +47,13 @@ def expand(text: str, old: str | None) -> str:
     """
     if text == "value++":
         step = 1
-    elif text.startswith("value+=") and text[7:].lstrip("-").isdecimal():
+    elif text.startswith("value+=") and is_number(text[7:].removeprefix("-")):
         step = int(text[7:])
     else:
         return text
     base = {"INFINITY": INFINITY, "+INFINITY": INFINITY, "-INFINITY": -INFINITY}.get(old or "0")
     if base is None:
-        base = int(old) if old and old.lstrip("-").isdecimal() else 0
+        base = int(old) if old and is_number(old.removeprefix("-")) else 0
     total = max(-INFINITY, min(INFINITY, base + step))
     return {INFINITY: "INFINITY", -INFINITY: "-INFINITY"}.get(total, str(total))
 
@@ -232,7 +232,7 @@ def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
             attribute = parse_name(pair.get("name") or "")
             if attribute and attribute.is_count and attribute.resource == resource:
                 text = pair.get("value") or "0"
-                total += INFINITY if text == "INFINITY" else int(text) if text.isdecimal() else 0
+                total += INFINITY if text == "INFINITY" else int(text) if is_number(text) else 0
     return min(total, INFINITY)
 
 

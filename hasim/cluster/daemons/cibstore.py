@@ -7,6 +7,7 @@ node keeps a separate copy until it rejoins and receives the copy that the DC se
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.cluster.daemons import events
@@ -60,7 +61,8 @@ def _save(sim: Simulation, nodes: list[str], cib: Cib) -> None:
     text = _load_saved(cib)
     for name in nodes:
         update_stack(sim, name, disk=cib)
-        sim.machines[name] = sim.machines[name].with_file(PATH, text, now=sim.now, mode=0o600)
+        with suppress(OSError):
+            sim.machines[name] = sim.machines[name].with_file(PATH, text, now=sim.now, mode=0o600)
 
 
 def list_synced_nodes(sim: Simulation, node: str) -> list[str]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.cib import Unsupported
 from hasim.cib.value_parsing import parse_integer
 from hasim.cluster.agents import (
     NOT_INSTALLED,
@@ -19,6 +20,7 @@ from hasim.cluster.agents import (
     find_agent,
     find_installed_agent,
 )
+from hasim.cluster.agents.ocf import ERROR
 from hasim.cluster.agents.script import ScriptAgent
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.backlog import requires
@@ -204,7 +206,12 @@ def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> Action
         agent = ScriptAgent() if flight.phase in ScriptAgent.phases else find_agent(*names, sim.stub_agents)
     if agent is None:
         return _fail_missing_agent(sim, request.type)
-    return agent.execute(AgentCall(sim, node, request, flight.phase, flight.started_at, progress=flight.progress))
+    try:
+        return agent.execute(AgentCall(sim, node, request, flight.phase, flight.started_at, progress=flight.progress))
+    except OSError as error:
+        return ActionResult(ERROR, stderr=f"{error.filename}: {error.strerror}\n")
+    except Unsupported as error:  # No command is running that could report it, and time must go on.
+        return ActionResult(ERROR, str(error))
 
 
 def _repeat_imported_failure(sim: Simulation, node: str, request: OperationRequest) -> ActionResult | None:

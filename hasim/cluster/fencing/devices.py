@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from hasim.cib import INFINITY, Cib, Element
+from hasim.cib import INFINITY, Cib, Element, is_number
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.cluster.daemons.backlog import is_frozen
@@ -46,7 +46,7 @@ class FenceDevice:
     def priority(self) -> int:
         """The device's priority. If several devices can fence a target, the highest priority is tried first."""
         text = self.parameters.get("priority", "0")
-        return int(text) if text.lstrip("-").isdecimal() else 0
+        return int(text) if is_number(text.removeprefix("-")) else 0
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -84,13 +84,13 @@ class FenceDevice:
     def tries(self, action: str) -> int:
         """Return the maximum number of attempts for an action."""
         text = self.parameters.get(f"pcmk_{action}_retries", "")
-        return max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
+        return max(1, int(text)) if is_number(text) else DEFAULT_RETRIES
 
     @property
     def limit(self) -> int:
         """The maximum number of concurrent actions on the device, or -1 for no limit."""
         text = self.parameters.get("pcmk_action_limit", "1")
-        return int(text) if text.lstrip("-").isdecimal() else 1
+        return int(text) if is_number(text.removeprefix("-")) else 1
 
     def get_delay_range(self, target: str) -> tuple[int, int]:
         """Return the shortest and the longest delay (ms) before the device acts on a target."""

@@ -6,7 +6,7 @@ its resources elsewhere. The DC does this regardless of who requested the fencin
 
 from __future__ import annotations
 
-from hasim.cib import Element
+from hasim.cib import Element, is_number
 from hasim.cib.duration import parse_duration
 from hasim.cluster.daemons import attributes, events, status_edits
 from hasim.cluster.daemons.backlog import requires
@@ -142,7 +142,7 @@ def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transit
     failures = get_controller(sim, dc).fence_failures.get(target, 0) + 1
     _count(sim, dc, target, failures)
     limit = get_cluster_option(sim, dc, "stonith-max-attempts", str(DEFAULT_ATTEMPTS))
-    most = int(limit) if limit.isdecimal() else DEFAULT_ATTEMPTS
+    most = int(limit) if is_number(limit) else DEFAULT_ATTEMPTS
     hopeless = operation.reason == NO_DEVICE or failures >= most
     end = " and giving up for now" if operation.reason == NO_DEVICE else ""
     text = f"Fence operation for {target} failed: {operation.reason or GAVE_UP} (aborting transition{end})"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.linux.power import power_off
 
 if TYPE_CHECKING:
@@ -35,7 +36,7 @@ def find_server_by_bmc(network: Network, board: str) -> str:
 
 def find_server_by_outlet(sim: Simulation, plug: str) -> str:
     """Return the machine connected to a power switch outlet, or "". `plug` is a name or a one-based number."""
-    if plug.isdecimal() and 1 <= int(plug) <= len(sim.nodes):
+    if is_number(plug) and 1 <= int(plug) <= len(sim.nodes):
         return sim.nodes[int(plug) - 1]
     return plug if plug in sim.nodes else ""
 

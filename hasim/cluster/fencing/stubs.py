@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Final
 
+from hasim.cib import is_number
 from hasim.cluster.fencing.agents import (
     FENCE_AGENTS,
     HANG_MS,
@@ -161,7 +162,7 @@ class PingHeuristicStub(PassiveStub):
         hosts = re.findall(r"[^\s,]+", use.get_parameter("ping_targets"))
         failed = sum(not can_ping(sim, node, resolve(sim, node, host) or host) for host in hosts)
         tolerated = use.get_parameter("ping_maxfail")
-        passed = hosts and failed <= (int(tolerated) if tolerated.isdecimal() else 0)
+        passed = hosts and failed <= (int(tolerated) if is_number(tolerated) else 0)
         return FenceResult(LOGIN_MS, "" if passed else f"{node} cannot reach its ping_targets")
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.daemons.daemon_state import get_controller, set_controller
@@ -50,7 +51,7 @@ class RemoteConnectionAgent(ResourceAgent):
         if address is None:
             return UNKNOWN_HOST
         text = call.parameters.get("port", "")
-        port = int(text) if text.isdecimal() else PORT
+        port = int(text) if is_number(text) else PORT
         connection = connect(call.sim, call.node, address, port)
         if isinstance(connection, ConnectFailure):
             return connection.value

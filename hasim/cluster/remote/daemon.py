@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from hasim.cib import is_number
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_log import log_pacemaker
 from hasim.cluster.daemons.daemon_state import ExecutorState, RemotedState, update_stack
@@ -49,7 +50,7 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
         return
     node, pid = event.node, event.data.pid
     text = read_environment(sim, node).get("PCMK_remote_port", "")
-    port = int(text) if text.isdecimal() and 0 < int(text) < 65536 else PORT
+    port = int(text) if is_number(text) and 0 < int(text) < 65536 else PORT
     update_stack(sim, node, remoted=RemotedState(pid, port), executor=ExecutorState(pid))
     log(sim, node, "main", "Starting Pacemaker remote executor")
     log(sim, node, "main", "Pacemaker remote executor successfully started and accepting connections")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
 from hasim.cluster.daemons import events
@@ -59,7 +60,8 @@ def launch(sim: linux.MutableWorld, node: str, request: LaunchRequest) -> Launch
     pid = spawn(sim, node, "sbd", "sbd: inquisitor", unit=request.unit.name)
     settings = read_settings(request.environment, request.words)
     update_stack(sim, node, sbd=SbdDaemon(pid, settings, sim.time, fed=sim.time))
-    sim.machines[node] = sim.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=sim.now)
+    with suppress(OSError):
+        sim.machines[node] = sim.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=sim.now)
     sim.schedule(STARTUP_MS, events.SbdStartDue(pid), node)
     return LaunchResult(pid, ready=False)
 

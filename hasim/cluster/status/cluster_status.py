@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from hasim.cib import INFINITY, Cib, Element
+from hasim.cib import INFINITY, Cib, Element, is_number
 from hasim.cib.score import format_score
 from hasim.cluster.agents import find_agent, is_running
 from hasim.cluster.daemons.daemon_state import list_internal_resources
@@ -189,7 +189,7 @@ def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, in
             failure = parse_name(name)
             if failure and failure.is_count:
                 resource = failure.resource.partition(":")[0]
-                number = INFINITY if value == "INFINITY" else int(value) if value.isdecimal() else 0
+                number = INFINITY if value == "INFINITY" else int(value) if is_number(value) else 0
                 if number:
                     by_node = counts.setdefault(resource, {})
                     by_node[node] = min(INFINITY, by_node.get(node, 0) + number)

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.scheduler.actions.action import Action, OrderingEdge, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
@@ -51,7 +52,7 @@ def _build_root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
         "transition_id": "1",
     }
     limit = values.get("migration-limit", "-1")
-    if limit.isdecimal() and int(limit) > 0:
+    if is_number(limit) and int(limit) > 0:
         attributes["migration-limit"] = limit
     if cluster.recheck_by is not None:
         attributes["recheck-by"] = str(cluster.recheck_by)

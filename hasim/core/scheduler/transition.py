@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
+
 if TYPE_CHECKING:
     from hasim.core.scheduler.reason import Reason
 
@@ -62,19 +64,19 @@ class GraphAction:
     def interval_ms(self) -> int:
         """The interval of a recurring operation in milliseconds, or 0 for a one-time operation."""
         text = self.attributes.get("CRM_meta_interval", "0")
-        return int(text) if text.isdecimal() else 0
+        return int(text) if is_number(text) else 0
 
     @property
     def timeout_ms(self) -> int:
         """The timeout in milliseconds, or 0 if there is none."""
         text = self.attributes.get("CRM_meta_timeout", "0")
-        return int(text) if text.isdecimal() else 0
+        return int(text) if is_number(text) else 0
 
     @property
     def target_rc(self) -> int:
         """The exit status that the operation is expected to return."""
         text = self.attributes.get("CRM_meta_op_target_rc", "0")
-        return int(text) if text.isdecimal() else 0
+        return int(text) if is_number(text) else 0
 
 
 @dataclass(frozen=True, slots=True)

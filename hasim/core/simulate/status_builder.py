@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib import Cib, Element
+from hasim.cib import Cib, Element, is_number
 from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ class ResourceHistoryBuilder:
     def get_last_call(self) -> int:
         """Return the highest call id in the history, or 0 if it is empty."""
         calls = [entry.get("call-id", "0") or "0" for entry in self.entries]
-        return max((int(call) for call in calls if call.lstrip("-").isdecimal()), default=0)
+        return max((int(call) for call in calls if is_number(call.removeprefix("-"))), default=0)
 
     def put(self, entry: Element) -> None:
         """Add an entry, or update the one with the same id."""
@@ -141,7 +141,7 @@ class NodeStateBuilder:
 def _increment(count: str | None) -> str:
     if count == "INFINITY":
         return count
-    return str(int(count) + 1) if count and count.isdecimal() else "1"
+    return str(int(count) + 1) if count and is_number(count) else "1"
 
 
 @dataclass

@@ -103,7 +103,7 @@ def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
         name, value = expression.get("attribute"), expression.get("value") or ""
         if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue
-        number = int(value) if value.lstrip("-").isdecimal() else None
+        number = int(value) if value.removeprefix("-").isdecimal() else None
         if number is not None:
             yield from ((name, str(number + step)) for step in (1, 0, -1))
         yield from ((name, text) for text in (value or "1", "0", None, f"not-{value}"))

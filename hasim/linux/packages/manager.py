@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import render_program
@@ -97,7 +98,7 @@ class InstallTransaction:
 def version_key(version: str) -> tuple[tuple[int, int | str], ...]:
     """Return a sort key in RPM's version order: digit runs compare as numbers and are newer than letters."""
     parts = re.findall(r"\d+|[A-Za-z]+", version)
-    return tuple((1, int(part)) if part.isdigit() else (0, part) for part in parts)
+    return tuple((1, int(part)) if is_number(part) else (0, part) for part in parts)
 
 
 @dataclass(frozen=True, slots=True)

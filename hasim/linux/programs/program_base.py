@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import wraps
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.data import load_toml
 from hasim.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.linux.programs.context import ProgramContext
@@ -154,7 +154,7 @@ def _format_help_hint(name: str) -> str:
 
 def parse_integer(name: str, text: str, what: str, status: int = 1) -> int:
     """Parse an integer argument, raising CommandUsageError with the message ``what`` if it is invalid."""
-    if not text.lstrip("-").isdigit():
+    if not is_number(text.removeprefix("-")):
         raise CommandUsageError(f"{name}: {what}: '{text}'", status)
     return int(text)
 

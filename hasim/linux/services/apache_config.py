@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
+from hasim.cib import is_number
 from hasim.data import load_toml
 from hasim.linux.filesystem import FileSystem, normalize_path
 
@@ -221,7 +222,7 @@ class _ConfigParser:
             configuration.server_name = first
         elif key == "user":
             configuration.user = first
-        elif key == "startservers" and first.isdigit():
+        elif key == "startservers" and is_number(first):
             configuration.start_servers = int(first)
         elif key == "directoryindex":
             configuration.index = tuple(arguments)
@@ -229,7 +230,7 @@ class _ConfigParser:
 
 def _parse_listen(text: str, position: _SourcePosition) -> tuple[str, int]:
     address, _, port = text.rpartition(":")
-    if not port.isdigit() or not 1 <= int(port) <= 65535:
+    if not is_number(port) or not 1 <= int(port) <= 65535:
         raise position.error("Port must be specified")
     return ("" if address in ("*", "0.0.0.0") else address), int(port)
 
@@ -297,11 +298,11 @@ def _matches_source(value: str, source: str) -> bool:
     if value.lower() == "all" or value == source:
         return True
     network, _, mask = value.partition("/")
-    if mask.isdigit():
+    if is_number(mask):
         return _address_to_int(network) >> (32 - int(mask)) == _address_to_int(source) >> (32 - int(mask))
     return source.startswith(value.rstrip(".") + ".") or (value == "localhost" and source.startswith("127."))
 
 
 def _address_to_int(address: str) -> int:
-    parts = [int(part) for part in address.split(".") if part.isdigit()]
+    parts = [int(part) for part in address.split(".") if is_number(part)]
     return sum(part << shift for part, shift in zip(parts, (24, 16, 8, 0), strict=False))

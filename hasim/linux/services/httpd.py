@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.engine import on
 from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignaled
 from hasim.linux.filesystem import normalize_path
@@ -117,7 +118,7 @@ def find_server(machine: Machine, configuration: ApacheConfig) -> Process | None
     if not machine.files.is_file(configuration.pid_file):
         return None
     text = machine.files.read(configuration.pid_file).strip()
-    process = machine.find_process(int(text)) if text.isdigit() else None
+    process = machine.find_process(int(text)) if is_number(text) else None
     return process if process is not None and process.name in PROCESS_NAMES else None
 
 

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from hasim.cib import Unsupported
 from hasim.engine import on
 from hasim.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
 from hasim.linux.machine import Machine, SystemdJob, UnitState
@@ -76,13 +77,17 @@ def reload(sim: MutableWorld, node: str) -> None:
 
 
 def reload_unit_files(machine: Machine) -> Machine:
-    """Return a copy with the unit files reloaded for all enabled or active units and their dependencies."""
+    """Return a copy with the unit files reloaded for all enabled or active units and their dependencies.
+
+    A unit whose file has been deleted stays loaded while it is in use, so that it can still be stopped.
+    """
     in_use = [name for name, state in machine.units.items() if state.active != "inactive"]
     queue = [*list_boot_units(machine.files), *in_use, *machine.jobs]
     loaded: dict[str, UnitFile] = {}
     while queue:
         name = queue.pop()
-        unit = read_unit(machine.files, name)
+        is_needed = name in machine.jobs or get_state(machine, name).active not in ("inactive", "failed")
+        unit = read_unit(machine.files, name) or (machine.loaded.get(name) if is_needed else None)
         if unit is not None and name not in loaded:
             loaded[name] = unit
             queue += _list_dependencies(unit)
@@ -388,4 +393,9 @@ def _on_restart_due(sim: MutableWorld, event: ScheduledEvent[UnitRestartDue]) ->
     """Restart a unit and its dependents after RestartSec."""
     name = event.data.unit
     unit_state_machine.cancel_restart(sim, event.node, name)
-    restart(sim, event.node, name)
+    try:
+        restart(sim, event.node, name)
+    except (UnknownUnitError, MaskedUnitError, Unsupported) as error:
+        state = "is masked" if isinstance(error, MaskedUnitError) else "not found"
+        reason = error if isinstance(error, Unsupported) else f"Unit {name} {state}."
+        unit_state_machine.log_message(sim, event.node, f"{name}: Failed to schedule restart job: {reason}")

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import FileSystem, FileType
 from hasim.linux.process import SIGNALS
 
@@ -111,7 +112,7 @@ class UnitFile:
         """The start rate limit as (burst, interval in milliseconds); a burst of 0 disables it."""
         settings = {key: self.get("Unit", key) or self.get("Service", key) for key in _START_LIMITS}
         burst, span = settings["StartLimitBurst"], settings["StartLimitIntervalSec"] or settings["StartLimitInterval"]
-        return int(burst) if burst.isdigit() else 5, parse_time_span(span) if span else 10_000
+        return int(burst) if is_number(burst) else 5, parse_time_span(span) if span else 10_000
 
     @property
     def kill_signal(self) -> int:
@@ -122,7 +123,7 @@ class UnitFile:
     def success_statuses(self) -> frozenset[int]:
         """The exit statuses that count as success in addition to 0."""
         words = " ".join(self.get_all("Service", "SuccessExitStatus")).split()
-        return frozenset(int(word) for word in words if word.isdigit())
+        return frozenset(int(word) for word in words if is_number(word))
 
 
 def _parse_command(value: str) -> ExecCommand:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+from hasim.cib import is_number
 from hasim.util.execution_budget import spend
 
 _TOKEN = re.compile(
@@ -94,7 +95,7 @@ class _Evaluator:
             return 0
         result = self._list()
         if self._peek():
-            word = _is_name(self._peek()) or self._peek()[0].isdigit()
+            word = _is_name(self._peek()) or is_number(self._peek()[0])
             raise self._build_error(
                 "syntax error in expression" if word else "syntax error: invalid arithmetic operator"
             )
@@ -235,7 +236,7 @@ class _Evaluator:
             if not self._take(")"):
                 raise self._build_error("syntax error: missing `)'")
             return value
-        if token[:1].isdigit():
+        if is_number(token[:1]):
             return wrap_int64(self._parse_number(token))
         if _is_name(token):
             if operator := self._take("++", "--"):

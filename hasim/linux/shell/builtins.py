@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.arithmetic import ShellArithmeticError, evaluate
 from hasim.linux.shell.expansion import compile_separators
@@ -268,7 +269,7 @@ def _history(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     elif len(arguments) > 1 and arguments[1].startswith("-"):
         raise UnsupportedSyntaxError(f"history {arguments[1]}")
     lines = list(enumerate(shell.state.history, 1))
-    count = int(arguments[1]) if len(arguments) > 1 and arguments[1].isdigit() else len(lines)
+    count = int(arguments[1]) if len(arguments) > 1 and is_number(arguments[1]) else len(lines)
     for number, line in lines[max(len(lines) - count, 0) :]:
         streams.out(f"{number:5d}  {line}\n")
     return 0

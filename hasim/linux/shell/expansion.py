@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator
 
+from hasim.cib import is_number
 from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import evaluate
 from hasim.linux.shell.state import ExpansionError, ShellHost, ShellState, UnsetParameterError
@@ -179,7 +180,7 @@ class WordExpander:
             return separator.join(state.positional) if state.positional else None
         if name == "0":
             return state.name
-        if name.isdigit():
+        if is_number(name):
             return state.positional[int(name) - 1] if int(name) <= len(state.positional) else None
         if name == "PWD":
             return state.cwd

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.linux.programs.real_names import reject_real_file
 from hasim.linux.shell.arithmetic import ShellArithmeticError
@@ -46,7 +47,7 @@ class Redirector:
         if len(fields) != 1:
             raise RedirectionError(f"{self.expander.expand_text(redirect.target)}: ambiguous redirect")
         target = fields[0]
-        if operator in (">&", "<&") and (target == "-" or target.isdigit()):
+        if operator in (">&", "<&") and (target == "-" or is_number(target)):
             self._duplicate(redirect.fd, target, streams)
         elif target in _OUTPUT_DEVICES and operator in (">", ">>"):
             self._duplicate(redirect.fd, _OUTPUT_DEVICES[target], streams)

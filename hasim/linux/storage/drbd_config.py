@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import FileSystem, get_parent, normalize_path
 from hasim.linux.machine import Machine
 
@@ -168,7 +169,7 @@ def _build_resource(section: Statement, common: Sequence[Statement], machine: Ma
     )
     settings = list(_iter_settings([*common, *statements]))
     addresses = [words for words in settings if words[0] == "address" or (words[0] == "host" and is_local(*words[1:2]))]
-    ports = [port for words in addresses if (port := words[-1].rpartition(":")[2]).isdecimal()]
+    ports = [port for words in addresses if is_number(port := words[-1].rpartition(":")[2])]
     return DrbdResource(
         section.words[-1],
         volumes,

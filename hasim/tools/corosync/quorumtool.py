@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from getopt import GetoptError, getopt
 
-from hasim.cib import Dialect, Unsupported
+from hasim.cib import Dialect, Unsupported, is_number
 from hasim.cluster.corosync.qdevice import is_registered
 from hasim.cluster.corosync.totem import set_expected_votes
 from hasim.cluster.corosync.votequorum import count_votes, list_flags
@@ -41,7 +41,7 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
         return 0
     if options.get("-o", "a") not in ("a", "n", "i"):
         return context.fail("Invalid ordering option. valid orders are a(address), i(node ID) or n(name)")
-    if "-e" in options and not (options["-e"].isdecimal() and int(options["-e"]) > 0):
+    if "-e" in options and not (is_number(options["-e"]) and int(options["-e"]) > 0):
         return context.fail("New expected votes value was not valid, try a positive number")
     if corosync is None or not corosync.ring[1]:
         old = context.dialect.has_corosync_2

@@ -49,7 +49,7 @@ def _read_input(
 
 
 def _compare(old: Element, new: Element, parsed: ParsedArgs) -> Element | None:
-    release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdigit())
+    release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdecimal())
     if release < _VERSION_2 and old != new:
         raise Unsupported("comparing CIBs with a feature set older than 3.0.9", old.tag, "")
     patch = create_patchset(old, new, versions="no-version" not in parsed)

@@ -122,7 +122,7 @@ def manage_utilization(run: Invocation, words: list[str]) -> None:
     if element is None:
         raise PcsError(f"Unable to find a node: {words[0]}")
     for key, value in pairs:
-        if value and not value.lstrip("+-").isdigit():
+        if value and not value.lstrip("+-").isdecimal():
             raise PcsError(f"Value of utilization attribute must be integer: '{key}={value}'")
     return run.store(set_values(cib, element, "utilization", pairs, set_id=f"nodes-{element.id}-utilization"))
 

@@ -85,7 +85,7 @@ def _find_number_positions(arguments: Sequence[str]) -> list[int]:
 def _is_negative_number(word: str) -> bool:
     if not word.startswith("-") or len(word) < 2:
         return False
-    if word[1:].isdigit() or word[1:].lower() == "infinity":
+    if word[1:].isdecimal() or word[1:].lower() == "infinity":
         return True
     try:
         float(word)

@@ -52,7 +52,7 @@ def _find_value_error(name: str, value: str) -> str:
     if default in ("true", "false"):
         return "" if value.lower() in _BOOLEAN else f"a pacemaker boolean value: {format_quoted_list(_BOOLEAN)}"
     if default.endswith("%"):
-        valid = value[:-1].isdigit() and value.endswith("%")
+        valid = value[:-1].isdecimal() and value.endswith("%")
         return "" if valid else "a non-negative integer followed by '%' (e.g. 0%, 50%, 200%, ...)"
     if default.endswith(_TIMES) or name in (
         "stonith-watchdog-timeout",

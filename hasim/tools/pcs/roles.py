@@ -35,4 +35,4 @@ def get_schema_role(cib: Cib, role: str) -> str:
 def get_schema_version(cib: Cib) -> tuple[int, int]:
     """Return the version of a CIB's schema, or (0, 0) if the schema has no version number."""
     major, _, minor = (cib.root.get("validate-with") or "").removeprefix("pacemaker-").partition(".")
-    return (int(major), int(minor)) if major.isdigit() and minor.isdigit() else (0, 0)
+    return (int(major), int(minor)) if major.isdecimal() and minor.isdecimal() else (0, 0)

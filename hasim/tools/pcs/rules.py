@@ -196,7 +196,7 @@ class _LocationRuleParser(_RuleParser):
             raise RuleSyntaxError(f"missing one of '{listed}=' in {keyword}")
         for name, value in parts.items():
             numbers, (low, high) = parse_date_range(value), _LIMITS.get(name, (0, 10**9))
-            if not (value.isdigit() if keyword == "duration" else numbers and low <= numbers[0] <= high):
+            if not (value.isdecimal() if keyword == "duration" else numbers and low <= numbers[0] <= high):
                 raise RuleSyntaxError(f"invalid {name} '{value}' in '{keyword}'")
         return tuple(parts.items())
 

@@ -55,10 +55,9 @@ class NfsServer(ResourceAgent):
         if not call.phase:
             self._bind(call)
             set_exports(call.sim, call.node, [])
-            for unit in ("rpcbind.service", *HELPER_UNITS, SERVER):
-                systemd.start(call.sim, call.node, unit)
+            systemd.start_all(call.sim, call.node, ("rpcbind.service", *HELPER_UNITS, SERVER))
             return ActionPending("look", POLL_INTERVAL_MS)
-        if systemd.get_state(call.machine, SERVER).active == "failed":
+        if systemd.get_state(call.machine, SERVER).active in ("failed", "inactive"):
             return ActionResult(ERROR, "Failed to start NFS server", CHECK_MS)
         return ActionResult(OK, after=CHECK_MS) if is_serving(call.machine) else ActionPending("look", POLL_INTERVAL_MS)
 

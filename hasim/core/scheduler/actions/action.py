@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.core.roles import Requires
 from hasim.core.scheduler.actions.flags import OPTIONAL, PSEUDO, RUNNABLE
 
@@ -129,7 +130,7 @@ def split_key(key: str) -> tuple[str, str, int]:
     ('db:0', 'confirmed-post_notify_start', 0)
     """
     head, _, interval = key.rpartition("_")
-    if not interval.isdecimal() or not head:
+    if not is_number(interval) or not head:
         return key, "", 0
     for double in ("migrate_to", "migrate_from"):
         if head.endswith("_" + double):

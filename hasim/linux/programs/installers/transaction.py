@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
@@ -214,7 +215,8 @@ def install_packages(context: MachineContext, packages: Sequence[Package]) -> No
         link = f"{LOCAL}/multi-user.target.wants/{unit}"
         if context.tree.find(link, follow=False) is None:
             context.disk.change(context.tree.link(link, f"{VENDOR}/{unit}", now=context.now))
-        systemd.start(context.sim, context.node, unit)
+        with suppress(systemd.MaskedUnitError, systemd.UnknownUnitError):
+            systemd.start(context.sim, context.node, unit)
         context.wait_for_jobs([unit])
         context.err(describe_placeholder(context.machine, unit))
 

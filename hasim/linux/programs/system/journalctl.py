@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, split_lines
 from hasim.linux.programs.system.timespec import parse_log_time, parse_timespec
@@ -38,7 +38,7 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
     lines = _filter_by_unit(context, parsed, _filter_by_time(context, parsed, journal))
     lines = _filter_by_content(parsed, lines)
     count = parsed.get("n") or parsed.get("lines") or ("10" if parsed.has("f", "follow") else "")
-    if count.isdecimal():
+    if is_number(count):
         lines = lines[len(lines) - min(int(count[:9]), len(lines)) :]
 
     def render(later: MachineContext) -> None:
@@ -80,7 +80,7 @@ def _filter_by_content(parsed: ParsedOptions, lines: list[str]) -> list[str]:
     if level := parsed.get("p") or parsed.get("priority"):
         if level not in (*_PRIORITIES, *"01234567"):
             raise Unsupported(f"journalctl --priority={level}")
-        shown = _PRIORITIES[: 1 + (int(level) if level.isdecimal() else _PRIORITIES.index(level))]
+        shown = _PRIORITIES[: 1 + (int(level) if is_number(level) else _PRIORITIES.index(level))]
         labels = (re.search(r":\s+(crit|err|warning|notice)(?:or)?: ", line) for line in lines)
         lines = [line for line, label in zip(lines, labels, strict=True) if (label[1] if label else "info") in shown]
     return lines

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from ipaddress import ip_network
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.linux.events import NetworkChanged
 from hasim.linux.machine import InterfaceAddress, NetworkInterface
 from hasim.linux.network.interface_limits import reject_changed_settings, reject_other_interface
@@ -114,7 +114,7 @@ def _change_address(context: MachineContext, verb: str, words: list[str], device
         raise CommandUsageError('Command line is not complete. Try option "help"', 255)
     interface = _get_device(context, device)
     address, _, prefix = words[0].partition("/")
-    if not is_address(address) or (prefix and not prefix.isdigit()):
+    if not is_address(address) or (prefix and not is_number(prefix)):
         raise CommandUsageError(f'Error: any valid prefix is expected rather than "{words[0]}".', 1)
     held = next((existing for existing in interface.addresses if existing.ip == address), None)
     if verb[0] == "a":

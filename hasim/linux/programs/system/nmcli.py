@@ -109,7 +109,7 @@ def _activate(context: MachineContext, interface: NetworkInterface) -> None:
     if context.node in context.sim.network.unplugged:
         text = "Error: Connection activation failed: No suitable device found for this connection."
         raise CommandUsageError(text, NOT_ACTIVATED)
-    set_interface(context, interface.deactivate().activate())
+    set_interface(context, interface.activate())
 
 
 def _up(context: MachineContext, name: str) -> int:
@@ -196,12 +196,14 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
 
 @command("ifup")
 def ifup(context: MachineContext, arguments: list[str]) -> int:
-    """Activate an interface (``ifup INTERFACE``)."""
+    """Activate an interface (``ifup INTERFACE``). An interface that is already active keeps all its addresses."""
     if len(arguments) != 1:
         raise CommandUsageError("Usage: ifup <configuration>")
     interface = _find(context, arguments[0])
     if interface is None:
         raise CommandUsageError(f"/sbin/ifup: configuration for {arguments[0]} not found.\nUsage: ifup <configuration>")
+    if interface.active and interface.up:
+        return 0
     if context.machine.processes.find_by_name("NetworkManager"):
         return _up(context, interface.name)
     set_interface(context, interface.activate())

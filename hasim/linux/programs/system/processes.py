@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.linux.events import FreezeRequested
 from hasim.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.linux.process import kill as send
@@ -239,7 +239,7 @@ def _extract_signal(arguments: Sequence[str]) -> tuple[list[str], int | None]:
         word = words.pop(0)
         if word in ("-s", "-n", "--signal") and words:
             signum = parse_signal(words.pop(0))
-        elif re.fullmatch(r"-(\d+|(SIG)?[A-Z][A-Z0-9]+)", word) or (word[:1] == "-" and parse_signal(word[1:])):
+        elif re.fullmatch(r"-([^ -/:-~]+|(SIG)?[A-Z][A-Z0-9]+)", word) or (word[:1] == "-" and parse_signal(word[1:])):
             signum = parse_signal(word[1:])
         elif word.startswith("--signal="):
             signum = parse_signal(word.partition("=")[2])
@@ -254,7 +254,7 @@ def _extract_signal(arguments: Sequence[str]) -> tuple[list[str], int | None]:
 
 def parse_signal(text: str) -> int | None:
     """Parse a signal such as ``9``, ``KILL`` or ``SIGKILL``, or return None."""
-    if text.isdigit():
+    if is_number(text):
         return int(text) if int(text) in _NAMES or text == "0" else None
     return SIGNALS.get(text.upper().removeprefix("SIG"))
 
@@ -354,6 +354,6 @@ def _list_signals(context: MachineContext, wanted: list[str]) -> int:
         context.out("".join("\t".join(rows[i : i + 5]) + "\n" for i in range(0, len(rows), 5)))
         return 0
     for text in wanted:
-        number = int(text) & 127 if text.isdigit() else 0
+        number = int(text) & 127 if is_number(text) else 0
         context.out(f"{_NAMES.get(number, '') if number else SIGNALS.get(text.upper().removeprefix('SIG'), '')}\n")
     return 0

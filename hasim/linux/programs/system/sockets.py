@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.linux.process import Process
@@ -101,7 +101,7 @@ def lsof(context: MachineContext, arguments: list[str]) -> int:
 def nc(context: MachineContext, arguments: list[str]) -> int:
     """Test whether a TCP port is open (``nc -z [-v] HOST PORT``)."""
     parsed = getopt("nc", arguments, "zv", ignored="w= n 4")
-    if "z" not in parsed or len(parsed.operands) != 2 or not parsed.operands[1].isdecimal():
+    if "z" not in parsed or len(parsed.operands) != 2 or not is_number(parsed.operands[1]):
         raise Unsupported("nc, other than nc -z HOST PORT")
     host, port = parsed.operands
     address = resolve(context.sim, context.node, host)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.linux import power
 from hasim.linux.filesystem import FileType
 from hasim.linux.network import firewall
@@ -362,7 +362,7 @@ def _edit(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
 
 def _status(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     recent = parsed.get("n") or parsed.get("lines") or "10"
-    return max([print_status(context, name, int(recent) if recent.isdigit() else 10) for name in names] or [0])
+    return max([print_status(context, name, int(recent) if is_number(recent) else 10) for name in names] or [0])
 
 
 def _is_active(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:

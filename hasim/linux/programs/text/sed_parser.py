@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
-from hasim.cib import Unsupported
+from hasim.cib import Unsupported, is_number
 from hasim.util.posix_regex import PatternError, PosixRegex, RegexSyntax, compile_regex
 
 _BASIC = RegexSyntax(basic=True, leading="itself", controls=True)
@@ -132,7 +132,7 @@ class _Reader:
 
     def _parse_address(self) -> SedAddress | None:
         char = self._peek()
-        if char.isdigit():
+        if is_number(char):
             line = self._parse_number()
             if self._peek() == "~":
                 self.place += 1
@@ -198,7 +198,7 @@ class _Reader:
             return
         elif name in ("q", "Q"):
             self._skip(" \t")
-            command.count = self._parse_number() if self._peek().isdigit() else 0
+            command.count = self._parse_number() if is_number(self._peek()) else 0
         elif name == "":
             raise self.fault("missing command")
         elif name in "eFRvWz":
@@ -310,7 +310,7 @@ def _parse_replacement(text: str) -> tuple[str | int, ...]:
     position, plain = 0, ""
     while position < len(text):
         char = text[position]
-        if char == "&" or (char == "\\" and text[position + 1 : position + 2].isdigit()):
+        if char == "&" or (char == "\\" and is_number(text[position + 1 : position + 2])):
             if plain:
                 pieces.append(plain)
             plain = ""

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.shell.globbing import expand_pathnames, is_pattern
 
@@ -78,7 +79,7 @@ def parse_endpoint(text: str, default_port: int = 0) -> Endpoint | None:
     (('', 80), ('web1', 80), ('', 8080), None)
     """
     host, colon, port = text.rpartition(":")
-    if not colon and not text.isdecimal():
+    if not colon and not is_number(text):
         host, port = text, str(default_port)
     if not port.isdecimal() or not 0 < int(port[:9]) < 2**16:
         return None

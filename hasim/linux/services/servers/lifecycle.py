@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -99,7 +100,8 @@ def start_server(sim: MutableWorld, node: str, words: Sequence[str], *, unit: st
     pid = spawn(sim, node, name, title, user=program.user, unit=unit, data=data)
     try:
         if config.pid_file:
-            sim.machines[node] = sim.machines[node].with_file(config.pid_file, f"{pid}\n", now=sim.now)
+            with suppress(OSError):
+                sim.machines[node] = sim.machines[node].with_file(config.pid_file, f"{pid}\n", now=sim.now)
     except OSError as error:
         finish(sim, node, pid, 1)
         raise ServerError(f"{name}: cannot create {config.pid_file}: {error.strerror}") from None

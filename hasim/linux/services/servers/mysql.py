@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import Machine
 from hasim.linux.services.servers.config import (
@@ -86,7 +87,7 @@ def read_config(machine: Machine, arguments: list[str]) -> MysqlConfig:
     """Return the settings of ``mysqld ARGUMENTS``. Raises ServerError without an initialized data directory."""
     options = read_options(machine, arguments)
     datadir, port, address = normalize_path(options["datadir"]), options["port"], options.get("bind-address", "")
-    if not port.isdecimal():
+    if not is_number(port):
         raise ServerError(f"[ERROR] Error while setting value '{port}' to 'port'")
     if not is_initialized(machine.files, datadir):
         raise ServerError(f"[ERROR] Fatal error: Can't open and lock privilege tables: {datadir}/mysql does not exist")

@@ -164,10 +164,10 @@ def set_operation_result(shell: CrmShell, arguments: list[str]) -> bool:
     """Change an operation's result: ``op OPERATION RESOURCE EXIT_CODE [STATUS] [NODE]``."""
     name, resource, code, *more = arguments
     number = _EXIT_CODES.get(code, code)
-    if not number.isdigit():
+    if not number.isdecimal():
         raise CommandError(f"Invalid exit code '{number}'")
     status = _STATUS_CODES.get(more[0], more[0]) if more else ""
-    if status and not status.isdigit():
+    if status and not status.isdecimal():
         raise CommandError(f"Invalid operation status '{status}'")
     node_name = more[1] if len(more) > 1 else ""
     action, _, interval = name.partition(":")

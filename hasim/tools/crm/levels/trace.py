@@ -60,11 +60,11 @@ def _describe_target(words: list[str]) -> tuple[str, str, str]:
     for word in words:
         if word == "force":
             continue
-        if (folder if word.startswith("/") else interval if word.isnumeric() else name) or len(words) > 3:
+        if (folder if word.startswith("/") else interval if word.isdecimal() else name) or len(words) > 3:
             raise CommandError(_USAGE)
         if word.startswith("/"):
             folder = word
-        elif word.isnumeric():
+        elif word.isdecimal():
             interval = word
         else:
             name = word

@@ -107,7 +107,7 @@ def parse_arguments(arguments: list[str], dialect: Dialect) -> MonitorOptions:
 
 
 def _apply_fence_history(sections: set[Section], level: str) -> set[Section]:
-    level = level if level.lstrip("+").isdigit() else "0"
+    level = level if level.removeprefix("+").isdecimal() else "0"
     shown = {"0": (), "1": ("fencing-failed", "fencing-pending")}.get(level, _GROUPS["fencing"])
     if level not in ("0", "1", "2", "3"):
         raise UsageError("Fence history must be 0-3")

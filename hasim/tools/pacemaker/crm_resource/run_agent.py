@@ -74,7 +74,7 @@ def execute(run: Invocation, command: str) -> int:
 
 def _parse_check_level(run: Invocation, command: str) -> None:
     level = run.parsed.get(command)
-    if level and not level.lstrip("+").isdecimal():
+    if level and not level.removeprefix("+").isdecimal():
         raise ToolError(f"crm_resource: Invalid check level setting: {level}", USAGE)
 
 

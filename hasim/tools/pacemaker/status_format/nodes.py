@@ -184,6 +184,6 @@ def parse_leading_int(text: str) -> int:
     """Return the integer at the beginning of a string, or 0 if there is none."""
     digits = text.strip()
     end = 1 if digits[:1] in ("-", "+") else 0
-    while end < len(digits) and digits[end].isdigit():
+    while end < len(digits) and digits[end].isdecimal():
         end += 1
-    return int(digits[:end]) if any(character.isdigit() for character in digits[:end]) else 0
+    return int(digits[:end]) if any(character.isdecimal() for character in digits[:end]) else 0

@@ -193,7 +193,7 @@ def _parse_votes(text: str, node: str, local: str) -> int:
     """Return a node's votes from the corosync-quorumtool member list, or 0 if it is not listed."""
     for line in text.split("\n"):
         fields = line.split()
-        if len(fields) >= 3 and fields[0].isdigit() and fields[1].isdigit():
+        if len(fields) >= 3 and fields[0].isdecimal() and fields[1].isdecimal():
             if node in fields or (node == local and fields[-1] == "(local)"):
                 return int(fields[1])
     return 0

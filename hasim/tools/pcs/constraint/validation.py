@@ -36,7 +36,7 @@ def check_resource(run: Invocation, cib: Cib, id: str) -> None:
 def is_score(text: str) -> bool:
     """Return whether a string is an integer or INFINITY, with or without a sign."""
     plain = text[1:] if text[:1] in ("+", "-") else text
-    return plain == "INFINITY" or plain.isdigit()
+    return plain == "INFINITY" or plain.isdecimal()
 
 
 def check_score(text: str) -> None:

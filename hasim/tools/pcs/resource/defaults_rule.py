@@ -77,7 +77,7 @@ def _iter_pair_errors(part: RuleNode, kind: str) -> Iterator[str]:
         if name not in given:
             continue
         if kind == "duration":
-            if not (given[name].isdigit() and int(given[name]) > 0):
+            if not (given[name].isdecimal() and int(given[name]) > 0):
                 yield format_invalid_value(name, given[name], "a positive integer")
         elif not _is_spec(given[name], limits):
             yield format_invalid_value(name, given[name], _format_hint(limits))

@@ -77,7 +77,7 @@ def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
     for word in words[1:]:
         if word.startswith("lifetime=") and not lifetime:
             lifetime = word.split("=")[1]
-            lifetime = f"P{lifetime}" if lifetime[:1].isdigit() else lifetime
+            lifetime = f"P{lifetime}" if lifetime[:1].isdecimal() else lifetime
         elif not word.startswith("lifetime=") and not node:
             node = word
         else:

@@ -329,7 +329,7 @@ def manage_utilization(run: Invocation, words: list[str]) -> None:
         raise PcsError(f"Unable to find a resource: {words[0]}")
     pairs = sorted(parse_assignments(words[1:]).items())
     for name, value in pairs:
-        if value and not value.lstrip("+-").isdigit():
+        if value and not value.lstrip("+-").isdecimal():
             raise PcsError(f"Value of utilization attribute must be integer: '{name}={value}'")
     run.store(set_values(run.cib, primitive, "utilization", pairs))
     return None

@@ -101,7 +101,7 @@ def _parse_devices(run: Invocation, words: list[str]) -> list[str]:
 
 def _parse_index(run: Invocation, text: str) -> str | None:
     """Normalize a level index by removing leading zeros. Report an error if it is not a positive integer."""
-    if text.isdigit() and int(text) > 0:
+    if text.isdecimal() and int(text) > 0:
         return str(int(text))
     run.error(format_invalid_value("level", text, "a positive integer"))
     return None

@@ -238,6 +238,6 @@ def _parse_member(cursor: TokenCursor, name: str, suffix: str) -> dict[str, str]
     for candidate in schema.actions if suffix == "action" else schema.roles:
         if candidate.lower() == typed.lower():
             return {name: resource, f"{name}-{suffix}": candidate}
-    if typed.isdigit():
+    if typed.isdecimal():
         return {name: resource, f"{name}-instance": typed}
     raise cursor.make_error(f"Invalid {suffix} '{typed}' for '{resource}'")

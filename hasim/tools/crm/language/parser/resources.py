@@ -200,9 +200,9 @@ def parse_monitor(cursor: TokenCursor) -> Element:
     resource, role = parse_value_and_suffix(cursor)
     if role:
         known = {candidate.lower(): candidate for candidate in cursor.context.schema.roles}
-        if role.lower() not in known and not role.isdigit():
+        if role.lower() not in known and not role.isdecimal():
             raise cursor.make_error(f"Invalid role '{role}' for resource '{resource}'")
-        attributes["instance" if role.isdigit() else "role"] = known.get(role.lower(), role)
+        attributes["instance" if role.isdecimal() else "role"] = known.get(role.lower(), role)
     attributes["rsc"] = resource
     interval, timeout = parse_value_and_suffix(cursor)
     attributes |= {name: value for name, value in (("interval", interval), ("timeout", timeout)) if value}
