@@ -16,6 +16,7 @@ from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
 from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.cluster.corosync.conf import PATH
+from hasim.cluster.corosync.qdevice import QDEVICE
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.sbd.state import PATH as SBD_PATH
 from hasim.cluster.status.cluster_status import get_current_cib, read_statuses
@@ -67,7 +68,7 @@ def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None
 def add_fencing(world: World) -> World | None:
     """Enable fencing with a power switch that controls every node."""
     address = world.network.power_switch
-    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={address} username=check"
+    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={address} username=apc"
     return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
 
 
@@ -102,9 +103,10 @@ def add_quorum_device(world: World) -> World | None:
         for name in world.nodes:
             sandbox.run(name, f"echo SBD_WATCHDOG_TIMEOUT={QDEVICE_WATCHDOG_SECONDS} >> {SBD_PATH}")
     succeeded = sandbox.apply(
+        *({"at": name, "run": f"{world.machines[name].os.installer} install -y {QDEVICE}"} for name in world.nodes),
         *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
         *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
-        *({"at": name, "run": "systemctl start corosync pacemaker"} for name in world.nodes),
+        *({"at": name, "run": f"systemctl enable --now {QDEVICE} pacemaker"} for name in world.nodes),
         {"settle": True},
     )
     return sandbox.world if succeeded else None

@@ -1,9 +1,8 @@
 """The quorum device: corosync-qdevice on each node asks an arbiter (qnetd) whether its partition gets the votes.
 
-The arbiter is either corosync-qnetd on one of the machines, or an external host that is always set up. Nodes that
-lack the corosync-qdevice package can use an external host without the daemon. The arbiter answers immediately when the
-membership changes. Nodes detect its loss through missed heartbeats, and its recovery at the next connection
-attempt.
+The arbiter is either corosync-qnetd on one of the machines, or an external host that is always set up. A node gets
+its votes only while corosync-qdevice runs there. The arbiter answers immediately when the membership changes. Nodes
+detect its loss through missed heartbeats, and its recovery at the next connection attempt.
 """
 
 from __future__ import annotations
@@ -13,6 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.cluster.corosync.conf import DeviceConf
 from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.machine import Machine
@@ -52,13 +52,7 @@ def is_registered(sim: Simulation, node: str) -> bool:
     corosync, machine = sim.stacks[node].corosync, sim.machines[node]
     if corosync is None or corosync.conf.device is None or not machine.on:
         return False
-    if machine.files.exists(QDEVICE_PROGRAM):
-        return bool(find_pids(sim, node, QDEVICE))
-    return _resolve_host(sim, node, corosync.conf.device) in sim.network.hosts
-
-
-def _resolve_host(sim: Simulation, node: str, device: DeviceConf) -> str:
-    return device.host if device.host in sim.network.hosts else resolve(sim, node, device.host) or ""
+    return bool(find_pids(sim, node, QDEVICE))
 
 
 def find_qnetd_port(machine: Machine) -> int | None:
@@ -74,7 +68,7 @@ def find_qnetd(sim: Simulation, node: str) -> str:
     corosync = sim.stacks[node].corosync
     if corosync is None or (device := corosync.conf.device) is None or not is_registered(sim, node):
         return ""
-    address = _resolve_host(sim, node, device)
+    address = device.host if device.host in sim.network.hosts else resolve(sim, node, device.host) or ""
     if not address or address in sim.network.hosts:
         return address if sim.network.is_host_reachable(node, address) else ""
     target = connect(sim, node, address, device.port)
@@ -124,4 +118,4 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
 def _get_tie_breaker(device: DeviceConf, ids: Sequence[int]) -> int:
     if device.tie_breaker == "highest":
         return max(ids)
-    return int(device.tie_breaker) if device.tie_breaker.isdecimal() else min(ids)
+    return int(device.tie_breaker) if is_number(device.tie_breaker) else min(ids)

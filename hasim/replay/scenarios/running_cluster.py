@@ -9,6 +9,7 @@ from hasim.cib import Cib, CibError, Element
 from hasim.cib.ids import find_invalid_ids
 from hasim.cluster.agents import import_all as every_agent
 from hasim.cluster.corosync.conf import AUTHKEY, read_conf
+from hasim.cluster.corosync.qdevice import QDEVICE
 from hasim.cluster.daemons.cibstore import get_cib, update_configuration
 from hasim.cluster.daemons.controller import announce_action_limit, find_dc, list_controllers
 from hasim.cluster.daemons.election import put_property
@@ -49,6 +50,7 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     is_remote = machine.name in options.remotes
     machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
     machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
+    units = ["pacemaker_remote"] if is_remote else [*ENABLED_UNITS]
     if not is_remote:
         conf = options.corosync_conf or format_corosync_conf(
             options.dialect,
@@ -58,7 +60,11 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
             options.network.prefix,
             for_pcs=bool(machine.os.name),
         )
-        if read_conf(conf, options.dialect).encrypted:
+        settings = read_conf(conf, options.dialect)
+        if settings.device is not None:
+            machine = install(machine, (QDEVICE,), options.start)
+            units.append(QDEVICE)
+        if settings.encrypted:
             machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
         machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
     if machine.os.is_stock:
@@ -70,7 +76,7 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     page = f"<html><body>{machine.name}</body></html>\n"
     machine = machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)
     files = machine.files
-    for unit in ("pacemaker_remote",) if is_remote else ENABLED_UNITS:
+    for unit in units:
         link = f"/etc/systemd/system/multi-user.target.wants/{unit}.service"
         if files.find(link, follow=False) is None:
             files = files.link(link, f"/usr/lib/systemd/system/{unit}.service")
@@ -119,6 +125,8 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
         start(sim, name, "pacemaker_remote.service")
         finish_jobs(sim, name, ("pacemaker_remote.service",))
     for name in sorted(options.members, key=lambda node: node != dc):
+        if QDEVICE in machines[name].packages:
+            start(sim, name, f"{QDEVICE}.service")
         start(sim, name, "pacemaker.service")
         finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))
         if name == dc:

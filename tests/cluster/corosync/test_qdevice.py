@@ -19,8 +19,8 @@ def format_device(votes: str, algorithm: str) -> str:
     return f"device {{\n model: net\n{votes}{net}\n}}\n"
 
 
-def with_device(world: World, text: str) -> World:
-    """Restart Corosync on every node with a quorum device as the only quorum option."""
+def with_device(world: World, text: str, unit: str = "corosync-qdevice.service") -> World:
+    """Restart Corosync on every node through `unit`, with a quorum device as the only quorum option."""
     sim = Simulation(world)
 
     def edit(conf: str) -> str:
@@ -28,11 +28,12 @@ def with_device(world: World, text: str) -> World:
         return f"{head}quorum {{\n provider: corosync_votequorum\n{text}}}\n"
 
     for node in sim.nodes:
+        assert run_line(sim, node, "yum install -y corosync-qdevice").exit == 0
         systemd.stop(sim, node, "corosync.service")
         systemd.finish_jobs(sim, node, ("pacemaker.service", "corosync.service"))
         write(node, CONF, edit)(sim)
     for node in sim.nodes:
-        systemd.start(sim, node, "corosync.service")
+        systemd.start(sim, node, unit)
     sim.wait(5000)
     return sim.freeze()
 
@@ -45,6 +46,13 @@ def get_vote_counts(world: World, node: str) -> tuple[int, int, int, bool]:
 
 def wait(seconds: int) -> Intervention:
     return lambda sim: sim.wait(seconds * 1000)
+
+
+def test_device_does_not_vote_without_its_daemon() -> None:
+    world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"), "corosync.service")
+    assert get_vote_counts(world, "node1") == (3, 2, 2, True)
+    world = after(world, fault("cut", between=["node1", "node2"]), wait(3), settled=False)
+    assert get_vote_counts(world, "node1") == get_vote_counts(world, "node2") == (3, 1, 2, False)
 
 
 def test_ffsplit_favors_partition_with_lowest_node_id() -> None:

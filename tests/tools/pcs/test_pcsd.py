@@ -194,6 +194,9 @@ def test_device_add_requires_prepared_host(pcs_cluster: Session) -> None:
 
 def test_external_qnetd_host_needs_no_preparation() -> None:
     session = Session("two-servers")
+    assert "No such file" in run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1", status=1)
+    for node in session.nodes:
+        run_command(session, "yum install -y corosync-qdevice", node)
     run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1")
     assert count_votes(session, "node2") == 3
 

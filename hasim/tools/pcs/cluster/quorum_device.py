@@ -167,9 +167,8 @@ def _list_targets(run: Invocation, tree: ConfSection) -> list[str]:
 def _check_hosts(run: Invocation, nodes: Sequence[str], qnetd_host: str) -> None:
     """Abort if the certificate exchange would fail. An external qnetd host needs no preparation."""
     sim = get_simulation(run)
-    if (resolve(sim, run.context.node, qnetd_host) or qnetd_host) in sim.network.hosts:
-        return
-    if not is_initialized(sim.machines[log_in(run, qnetd_host)]):
+    is_external = (resolve(sim, run.context.node, qnetd_host) or qnetd_host) in sim.network.hosts
+    if not is_external and not is_initialized(sim.machines[log_in(run, qnetd_host)]):
         run.fail(f"{qnetd_host}: Unable to read certificate: quorum device 'net' has not been initialized yet")
     for node in nodes:
         if _has_qdevice(run, node):
