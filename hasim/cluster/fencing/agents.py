@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
 from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_true
+from hasim.cib.value_parsing import is_number, is_true
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.controller import get_cluster_option
 from hasim.cluster.fencing import hardware
@@ -48,7 +48,7 @@ class FenceCall:
     def get_milliseconds(self, name: str, default: int = 0) -> int:
         """Return the value of a parameter, converted from seconds to milliseconds."""
         text = self.parameters.get(name, "")
-        return int(text) * 1000 if text.isdecimal() else default * 1000
+        return int(text) * 1000 if is_number(text) else default * 1000
 
     def get_parameter(self, *names: str) -> str:
         """Return the value of the first of the named parameters that is set."""
@@ -136,6 +136,18 @@ class PowerSwitchAgent(FenceAgent):
     def list_addresses(self, sim: Simulation) -> list[str]:
         """Return the address of the power switch."""
         return [sim.network.power_switch]
+
+
+class LoginPowerSwitchAgent(PowerSwitchAgent):
+    """An agent that logs in to the power switch with a user name and a password."""
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Also reject wrong credentials. A value that is omitted, masked, or stored by cibsecret is not checked."""
+        given = use.get_parameter("username", "login"), use.get_parameter("password", "passwd")
+        for value, expected in zip(given, use.sim.network.power_switch_login or given, strict=True):
+            if value not in ("", "lrm://", expected) and not value.startswith("***"):
+                return UNREACHABLE
+        return super().find_problem(use)
 
 
 class HypervisorAgent(FenceAgent):
@@ -335,7 +347,7 @@ class ExternalSbdAgent(SbdFenceAgent):
 
 
 FENCE_AGENTS: Mapping[str, FenceAgent] = {
-    "fence_apc": PowerSwitchAgent(),
+    "fence_apc": LoginPowerSwitchAgent(),
     "fence_apc_snmp": PowerSwitchAgent(),
     "fence_virsh": HypervisorAgent(),
     "fence_ipmilan": BmcAgent(),

@@ -46,6 +46,13 @@ def list_fence_agents(session: Session) -> list[str]:
     return [element.get("type") or "" for element in devices]
 
 
+def logs_in_to_switch(session: Session) -> bool:
+    """Return whether a fence_apc device has a user name and a password. The switch checks their values."""
+    devices = (element for element in get_cib(session).resources.walk() if element.get("type") == "fence_apc")
+    parameters = ({pair.get("name") for pair in device.walk() if pair.get("value")} for device in devices)
+    return any(names & {"username", "login"} and names & {"password", "passwd"} for names in parameters)
+
+
 def is_fencing_enabled(session: Session) -> bool:
     """Return whether stonith-enabled is true or unset."""
     return get_cluster_option(session, "stonith-enabled") in ("", "true")
@@ -71,7 +78,7 @@ BUILD: Final = TaskExercise(
         ),
         TaskGoal(
             Message("fencing is enabled and uses the power switch"),
-            lambda s: is_fencing_enabled(s) and "fence_apc" in list_fence_agents(s),
+            lambda s: is_fencing_enabled(s) and logs_in_to_switch(s),
         ),
     ),
     misconceptions=(

@@ -47,6 +47,8 @@ class Network:
     hypervisor: str = HYPERVISOR
     bmcs: Mapping[str, str] = field(default_factory=dict)
     """The address of each server's baseboard management controller."""
+    power_switch_login: tuple[str, str] | None = None
+    """The user name and password of the power switch, or None if it accepts any."""
 
     def get_carrier(self, machine: str) -> str:
         """Return the machine that provides the network cable: a virtual machine's host, or else the machine itself."""

@@ -51,12 +51,12 @@ def format_corosync_conf(
             totem = totem.removesuffix("}\n") + templates["second_ring"] % _get_network_address(second, prefix)
         if for_pcs:
             totem = totem.replace("        token:", f"{name_line}        token:", 1) + f"\n{nodelist}"
-        return "\n".join((totem, templates["logging"] % "yes", _format_quorum(len(addresses))))
+        return "\n".join((totem, templates["logging"], _format_quorum(len(addresses))))
     system = "system {\n        move_to_root_cgroup: no\n}\n"
     totem = templates["totem_nodelist"] % name_line
     if second:
         totem = totem.replace("transport: udp", "transport: knet")
-    return "\n".join((totem, nodelist, templates["logging"] % "no", _format_quorum(len(addresses)), system))
+    return "\n".join((totem, nodelist, templates["logging"], _format_quorum(len(addresses)), system))
 
 
 def format_default_conf(

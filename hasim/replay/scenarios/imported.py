@@ -49,7 +49,7 @@ def build_imported(options: ScenarioOptions) -> World:
         name: _set_remote_port(stack, requirements.connections.get(name, ("", ""))[1])
         for name, stack in world.stacks.items()
     }
-    network = replace(world.network, hosts=world.network.hosts | requirements.hosts)
+    network = replace(world.network, hosts=world.network.hosts | requirements.hosts, power_switch_login=None)
     provisioned = replace(
         world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
     )
