@@ -65,6 +65,20 @@ def read_guide(path: Path) -> Guide:
     return parse_guide(path.read_text(encoding="utf-8"))
 
 
+def list_inputs(guide: Guide) -> list[dict[str, Any]]:
+    """Return the session inputs of a guide, without its checks."""
+    inputs: list[dict[str, Any]] = []
+    for _, step in guide.steps:
+        if command := _COMMAND.fullmatch(step):
+            nodes = guide.arguments.get("nodes", ["node1", "node2"]) if command[1] == "all" else command[1].split(",")
+            inputs += [{"at": node, "run": command[3]} for node in nodes]
+        elif step.startswith("fault "):
+            inputs.append(dict(zip(("fault", "node"), step.split()[1:], strict=True)))
+        elif step.startswith(("wait", "runs ")):
+            inputs.append({"settle": True})
+    return inputs
+
+
 def play_guide(guide: Guide) -> Session:
     """Play a guide in a new session and return the session. Raises GuideError at the first deviation."""
     session = Session(**guide.arguments)

@@ -1,0 +1,83 @@
+"""Tests that mistakes fail as they do on real nodes and leave the session usable."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+from hasim.course.exercises.l10_fencing import ADD_FENCE_DEVICE, BUILD
+
+SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
+
+
+def test_masked_unit_fails_to_start_and_resource_moves() -> None:
+    session = Session("two-servers")
+    session.run("node1", "systemctl mask httpd")
+    session.run("node1", "crm configure property stonith-enabled=false")
+    session.run("node1", "crm --force configure primitive web systemd:httpd")
+    session.wait(60)
+    assert session.running()["web"] == ["node2"]
+    assert "Unable to invoke systemd DBus method" in session.run("node1", "crm_mon -1").stdout
+
+
+def test_masked_unit_is_not_restarted() -> None:
+    session = Session("two-servers")
+    session.run("node1", "pkill -9 pacemakerd")
+    session.run("node1", "systemctl mask pacemaker")
+    session.wait(60)
+    assert "Failed to schedule restart job" in session.run("node1", "journalctl -u pacemaker").stdout
+
+
+@pytest.mark.parametrize("path", ["/run", "/var/lib/pacemaker", "/var/log/pacemaker/pacemaker.log"])
+def test_cluster_keeps_running_with_unwritable_path(path: str) -> None:
+    session = Session("tutorial")
+    session.run("node2", f"rm -rf {path}; ln -s {path} {path}")
+    session.run("node1", "crm node standby node1")
+    assert session.wait(60).settled
+
+
+@pytest.mark.parametrize("number", ["①", "²", "９", "9" * 5000], ids=["circled", "superscript", "wide", "long"])
+def test_kill_rejects_unusual_digits(number: str) -> None:
+    result = Session("bare").run("node1", f"kill -{number} 1")
+    assert result.exit == 1
+    assert "invalid signal specification" in result.stderr
+
+
+@pytest.mark.parametrize("options", [{}, {"os": "ubuntu", "interface": "ens33"}])
+def test_ifup_keeps_addresses_of_active_interface(options: dict[str, str]) -> None:
+    session = Session.from_header({"hasim": 1, "scenario": "bare", **options})
+    before = session.run("node1", "ip address add 192.168.0.9/24 dev ens33; ip -br address").stdout
+    assert session.run("node1", "ifup ens33 && ip -br address").stdout == before
+
+
+def test_corosync_journal_shows_membership_changes() -> None:
+    session = Session("two-servers")
+    session.power("node2", on=False)
+    assert "Members left" in session.run("node1", "journalctl -u corosync").stdout
+
+
+@pytest.mark.parametrize(
+    ("login", "starts"),
+    [("username=apc password=apc", True), ("username=apc password=abc", False), ("login=root passwd=apc", False)],
+)
+def test_power_switch_checks_credentials(login: str, starts: bool) -> None:
+    session = Session("two-servers")
+    session.run("node1", SWITCH + login)
+    session.settle()
+    assert bool(session.running()["sw"]) == starts
+
+
+def test_wrong_password_fails_on_command_line() -> None:
+    session = Session("two-servers")
+    session.run("node1", "yum install -y fence-agents")
+    result = session.run("node1", "fence_apc -a 192.168.0.250 -l apc -p abc -o status -n 2")
+    assert (result.exit, result.stderr) == (1, "Failed: Unable to connect/login to fencing device\n")
+
+
+@pytest.mark.parametrize("password", ["password=abc", ""])
+def test_fencing_exercise_requires_correct_password(password: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", ADD_FENCE_DEVICE.replace("password=apc", password))
+    session.run("node1", "crm configure property stonith-enabled=true no-quorum-policy=stop")
+    session.settle()
+    assert not all(goal.predicate(session) for goal in BUILD.goals)
