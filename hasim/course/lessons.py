@@ -55,7 +55,8 @@ class Lesson:
 
 def _build_lesson(name: str, table: dict[str, Any]) -> Lesson:
     setups = {key: ExerciseSetup.from_table(table[key]) for key in ("setup", "pcs_setup") if key in table}
-    return Lesson(name, **table | setups | {"title": Message(table["title"])})
+    fields: dict[str, Any] = {**table, **setups, "title": Message(table["title"])}
+    return Lesson(name, **fields)
 
 
 LESSONS: Final = tuple(_build_lesson(name, table) for name, table in load_toml("lessons").items())
