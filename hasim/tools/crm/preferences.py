@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+
+from hasim.data import load_toml
 
 TRUE = ("yes", "true", "on", "1")
 FALSE = ("no", "false", "off", "0")
@@ -48,47 +50,17 @@ class Preference:
     check: Check = _check_any
 
 
-PREFERENCES: dict[str, Preference] = {
-    "color.attr_name": Preference("cyan", _check_color),
-    "color.attr_value": Preference("red", _check_color),
-    "color.error": Preference("red bold", _check_color),
-    "color.help_block": Preference("cyan", _check_color),
-    "color.help_header": Preference("normal bold", _check_color),
-    "color.help_keyword": Preference("blue bold underline", _check_color),
-    "color.help_topic": Preference("yellow bold", _check_color),
-    "color.id_reference": Preference("green", _check_color),
-    "color.identifier": Preference("normal", _check_color),
-    "color.info": Preference("cyan", _check_color),
-    "color.keyword": Preference("yellow", _check_color),
-    "color.ok": Preference("green bold", _check_color),
-    "color.resource_reference": Preference("green", _check_color),
-    "color.score": Preference("magenta", _check_color),
-    "color.style": Preference("color", _make_multi_choice_check("plain", "color-always", "color", "uppercase")),
-    "color.ticket": Preference("magenta", _check_color),
-    "color.warn": Preference("yellow bold", _check_color),
-    "core.OCF_1_1_SUPPORT": Preference("no", _check_boolean),
-    "core.add_quotes": Preference("yes", _check_boolean),
-    "core.check_frequency": Preference("always", _make_choice_check("always", "on-verify", "never")),
-    "core.check_mode": Preference("strict", _make_choice_check("strict", "relaxed")),
-    "core.debug": Preference("no", _check_boolean),
-    "core.dot": Preference(""),
-    "core.dotty": Preference(""),
-    "core.editor": Preference("/usr/bin/vim"),
-    "core.force": Preference("no", _check_boolean),
-    "core.ignore_missing_metadata": Preference("no", _check_boolean),
-    "core.lock_timeout": Preference("120"),
-    "core.manage_children": Preference("ask", _make_choice_check("ask", "never", "always")),
-    "core.obscure_pattern": Preference("passw*"),
-    "core.pager": Preference("/usr/bin/less"),
-    "core.ptest": Preference("/usr/sbin/crm_simulate"),
-    "core.report_tool_options": Preference(""),
-    "core.skill_level": Preference("expert", _make_choice_check("operator", "administrator", "expert")),
-    "core.sort_elements": Preference("yes", _check_boolean),
-    "core.user": Preference(""),
-    "core.wait": Preference("no", _check_boolean),
-    "path.crm_daemon_user": Preference("hacluster"),
-    "path.ocf_root": Preference("/usr/lib/ocf"),
-}
+def _build_preference(default: str, type: str = "", values: Sequence[str] = ()) -> Preference:
+    checks: dict[str, Check] = {
+        "color": _check_color,
+        "boolean": _check_boolean,
+        "choice": _make_choice_check(*values),
+        "choices": _make_multi_choice_check(*values),
+    }
+    return Preference(default, checks[type] if type else _check_any)
+
+
+PREFERENCES = {name: _build_preference(**fields) for name, fields in load_toml("crmsh")["preferences"].items()}
 """All crmsh 4.4.1 preferences in display order, keyed by ``section.name``."""
 
 PACKAGE_DEFAULTS = {

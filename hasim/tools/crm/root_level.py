@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from hasim.data import load_toml
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure import cib_commands, edit_commands, editor
 from hasim.tools.crm.configure import level as configure
@@ -25,23 +26,7 @@ from hasim.tools.crm.shell import CrmShell
 
 ROOT = CommandLevel("root", "the cluster's shell")
 
-STATUS_OPTIONS = {
-    "bynode": "-n",
-    "inactive": "-r",
-    "ops": "-o",
-    "timing": "-t",
-    "failcounts": "-f",
-    "verbose": "-V",
-    "quiet": "-Q",
-    "html": "--as-html",
-    "xml": "--as-xml",
-    "simple": "-s",
-    "tickets": "-c",
-    "noheaders": "-D",
-    "detail": "-R",
-    "brief": "-b",
-    "full": "-ncrft",
-}
+STATUS_OPTIONS: dict[str, str] = load_toml("crmsh")["status-options"]
 """Maps the arguments of ``crm status`` to crm_mon options."""
 
 

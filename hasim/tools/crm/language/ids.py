@@ -6,19 +6,13 @@ interval. A number is appended if the ID is already in use.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from hasim.cib import Element
+from hasim.data import load_toml
 from hasim.tools.crm.language.object_kinds import COMMENT_TAG, ID_SUFFIXES, REFERENCE_TAG
 
-_FIRST_PREFIX = {
-    "node": "node",
-    "primitive": "rsc",
-    "template": "rsc",
-    "master": "grp",
-    "group": "grp",
-    "clone": "grp",
-    "rsc_location": "location",
-    "fencing-topology": "fencing",
-}
+_FIRST_PREFIX: dict[str, str] = load_toml("crmsh")["id-prefixes"]
 _WITHOUT_ID = frozenset(
     (
         "operations",
@@ -40,22 +34,13 @@ _WITHOUT_ID = frozenset(
         COMMENT_TAG,
     )
 )
-_IDENTITY = {
-    "node": ("uname",),
-    "nvpair": ("name",),
-    "op": ("name", "interval"),
-    "rule": ("score", "score-attribute", "role"),
-    "expression": ("attribute", "operation", "value"),
-    "fencing-level": ("target", "devices"),
-    "alert": ("path",),
-    "recipient": ("value",),
-}
+_IDENTITY: dict[str, list[str]] = load_toml("crmsh")["identity"]
 """The attributes used to match an element to its previous version, by tag. Other elements are matched by tag alone."""
 
 
 def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
     """Return whether `new` is a version of `old`. With `with_id`, an ID on `new` must also match."""
-    names = _IDENTITY.get(new.tag, ())
+    names: Sequence[str] = _IDENTITY.get(new.tag, ())
     if with_id and new.id:
         names = (*names, "id")
     return new.tag == old.tag and all(new.get(name) == old.get(name) for name in names)

@@ -46,20 +46,7 @@ UNARY_OPERATIONS = ("defined", "not_defined")
 DATE_FIELDS = ("hours", "monthdays", "weekdays", "yearsdays", "months", "weeks", "years", "weekyears", "moon")
 ACL_RIGHTS = ("read", "write", "deny")
 
-ID_SUFFIXES = {
-    "instance_attributes": "instance_attributes",
-    "meta_attributes": "meta_attributes",
-    "utilization": "utilization",
-    "operations": "ops",
-    "rule": "rule",
-    "expression": "expression",
-    "date_expression": "expression",
-    "duration": "duration",
-    "date_spec": "date_spec",
-    "read": "read",
-    "write": "write",
-    "deny": "deny",
-}
+ID_SUFFIXES: dict[str, str] = load_toml("crmsh")["id-suffixes"]
 """The suffix that each element type appends to its parent's ID to form its own ID."""
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Cib, CibError, write_xml
 from hasim.cib.cluster_connection import NotConnectedError
+from hasim.data import load_toml
 from hasim.tools.common.shadow_cib import get_shadow_path
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
@@ -11,18 +12,7 @@ from hasim.tools.crm.shell import CrmShell, EditableCibStatus
 
 LEVEL = CommandLevel("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
 
-_EXIT_CODES = {
-    "success": "0",
-    "unknown": "1",
-    "args": "2",
-    "unimplemented": "3",
-    "perm": "4",
-    "installed": "5",
-    "configured": "6",
-    "not_running": "7",
-    "master": "8",
-    "failed_master": "9",
-}
+_EXIT_CODES: dict[str, str] = load_toml("crmsh")["exit-codes"]
 _STATUS_CODES = {"pending": "-1", "done": "0", "cancelled": "1", "timeout": "2", "notsupported": "3", "error": "4"}
 _NODE_STATES = {"online": "-u", "offline": "-d", "unclean": "-f"}
 _TICKET_ACTIONS = {"grant": "-g", "revoke": "-r", "standby": "-b", "activate": "-e"}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Element
+from hasim.data import load_toml
 from hasim.tools.crm.language.object_kinds import ACL_RIGHTS
 from hasim.tools.crm.language.parser.cursor import TokenCursor
 
@@ -20,18 +21,7 @@ _PERMISSION_PARTS = {
     "attr": "attribute",
     "attribute": "attribute",
 }
-SHORTCUTS = {
-    "meta": ("//primitive[@id='@@']/meta_attributes", "/nvpair[@name='@@']"),
-    "params": ("//primitive[@id='@@']/instance_attributes", "/nvpair[@name='@@']"),
-    "utilization": ("//primitive[@id='@@']/utilization",),
-    "location": ("//rsc_location[@id='cli-prefer-@@' and @rsc='@@']",),
-    "property": ("//crm_config/cluster_property_set", "/nvpair[@name='@@']"),
-    "nodeattr": ("//nodes/node/instance_attributes", "/nvpair[@name='@@']"),
-    "nodeutil": ("//nodes/node/utilization", "[@uname='@@']"),
-    "node": ("//nodes/node", "[@uname='@@']"),
-    "status": ("/cib/status",),
-    "cib": ("/cib",),
-}
+SHORTCUTS: dict[str, list[str]] = load_toml("crmsh")["acl-shortcuts"]
 """XPath shortcuts. Each is a list of fragments in which ``@@`` is a placeholder for an argument after the colon."""
 
 
