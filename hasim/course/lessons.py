@@ -54,8 +54,9 @@ class Lesson:
 
 
 def _build_lesson(name: str, table: dict[str, Any]) -> Lesson:
-    setups = {key: ExerciseSetup.from_table(table[key]) for key in ("setup", "pcs_setup") if key in table}
-    fields: dict[str, Any] = {**table, **setups, "title": Message(table["title"])}
+    fields = table | {"title": Message(table["title"])}
+    for key in table.keys() & {"setup", "pcs_setup"}:
+        fields[key] = ExerciseSetup.from_table(table[key])
     return Lesson(name, **fields)
 
 
