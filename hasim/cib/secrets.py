@@ -11,11 +11,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
+from functools import cache
 from typing import Final
 
 from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.xml import COMMENT
+from hasim.data import load_toml
 
 MASK: Final = "********"
 
@@ -43,58 +45,6 @@ _QUOTED: Final = r"""\\?"(?P<double>[^"]*?)\\?"|'(?P<single>[^']*+)'"""
 _ASSIGNED_VALUE: Final = re.compile(rf"""{_QUOTED}|(?P<bare>(?:(?![;&]{{1,2}}(?:[\w.-]+=|\s|$))[^\s,"'])+)""")
 """Matches an assigned value, which ends at whitespace, a comma, or a semicolon before the next name."""
 _ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
-_SECRET_FORMS: Final = tuple(
-    re.compile(pattern)
-    for pattern in (
-        r"//[^\s/:@]*+:(?P<bare>[^\s\"']{1,200})@",
-        r"://(?P<bare>[^\s/:@\"']{16,}+)@",
-        r"(?<![^\s\"'=:,(])[\w$#]++/(?P<bare>[^\s\"'/@]++)@(?:\w|//)",  # Oracle: user/password@service
-        r"(?<![^\s\"'=,(])[\w.-]++:(?P<bare>[^\s\"'/@:]++)@\w",
-        r"\b(?:sqlplus|rman|expdp|impdp|dgmgrl)(?: ++(?:-\w++|target)){0,4} ++[\"']?\w++/(?P<bare>[^\s\"'@]++)",
-        r"\b(?:[Bb]earer|[Bb]asic)\s++(?P<bare>[\w.~+/=-]++)",
-        r"(?<![^\s\"'])(?:-u|--user)[ =]?[\"']?[^\s:=\"']++:(?P<bare>[^\s\"']++)",
-        r"(?<![^\s\"'])-U\s*+[^\s%\"']++%(?P<bare>[^\s\"']++)",
-        rf"(?i)\bidentified (?:with \w++ )?by\s++(?:password\s++)?{_ARGUMENT}",
-        r"(?i)(?<![\w-])password(?: *+\( *+| ++|(?: for \S{1,100}+)? *+= *+(?:password *+\()?)'(?P<single>[^'\n]*+)'",
-        rf"\b(?:mysql|mariadb-)admin\b[^\n;|&]{{0,200}}? password ++{_ARGUMENT}",
-        rf"\b(?:(?:pro|ua) attach|openssl passwd|mkpasswd)(?: ++(?:-salt \S++|-m \S++|-[\w-]++)){{0,4}} ++{_ARGUMENT}",
-        rf"\bhtpasswd(?= (?:-\w++ ){{0,3}}-[ac-zA-Z]{{0,5}}b)(?: ++-\w++){{1,4}}(?: ++[^\s;|&]++){{2}} ++{_ARGUMENT}",
-        rf"(?<![\w-])(?:shared-secret|auth_pass|requirepass|masterauth|insecure-password)[ \t]++{_ARGUMENT}",
-        r"\bstats ++auth ++[^\s:]++:(?P<bare>[^\s\"']++)",
-        r"(?<![\w$./])(?P<bare>\$(?:[156y]|2[aby]|apr1)\$[\w./=]++\$[\w./$]{20,}+)",  # crypt(3)
-        r"://hooks\.[\w.-]++/(?P<bare>[^\s\"']++)",
-        r"(?P<bare>-----BEGIN [\s\S]+?(?:-----END [A-Z ]++-----|\Z))",
-        r"(?<![\w-])(?P<bare>(?:AKIA|ASIA)[0-9A-Z]{16}|gh[pousr]_\w{20,}|(?:github_pat_|glpat-|xox\w-)[\w-]+)",
-        r"(?<![\w-])(?P<bare>eyJ[\w-]++\.[\w.-]+)",
-    )
-)
-_NAMED_FORMS: Final = tuple(
-    re.compile(pattern)
-    for pattern in (
-        rf"""\bname=\\?["'](?P<name>[\w.-]++)\\?["']\s++value={_ARGUMENT}""",
-        (
-            rf"(?<!\S)(?:-[np]|--name|--set-parameter)[ =]++(?P<name>\w[\w.-]*+)\s(?:[^\n;|&]{{0,100}}?\s)?"
-            rf"(?:-[vU]|--update|--parameter-value)[ =]++{_ARGUMENT}"
-        ),
-        rf"(?<!\S)set ++(?P<name>[\w.-]++) ++{_ARGUMENT}",
-    )
-)
-"""Patterns for XML and tool arguments that specify a name and its value separately."""
-_PASSWORD_OPTIONS: Final = tuple(
-    (re.compile(programs), options)
-    for programs, options in (
-        (r"mysql(?!d)\w*|mariadb[\w-]*", "p"),
-        (r"ipmi\w*", "Ppky"),
-        (r"sshpass|fence_\w+|useradd|usermod|auth|login", "p"),
-        (r"ldap\w+", "w"),
-        (r"ssh-keygen", "NP"),
-        (r"SUSEConnect|suseconnect|registercloudguest|transactional-update", "r"),
-        (r"rhc", "ap"),
-        (r"(redis|valkey)-cli", "a"),
-        (r"snmp\w+", "cAX"),
-    )
-)
-"""Programs and subcommands, with the short options that take a password."""
 _READER: Final = r"(?<![\w/.-])(?:(?:/usr)?/s?bin/)?(?P<reader>(?:ch|smb|ht)?passwd|sudo -S|--password-stdin)(?![\w.-])"
 """A command that reads passwords from its standard input."""
 _PIPE_TO_READER: Final = re.compile(rf"(?<!\|)\|\s*+[^\n|;&]{{0,100}}?{_READER}")
@@ -115,6 +65,11 @@ _FREE_TEXT_ATTRIBUTES: Final = ("value", "path", "options", "run-command")
 """XML attributes that hold free text."""
 _RULE_ATTRIBUTES: Final = ("attribute", "score-attribute", "node-attribute")
 """XML attributes in which constraints and rules name the node attribute that they refer to."""
+
+
+@cache
+def _load_patterns(table: str) -> tuple[re.Pattern[str], ...]:
+    return tuple(re.compile(pattern.replace("{argument}", _ARGUMENT)) for pattern in load_toml("secrets")[table])
 
 
 def is_secret(name: str) -> bool:
@@ -148,8 +103,10 @@ def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
     >>> find_secrets("mkdir -p /x; mysql -phunter2", ["mkdir"])
     [(21, 28)]
     """
-    named = (match for form in _NAMED_FORMS for match in form.finditer(text) if is_secret(match["name"]))
-    formed = (match for form in _SECRET_FORMS for match in form.finditer(text))
+    named = (
+        match for form in _load_patterns("named_forms") for match in form.finditer(text) if is_secret(match["name"])
+    )
+    formed = (match for form in _load_patterns("forms") for match in form.finditer(text))
     matches = (*_iter_assigned_secrets(text), *_iter_password_options(text, programs), *named, *formed)
     spans: list[Span] = []
     for start, end in sorted((*(match.span(match.lastgroup or 0) for match in matches), *_iter_password_input(text))):
@@ -173,6 +130,9 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
 
 def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.Match[str]]:
     """Yield the values of short options such as ``-pX`` and ``-P X``."""
+    clients = list(
+        zip(_load_patterns("password_options"), load_toml("secrets")["password_options"].values(), strict=True)
+    )
     for command in _COMMAND.finditer(text):
         options, has_client, position = "pP", False, 0
         for word in _WORD.finditer(text, command.start(), command.end()):
@@ -184,7 +144,7 @@ def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.
                 if takes_password and (value := _OPTION_VALUE.match(text, word.start() + 2)):
                     position = value.end()
                     yield value
-            elif known := next((letters for client, letters in _PASSWORD_OPTIONS if client.fullmatch(name)), ""):
+            elif known := next((letters for client, letters in clients if client.fullmatch(name)), ""):
                 options, has_client = known, True
             elif name in programs and not has_client:
                 options = ""

@@ -8,7 +8,7 @@ from importlib import import_module
 from typing import Any, TypeVar
 
 from hasim.engine.events import EventRecord, ScheduledEvent
-from hasim.util.execution_budget import BudgetExceeded, BudgetPause, spend
+from hasim.util.execution_budget import BudgetExceeded, BudgetPause, charge_work, spend
 
 _STEPS_PER_EVENT = 100
 """The cost of dispatching one event, in steps of an input's execution budget."""
@@ -153,6 +153,7 @@ class EventLoop:
         if due is None:
             return False
         spend(_STEPS_PER_EVENT)
+        charge_work(2 * _STEPS_PER_EVENT, per_size=0.125)
         event = heapq.heappop(self._agenda)
         self.time = max(self.time, due)
         self._dispatch(event)

@@ -2,8 +2,10 @@
 
 import logging
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain, repeat
 from typing import Final, NamedTuple
 
 from hasim._version import __version__
@@ -19,6 +21,7 @@ from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, mask_secrets
 from hasim.replay.steps import Step
 from hasim.replay.terminal.shell_input import format_prompt
+from hasim.util.execution_budget import WorkLimitExceeded, charge_work, limit_work
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
@@ -26,6 +29,9 @@ from hasim.views.timeline_series import describe_failcounts, describe_history
 
 MAX_OUTPUT_LENGTH: Final = 20_000
 """The output of a step is truncated to this many characters."""
+MAX_WORK_STEPS: Final = 20_000_000
+"""The limit on the work for the time plots and the figures and causes of the steps. The rest is left out."""
+_FIGURE_STEPS: Final = 150_000
 _PREDICTION_COLUMNS: Final = ("predicted_at", "checked_at", "question", "answer", "actual", "outcome")
 
 
@@ -72,8 +78,8 @@ def render_report(
 ) -> str:
     """Render a session as an HTML page.
 
-    The page lists every input with its output and events, and plots the placement whenever it has changed. Typed
-    passwords are replaced; see `Session.mask_secrets`.
+    The page lists every input with its output and events, and plots the placement whenever it has changed. A very
+    large session gets only some of its plots. Typed passwords are replaced; see `Session.mask_secrets`.
 
     Parameters
     ----------
@@ -101,7 +107,19 @@ def render_report(
     """
     session = mask_secrets(session)
     lang = lang or session.lang
-    timeline = session.timeline()
+    history = failcounts = _ReportFigure("", error=translate("report.too_large", lang))
+    changes: list[dict[str, object]] = []
+    with suppress(WorkLimitExceeded), limit_work(MAX_WORK_STEPS):
+        timeline = session.timeline()
+        history = _render_figure("history", timeline, describe_history(timeline, lang), lang)
+        failcounts = _render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang)
+        for change in _describe_changes(session, lang):
+            changes.append(change)
+            if progress is not None:
+                progress(len(changes), len(session.history))
+    if len(changes) < len(session.history):
+        changes.append({"notice": translate("report.no_more_figures", lang)})
+    no_change: dict[str, object] = {"placement": None, "notice": ""}
     headers = [translate(f"report.column.{name}", lang) for name in _PREDICTION_COLUMNS]
     return render_template(
         "report.html",
@@ -109,11 +127,14 @@ def render_report(
         translate=partial(translate, lang=lang),
         version=__version__,
         summary=_summarize(session, lang),
-        history=_render_figure("history", timeline, describe_history(timeline, lang), lang),
-        failcounts=_render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang),
+        history=history,
+        failcounts=failcounts,
         initial_placement=_render_placement(build_cluster_view(session.initial_world), lang),
         final_placement=_render_placement(build_cluster_view(session.world), lang),
-        steps=list(_describe_steps(session, lang, progress)),
+        steps=[
+            no_change | step | change
+            for step, change in zip(_describe_steps(session, lang), chain(changes, repeat({})), strict=False)
+        ],
         predictions=predictions,
         prediction_table=render_table(headers, [_format_prediction(row, lang) for row in predictions]),
         session_file=dumps(session),
@@ -133,18 +154,24 @@ def _summarize(session: Replay, lang: str) -> dict[str, object]:
     }
 
 
-def _describe_steps(
-    session: Replay, lang: str, progress: Callable[[int, int], None] | None
-) -> Iterator[dict[str, object]]:
-    """Yield the template variables of each step."""
-    before = session.initial_world
-    previous_view = build_cluster_view(before)
+def _describe_changes(session: Replay, lang: str) -> Iterator[dict[str, object]]:
+    """Yield the figure and the causes of each step. They are empty if the cluster did not change."""
+    previous = build_cluster_view(session.initial_world)
     records = [record for step in session.setup_steps for record in step.records]
-    for number, step in enumerate(session.history, 1):
+    for step in session.history:
         records += step.records
         view = build_cluster_view(step.world)
-        has_changed = view != previous_view
+        has_changed, previous = view != previous, view
+        charge_work(_FIGURE_STEPS + 15_000 * len(view.nodes) if has_changed else 1_000)
         problems = explain_problems(step.world, records, lang) if has_changed else ()
+        causes = list(dict.fromkeys(problem.cause for problem in problems))
+        yield {"placement": _render_placement(view, lang) if has_changed else None, "causes": causes}
+
+
+def _describe_steps(session: Replay, lang: str) -> Iterator[dict[str, object]]:
+    """Yield the input, output, and events of each step."""
+    before = session.initial_world
+    for step in session.history:
         yield {
             "title": _format_action(step.input.action, before, lang),
             "is_command": isinstance(step.input.action, RunAction),
@@ -152,12 +179,8 @@ def _describe_steps(
             "output": _format_output(step, lang),
             "events": [(record.time / 1000, describe_record(record, lang)) for record in step.records],
             "settled": step.settled,
-            "placement": _render_placement(view, lang) if has_changed else None,
-            "causes": list(dict.fromkeys(problem.cause for problem in problems)),
         }
-        before, previous_view = step.world, view
-        if progress is not None:
-            progress(number, len(session.history))
+        before = step.world
 
 
 def _render_placement(view: ClusterView, lang: str) -> _ReportFigure:

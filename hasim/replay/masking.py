@@ -62,6 +62,7 @@ _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1
 
 Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
 """
+_SECRET_PATH: Final = re.compile(r"secret|passw|token|\.(pw|pass)$")
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
 
@@ -185,6 +186,13 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     inputs = _map_texts(inputs, truncate_hashes)
     found: dict[str, list[Span]] = {}
     _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
+    for row in inputs:  # A file such as those of cibsecret contains nothing but the secret.
+        if (
+            "run" not in row
+            and _SECRET_PATH.search(str(row.get("write")))
+            and (word := re.fullmatch(r"\s*+(.++)\s*+", row.get("text", "")))
+        ):
+            found[word[0]] = [] if is_masked(word[1]) else [word.span(1)]
     values = list(dict.fromkeys(text[start:end] for text, spans in found.items() for start, end in spans))
     placeholders = _choose_placeholders(values, {checksum for text in found for checksum in find_checksums(text)})
 

@@ -15,11 +15,13 @@ from hasim.replay.inputs import (
 from hasim.replay.masking import mask_header, mask_inputs
 from hasim.replay.replay import Replay
 from hasim.replay.steps import Step
-from hasim.util.execution_budget import BudgetExceeded, limit_execution, spend
+from hasim.util.execution_budget import BudgetExceeded, WorkLimitExceeded, limit_execution, limit_work, spend
 
 ReplayT = TypeVar("ReplayT", bound=Replay)
 _REPLAY_BUDGET_INPUTS = 20
 """The execution budget for loading a file, as a multiple of the budget of one input."""
+_MAX_WORK_STEPS = 12_000_000
+"""The limit on the simulation work of loading or masking a session, which corresponds to about ten seconds."""
 
 
 class ReplayError(SessionError):
@@ -52,10 +54,10 @@ def dumps(session: Replay) -> str:
 def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None) -> ReplayT:
     """Replay the text of a session file in a new instance of `cls`; see `hasim.Session.loads`."""
     header, rows = parse_session_file(text)
-    with limit_execution(_REPLAY_BUDGET_INPUTS):
+    with limit_execution(_REPLAY_BUDGET_INPUTS), limit_work(_MAX_WORK_STEPS):
         try:
             session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
-        except BudgetExceeded:
+        except (BudgetExceeded, WorkLimitExceeded):
             raise SessionError("the configuration is too large to simulate in a session") from None
         for count, (number, data) in enumerate(rows, 1):
             try:
@@ -63,7 +65,7 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
                 spend()
             except SessionError as error:
                 raise ReplayError(f"line {number}: {error}", session) from None
-            except BudgetExceeded:
+            except (BudgetExceeded, WorkLimitExceeded):
                 reason = "the session is too large to simulate beyond this line"
                 raise ReplayError(f"line {number}: {reason}", session) from None
             if progress is not None:
@@ -86,7 +88,11 @@ def mask_secrets(session: ReplayT) -> ReplayT:
         replays.append(replay)
         return True
 
-    masked = mask_inputs(inputs, is_equivalent)
+    try:
+        with limit_work(_MAX_WORK_STEPS):
+            masked = mask_inputs(inputs, is_equivalent)
+    except WorkLimitExceeded:
+        raise SessionError("the session is too large to mask its passwords; share the session file instead") from None
     if (header, masked) == (session.header, inputs):
         return session
     if not replays and not is_equivalent(masked):

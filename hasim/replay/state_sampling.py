@@ -39,7 +39,7 @@ from hasim.core.roles import Role
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import RunAction
 from hasim.replay.steps import Step, apply_input
-from hasim.util.execution_budget import BudgetExceeded, BudgetPause, limit_execution
+from hasim.util.execution_budget import BudgetExceeded, BudgetPause, limit_input
 
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
@@ -122,7 +122,7 @@ class StateSampler:
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed the cluster."""
         sim = _SampledWorld(before, self, is_command=isinstance(step.input.action, RunAction))
-        with suppress(BudgetExceeded), limit_execution():
+        with suppress(BudgetExceeded), limit_input():
             apply_input(sim, step.input)
         sim.detect_intervention()
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.

@@ -22,7 +22,7 @@ from hasim.replay.inputs import (
     parse_input,
 )
 from hasim.tools.runtime.shell_runner import CommandResult, run_line, write_file
-from hasim.util.execution_budget import BudgetExceeded, limit_execution, spend
+from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
 
 if TYPE_CHECKING:
     from hasim.engine import EventRecord
@@ -128,7 +128,7 @@ def run_step(world: World, session_input: SessionInput, watch: Callable[[Simulat
     """
     sim = Simulation(world) if watch is None else _ObservedWorld(world, watch)
     try:
-        with limit_execution():
+        with limit_input():
             result, settled = apply_input(sim, session_input)
     except BudgetExceeded:
         result, settled = _INTERRUPTED, False
@@ -157,7 +157,7 @@ def replay_snapshots(world: World, session_input: SessionInput, counts: Collecti
     """Replay an input and return the world at each of the given event counts."""
     sim = _SnapshotWorld(world, counts)
     try:
-        with limit_execution():
+        with limit_input():
             apply_input(sim, session_input)
         sim.take_snapshots()
     except (_SnapshotsComplete, BudgetExceeded):

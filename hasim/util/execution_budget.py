@@ -6,6 +6,9 @@ one input only: a longer-lived cache would change the step count.
 
 A step is about one microsecond. Code that loops or builds a string of input-dependent length calls :func:`spend`
 first. Without an active budget, as for a tool run on a CIB file, nothing is counted.
+
+The steps of an input do not depend on the size of the cluster. :func:`limit_work` also counts that size, and limits
+a whole task, such as loading a file. It abandons the task instead of interrupting a command, so it changes no result.
 """
 
 from __future__ import annotations
@@ -63,7 +66,7 @@ def spend(steps: int = 1, characters: int = 0) -> None:
 
 
 @contextmanager
-def limit_execution(inputs: int = 1) -> Iterator[None]:
+def limit_execution(inputs: int = 1) -> Iterator[ExecutionBudget]:
     """Run the block with a new budget that is ``inputs`` times the budget of one input.
 
     Its usage is also charged to any enclosing budget, where the next :func:`spend` detects an overrun.
@@ -73,7 +76,7 @@ def limit_execution(inputs: int = 1) -> Iterator[None]:
     token, frames = _current.set(budget), sys.getrecursionlimit()
     sys.setrecursionlimit(max(frames, _RECURSION_LIMIT))
     try:
-        yield
+        yield budget
     finally:
         sys.setrecursionlimit(frames)
         _current.reset(token)
@@ -87,9 +90,7 @@ def isolate_execution(steps: int = MAX_STEPS) -> Iterator[ExecutionBudget]:
     """Run the block with a budget of ``steps`` that is independent of any enclosing one, and yield that budget."""
     token = _current.set(None)
     try:
-        with limit_execution():
-            budget = _current.get()
-            assert budget is not None
+        with limit_execution() as budget:
             budget.steps = steps
             yield budget
     finally:
@@ -100,6 +101,48 @@ def charge(steps: int) -> None:
     """Charge completed work to the budget, even while it is paused. The next :func:`spend` detects an overrun."""
     if (budget := _current.get()) is not None:
         budget.steps -= steps
+
+
+class WorkLimitExceeded(BaseException):
+    """A task exceeded `limit_work`. It derives from BaseException so that no simulated command catches it."""
+
+
+@dataclass(slots=True)
+class _WorkMeter:
+    steps: float
+    size: int = 0
+
+
+_meter: ContextVar[_WorkMeter | None] = ContextVar("work", default=None)
+
+
+@contextmanager
+def limit_work(steps: int) -> Iterator[None]:
+    """Raise WorkLimitExceeded in the block once :func:`charge_work` has counted more than ``steps``."""
+    token = _meter.set(_WorkMeter(steps))
+    try:
+        yield
+    finally:
+        _meter.reset(token)
+
+
+def charge_work(steps: int, per_size: float = 0, size: int = 0) -> None:
+    """Count ``steps``, plus ``per_size`` times the largest cluster ``size`` that the task has reported."""
+    if (meter := _meter.get()) is not None:
+        meter.size = max(meter.size, size)
+        meter.steps -= steps + per_size * meter.size
+        if meter.steps < 0:
+            raise WorkLimitExceeded
+
+
+@contextmanager
+def limit_input() -> Iterator[None]:
+    """Run one input with a new budget, and count its steps and the inspection of its result as work."""
+    with limit_execution() as budget:
+        try:
+            yield
+        finally:
+            charge_work(300 + MAX_STEPS - max(budget.steps, 0), per_size=30)
 
 
 class BudgetPause:

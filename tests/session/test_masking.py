@@ -42,6 +42,21 @@ COMMAND_LINES = [
     "snmpget -c CANARY host",
     "smbclient -U me%CANARY //nas/x",
     "PGPASSWORD=CANARY psql",
+    "cibsecret set fence passwd CANARY",
+    "cibsecret -C set fence login 'CANARY CANARY'",
+    "crm resource secret fence set login CANARY",
+    "echo '192.168.0.5:5432:replication:repl:CANARY' > ~/.pgpass",
+    "echo *:*:*:postgres:CANARY >> .pgpass",
+    r"printf 'a:5432:*:u:CANARY\nb:5432:*:u:CANARY2\n' > .pgpass",
+    "cat > .pgpass <<EOF\ndb:5432:app:app:CANARY\nEOF",
+    "echo 'machine host login me password CANARY' > .netrc",
+    """echo '"app" "CANARY"' > userlist.txt""",
+    "echo -n CANARY > /var/lib/pacemaker/lrm/secrets/fence/login",
+    "echo CANARY | tee /root/ipmi.pw",
+    "ipmitool user set password 2 CANARY",
+    "rabbitmqctl add_user app CANARY",
+    "hdbuserstore SET KEY host:30013 SYSTEM CANARY",
+    "redis-cli -h db AUTH CANARY",
     "echo CANARY | passwd --stdin hacluster",
     "echo 'hacluster:CANARY' | chpasswd",
     "pcs host auth node1 -u hacluster -p CANARY",
@@ -301,3 +316,21 @@ def test_masked_password_still_matches_stored_hash(source: str, tmp_path: Path) 
     assert [] == list_leaks(texts)
     assert not any(digest[:8] in text for text in texts.values())
     assert [1, 0] == [step.result.exit for step in Session.from_link(session.to_link()).history[-2:]]
+
+
+@pytest.mark.parametrize(
+    ("path", "text"), [("/root/.pgpass", "# db\ndb:5432:*:app:CANARY\n"), ("/root/fence.secret", "CANARY\n")]
+)
+def test_password_file_is_masked(path: str, text: str) -> None:
+    session = Session("bare")
+    session.write("node1", path, text)
+    assert "CANARY" not in decode_link(session.to_link())
+    masked = session.mask_secrets()
+    assert masked.mask_secrets() is masked
+
+
+@pytest.mark.parametrize(
+    "text", ["52:54:00:12:34:56", "2001:0:10:20:30:40:50:60", "app:x:500:500:App:/home/app:/bin/sh"]
+)
+def test_colon_separated_text_is_not_a_pgpass_line(text: str) -> None:
+    assert find_secrets(text) == []

@@ -30,7 +30,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.linux.machine import AgentReport, Machine
 from hasim.linux.network.state import Network
 from hasim.linux.packages.agent_files import AGENT_DIRECTORY, OCF_ROOT, read_agent_script
-from hasim.util.execution_budget import charge
+from hasim.util.execution_budget import charge, charge_work
 from hasim.util.fast_replace import replace
 
 _RUNNING, _ENDLESS = "script running", "script endless"
@@ -128,6 +128,7 @@ class ScriptAgent(ResourceAgent):
             return ActionResult(NOT_INSTALLED, after=0)
         run: ScriptRun = call.sim.request(ScriptRequest(command, continuation), call.node)
         charge(run.steps // _CHARGED_SHARE)
+        charge_work(run.steps)
         if run.continuation is not None:
             return ActionPending(_RUNNING, run.delay, _Progress(command, before, run.continuation))
         if run.refusal:

@@ -34,6 +34,7 @@ from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scheduler.transition import GraphAction, Synapse
+from hasim.core.scheduler.unpack.cib import charge_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.engine import ScheduledEvent, on
 from hasim.i18n import translate
@@ -85,6 +86,7 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
     key = cib.version, now, zone
     known = _cache.get(key)
     if known is not None and known[0] == cib:
+        charge_cluster(known[1].cluster)  # The count must not depend on earlier sessions.
         return known[1]
     decision = schedule(cib, now, zone=zone)
     if len(decision.actions) < LARGE_DECISION_ACTIONS:

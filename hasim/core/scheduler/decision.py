@@ -31,7 +31,7 @@ from hasim.core.scheduler.ordering.remote import order_remote_actions
 from hasim.core.scheduler.placement.assign_all import assign_all, prepare
 from hasim.core.scheduler.summary import TransitionSummary, summarize
 from hasim.core.scheduler.transition import Transition
-from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.unpack.cib import charge_cluster, unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import RequestedAction, WorkingSet
 from hasim.core.scores import ScoreRecord
@@ -109,6 +109,7 @@ def schedule(
 
 def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all scheduling phases on a freshly unpacked working set, modifying it in place."""
+    charge_cluster(cluster)
     plan = ActionPlan(cluster, sanitized=sanitized)
     _apply_constraints(plan)
     handle_changes(plan)  # Restart or reload the resources whose definition has changed.

@@ -8,7 +8,7 @@ from hasim.cib import Cib, Dialect
 from hasim.core.failcount import is_fail_count
 from hasim.core.scheduler.history.result_codes import RECORDED_TASKS
 from hasim.core.scheduler.model import WorkingSet
-from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.unpack.cib import charge_cluster, unpack_cluster
 from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.unpack.tickets import unpack_ticket
 from hasim.core.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, VersionPolicy
@@ -46,7 +46,9 @@ def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = Tru
     policy = make_unpack_policy(cib, dialect, live=live)
     if dialect.reads_legacy_histories:
         cib = _upgrade_legacy_histories(cib)
-    return unpack_cluster(cib, now, policy=policy)
+    cluster = unpack_cluster(cib, now, policy=policy)
+    charge_cluster(cluster)
+    return cluster
 
 
 def _upgrade_legacy_histories(cib: Cib) -> Cib:

@@ -39,7 +39,7 @@ from hasim.tools.common.cib_file import CibFile
 from hasim.tools.crm.language.agents import use_node_agents
 from hasim.tools.runtime.live_access import LiveClusterConnection, NodeContext
 from hasim.tools.runtime.model_runner import run_model
-from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, limit_execution, spend
+from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, charge_work, limit_execution, spend
 
 T = TypeVar("T")
 
@@ -419,6 +419,7 @@ class MachineHost:
         name = arguments[0].rpartition("/")[2]
         if seconds := get_startup_latency(name):
             spend(_CLUSTER_TOOL_COST)
+            charge_work(0, per_size=30)
             self.spend_latency(seconds)
         try:
             with use_node_agents(self.sim, self.node):

@@ -31,6 +31,7 @@ from hasim.core.scheduler.unpack.options import read_options
 from hasim.core.scheduler.unpack.resources import unpack_resources
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.util.execution_budget import charge_work
 
 
 def unpack_cluster(
@@ -86,6 +87,12 @@ def unpack_cluster(
             unpack_node_state(cluster, node, state)
     unpack_histories(cluster, builder)
     return cluster
+
+
+def charge_cluster(cluster: WorkingSet) -> None:
+    """Count one scheduler run as work. The size is the number of resource-node pairs and configuration elements."""
+    pairs = len(cluster.nodes) * sum(1 for _ in cluster.leaves())
+    charge_work(1_000, per_size=60, size=pairs + sum(1 for _ in cluster.cib.configuration.walk()))
 
 
 def _unpack_tags(cluster: WorkingSet) -> None:
