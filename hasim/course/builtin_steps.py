@@ -4,8 +4,9 @@ from typing import Final
 
 from hasim.course import predicates
 from hasim.course.exercise import TaskGoal
+from hasim.course.failover_goal import build_failover_goal
 from hasim.course.lesson_step import LessonStep
-from hasim.i18n import Message
+from hasim.i18n import Message, translate
 from hasim.session import Session
 
 
@@ -42,6 +43,7 @@ STEPS: Final = {
                 Message("all fail counts are cleared"), lambda s: not predicates.get_view(s).failcounts.get("httpd")
             ),
             TaskGoal(Message("the website runs on node2"), lambda s: predicates.get_site_node(s) == "node2"),
+            build_failover_goal(Message("the website can fail over")),
         ],
         solution="crm resource cleanup httpd node1",
         hints=[
@@ -58,6 +60,7 @@ STEPS: Final = {
                 Message("the move was forced"),
                 lambda s: any(name.startswith("cli-ban-") for name in predicates.list_cli_constraints(s)),
             ),
+            build_failover_goal(Message("nothing but the move prevents a failover"), ignore_moves=True),
         ],
         solution="crm resource move web node1 force",
         hints=[
@@ -73,6 +76,12 @@ STEPS: Final = {
         goals=[
             TaskGoal(Message("the website runs on node2"), lambda s: predicates.get_site_node(s) == "node2"),
             TaskGoal(Message("no extra location constraints remain"), lambda s: not predicates.list_cli_constraints(s)),
+            build_failover_goal(Message("nothing but the fail count prevents a failover"), ignore_failures=True),
+            TaskGoal(
+                Message("the fail count on node1 has not been cleared"),
+                lambda s: predicates.get_fail_count(s, "httpd", "node1") >= 3,
+                lambda _, lang: translate("failover.cleaned-up", lang),
+            ),
         ],
         solution="crm resource unmove web",
         hints=[

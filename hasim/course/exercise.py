@@ -172,7 +172,7 @@ class ExerciseResult:
     misconception : str
         The id of the detected misconception, or ``""``.
     hint : str
-        The hint for that misconception, or ``""``.
+        The hint for that misconception, or else the explanation of an unmet goal, or ``""``.
 
     Examples
     --------
@@ -229,6 +229,9 @@ class TaskGoal:
         ``predicate(session)`` returns whether the goal is met. It gets a fork, so it can inject faults to test the
         learner's configuration. The goal is unmet if the predicate needs a resource that the learner has deleted or
         not yet created, or the status of a cluster that is down. Any other exception becomes an `ExerciseError`.
+    explain : callable, optional
+        ``explain(session, lang)`` returns what was observed and what to do next, or "". If the goal is unmet and no
+        misconception applies, this is the hint. The function must not modify the session.
 
     Examples
     --------
@@ -240,9 +243,12 @@ class TaskGoal:
 
     text: Message
     predicate: SessionPredicate
+    explain: Callable[[Session, str], str] | None
 
-    def __init__(self, text: Message | str, predicate: SessionPredicate) -> None:
-        set_fields(self, text=convert_text(text, "text"), predicate=_require_callable(predicate))
+    def __init__(
+        self, text: Message | str, predicate: SessionPredicate, explain: Callable[[Session, str], str] | None = None
+    ) -> None:
+        set_fields(self, text=convert_text(text, "text"), predicate=_require_callable(predicate), explain=explain)
 
 
 @dataclass(frozen=True, slots=True)
@@ -454,8 +460,13 @@ class TaskExercise:
             if done
             else next((candidate for candidate in self.misconceptions if self._test(candidate, session, lang)), None)
         )
-        hint = detected.hint.render(lang) if detected is not None else ""
-        return ExerciseResult(done, goals, detected.name if detected is not None else "", hint)
+        if detected is not None:
+            return ExerciseResult(done, goals, detected.name, detected.hint.render(lang))
+        for goal, (_, met) in zip(self.goals, goals, strict=False):
+            with suppress(KeyError, NoClusterError, SessionError):
+                if not met and goal.explain and (hint := goal.explain(session, lang)):
+                    return ExerciseResult(done, goals, hint=hint)
+        return ExerciseResult(done, goals)
 
     def _test(self, item: TaskGoal | Misconception, session: Session, lang: str) -> bool:
         """Call a predicate. Return False if it fails because of the learner's cluster rather than a defect."""

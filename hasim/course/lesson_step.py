@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from hasim.course.exercise import TaskExercise, TaskGoal, convert_text, set_fields
+from hasim.course.exercise import ExerciseResult, TaskExercise, TaskGoal, convert_text, set_fields
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -89,10 +89,10 @@ class LessonStep:
         ExerciseError
             If a goal uses an unknown resource or node, or raises an exception.
         """
-        return not self.list_unmet_goals(session)
+        return bool(self.evaluate(session).done)
 
-    def list_unmet_goals(self, session: Session) -> list[str]:
-        """Return the goals that a session does not meet yet.
+    def evaluate(self, session: Session) -> ExerciseResult:
+        """Evaluate the goals against a session.
 
         Parameters
         ----------
@@ -101,9 +101,10 @@ class LessonStep:
 
         Returns
         -------
-        list of str
-            The text of each goal, in the session's language.
+        ExerciseResult
+            The state of each goal and a hint, in the session's language.
         """
         result = self.task.evaluate(session, lang=session.lang)
         # An exercise adds a goal for removed resources, but a lesson may have removed them itself.
-        return [text for text, met in result.goals[: len(self.task.goals)] if not met]
+        goals = result.goals[: len(self.task.goals)]
+        return replace(result, done=all(met for _, met in goals), goals=goals)

@@ -4,6 +4,7 @@ from typing import Final
 
 from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.failover_goal import build_failover_goal
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
@@ -34,10 +35,8 @@ BRING_BACK = TaskExercise(
                 not predicates.list_cli_constraints(s) and len(predicates.list_constraints(s, "rsc_location")) == 1
             ),
         ),
-        TaskGoal(
-            Message("both nodes are online and can run resources"),
-            predicates.are_all_online,
-        ),
+        # The goals above cover the fail counts and the constraints of moves.
+        build_failover_goal(Message("the website can fail over"), ignore_failures=True, ignore_moves=True),
         TaskGoal(
             Message("the stickiness and the migration threshold are unchanged"),
             lambda s: has_infinite_stickiness(s) and has_original_threshold(s),

@@ -143,7 +143,8 @@ class StepPanel:
 
     def _check(self) -> None:
         session, lang = self._controller.session, self._controller.lang
-        goals = self._step.list_unmet_goals(session)
+        result = self._step.evaluate(session)
+        goals = [text for text, met in result.goals if not met]
         attempts = [step for step in session.history if not isinstance(step.input.action, WaitAction | SettleAction)]
         self._feedback = []
         if not goals:
@@ -152,6 +153,7 @@ class StepPanel:
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
                 self._feedback.append(translate("step.failed", lang, node=action.node, status=status))
             self._feedback.append(translate("step.unmet", lang, goals=format_list(goals, lang)))
+            self._feedback += [result.hint] if result.hint else []
         self._render()
 
     def _close(self) -> None:
