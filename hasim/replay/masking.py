@@ -35,7 +35,7 @@ from hasim.replay.digests import recompute_digests
 from hasim.replay.inputs import SessionError
 
 LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
-    {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score"}
+    {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score", "node_list"}
 )
 """Parameters that the simulation reads and that can consist of several words."""
 WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
@@ -50,6 +50,7 @@ WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
     fsid clientspec nfs_shared_infodir nfsv4_only wait_for_leasetime_on_stop source_host
     implementation iqn target_iqn lun path daemon allow_stonith_disabled force_stop image
     binary pid socket enable_creation unique_clone_address recovery_template
+    pgport repuser
     bindir tmpdir pgdba rep_mode system_user SID InstanceName InstanceNumber START_PROFILE IS_ERS AUTOMATED_REGISTER
     """.split()  # noqa: SIM905
 )
@@ -62,7 +63,7 @@ _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1
 
 Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
 """
-_SECRET_PATH: Final = re.compile(r"secret|passw|token|\.(pw|pass)$")
+_SECRET_PATH: Final = re.compile(r"secret|(?<!/etc/)passw|token|\.(pw|pass)$")
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
 

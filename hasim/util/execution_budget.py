@@ -117,7 +117,7 @@ _meter: ContextVar[_WorkMeter | None] = ContextVar("work", default=None)
 
 
 @contextmanager
-def limit_work(steps: int) -> Iterator[None]:
+def limit_work(steps: float) -> Iterator[None]:
     """Raise WorkLimitExceeded in the block once :func:`charge_work` has counted more than ``steps``."""
     token = _meter.set(_WorkMeter(steps))
     try:

@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.export.report import render_report
+from hasim.replay.scenarios.running_cluster import _start_cluster_cached
 from hasim.session import ReplayError, SessionError
 
 SETTLE = {"settle": True}
@@ -38,6 +39,7 @@ def test_larger_cluster_stops_earlier(small_limit, inputs):
 
 def test_limit_does_not_depend_on_caches(small_limit, monkeypatch):
     monkeypatch.setattr("hasim.cluster.daemons.transition_engine._cache", {})
+    _start_cluster_cached.cache_clear()
     text = format_file([*POWER_CYCLE, *[{"wait": 1}] * 1000])
     assert count_loaded(text) == count_loaded(text)
 

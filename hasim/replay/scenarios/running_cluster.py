@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import lru_cache
+from math import inf
 
 from hasim.cib import Cib, CibError, Element
 from hasim.cib.ids import find_invalid_ids
@@ -31,6 +32,7 @@ from hasim.replay.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.tools.crm.language.draft_cib import DraftCib
 from hasim.tools.crm.language.load import load
+from hasim.util.execution_budget import limit_work
 
 assert every_agent
 
@@ -107,7 +109,8 @@ def build_tutorial(options: ScenarioOptions) -> World:
 
 def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None = None) -> World:
     """Return a cached world with running daemons. `dc` is started first so that it wins the election."""
-    return _start_cluster_cached(replace(options, scenario="", cib=None, configure="", sbd=None), dc, sbd)
+    with limit_work(inf):  # Counting this work would make the result of a load depend on the cache.
+        return _start_cluster_cached(replace(options, scenario="", cib=None, configure="", sbd=None), dc, sbd)
 
 
 @lru_cache(maxsize=8)

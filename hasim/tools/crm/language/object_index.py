@@ -9,7 +9,7 @@ from functools import cached_property
 
 from hasim.cib import Element
 from hasim.tools.crm.language.object_kinds import BY_TAG, CHILD_TAGS, CONTAINER_TAGS, DEFAULTS_TAGS, ObjectKind
-from hasim.util.execution_budget import spend
+from hasim.util.execution_budget import charge_work, spend
 
 
 @dataclass(frozen=True, eq=False)
@@ -81,6 +81,7 @@ class ObjectIndex:
         self.configuration = configuration
         self.items = list_cib_objects(configuration)
         spend(_COST_PER_OBJECT * len(self.items))
+        charge_work(_COST_PER_OBJECT * len(self.items))  # The configuration in a header is not part of an input.
         self._named: dict[str, list[CibObject]] = {}
         for item in self.items:
             for name in _get_names(item):
