@@ -54,7 +54,7 @@ class Lesson:
 
 
 def _build_lesson(name: str, table: dict[str, Any]) -> Lesson:
-    fields = table | {"title": Message(table["title"])}
+    fields: dict[str, Any] = table | {"title": Message(table["title"])}
     for key in table.keys() & {"setup", "pcs_setup"}:
         fields[key] = ExerciseSetup.from_table(table[key])
     return Lesson(name, **fields)
