@@ -33,7 +33,8 @@ def list_boot_modules(files: FileSystem) -> frozenset[str]:
     """Return the known modules listed in /etc/modules-load.d."""
     if not files.is_dir(AT_BOOT):
         return frozenset()
-    texts = [files.read(f"{AT_BOOT}/{name}") for name in files.listdir(AT_BOOT) if name.endswith(".conf")]
+    paths = [f"{AT_BOOT}/{name}" for name in files.listdir(AT_BOOT) if name.endswith(".conf")]
+    texts = [files.read(path) for path in paths if files.is_file(path)]
     return KNOWN & {line.strip().replace("-", "_") for text in texts for line in text.splitlines()}
 
 

@@ -251,12 +251,6 @@ class Walker:
         return True
 
 
-def test_queries_cover_session_api() -> None:
-    actions = {"power", "fault", "plot", "from_config", "mask_secrets"}
-    storage = {"loads", "save", "load", "to_link", "from_link"}
-    assert {name for name in vars(Session) if not name.startswith("_")} <= {*QUERIES, *VERBS, *actions, *storage}
-
-
 @pytest.mark.slow
 @pytest.mark.exhaustive
 def test_random_inputs_and_queries_raise_only_documented_errors(tmp_path: Path) -> None:

@@ -36,6 +36,17 @@ def test_cluster_keeps_running_with_unwritable_path(path: str) -> None:
     assert session.wait(60).settled
 
 
+@pytest.mark.parametrize(
+    "command", ["crm_attribute -n batch-limit -v many", "mkdir -p /etc/modules-load.d/softdog.conf"]
+)
+def test_node_reboots_after_invalid_setting(command: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", command)
+    session.power("node1", on=False)
+    session.power("node1", on=True)
+    assert session.running()["httpd"] == ["node2"]
+
+
 @pytest.mark.parametrize("number", ["①", "²", "９", "9" * 5000], ids=["circled", "superscript", "wide", "long"])
 def test_kill_rejects_unusual_digits(number: str) -> None:
     result = Session("bare").run("node1", f"kill -{number} 1")

@@ -327,7 +327,7 @@ def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionL
     """Return whether batch-limit or the node's limits delay this operation."""
     if action.kind != "rsc_op":
         return False
-    batch = int(run.graph.attributes.get("batch-limit", "0") or 0)
+    batch = parse_integer(run.graph.attributes.get("batch-limit")) or 0
     host = action.router_node or action.node
     moving = crowds.migrations.get(host, 0)
     if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:

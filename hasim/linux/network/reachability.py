@@ -40,7 +40,7 @@ class ConnectFailure(StrEnum):
 
 def is_address(text: str) -> bool:
     """Return whether the text is a dotted-decimal IPv4 address."""
-    return bool(re.fullmatch(r"\d+(\.\d+){3}", text)) and all(int(part) < 256 for part in text.split("."))
+    return bool(re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,9}){3}", text)) and all(int(part) < 256 for part in text.split("."))
 
 
 def resolve(sim: MutableWorld, node: str, host: str) -> str | None:

@@ -298,7 +298,7 @@ def _matches_source(value: str, source: str) -> bool:
     if value.lower() == "all" or value == source:
         return True
     network, _, mask = value.partition("/")
-    if is_number(mask):
+    if is_number(mask) and int(mask) <= 32:
         return _address_to_int(network) >> (32 - int(mask)) == _address_to_int(source) >> (32 - int(mask))
     return source.startswith(value.rstrip(".") + ".") or (value == "localhost" and source.startswith("127."))
 

@@ -40,7 +40,7 @@ def parse_time_span(text: str) -> int | None:
     """Parse a systemd.time(7) span into milliseconds, or return None for ``infinity``. The default unit is seconds."""
     if text.strip() == "infinity":
         return None
-    parts = re.findall(r"(\d+(?:\.\d+)?)\s*([a-z]*)", text)
+    parts = re.findall(r"([0-9]{1,20}(?:\.[0-9]+)?)\s*([a-z]*)", text)
     return sum(int(float(number) * _UNITS.get(unit, 1000)) for number, unit in parts)
 
 

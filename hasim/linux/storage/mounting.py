@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
+from hasim.cib.value_parsing import parse_integer
 from hasim.engine import on
 from hasim.linux.events import DrbdGenerationChanged, MachineOff
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType, make_file_error
@@ -134,7 +135,7 @@ def _check_locking(sim: MutableWorld, node: str, volume: Volume, key: str) -> No
         syslog(sim, node, "kernel", text)
         raise MountError("mount(2) system call failed: Invalid request descriptor.")
     users = {name for (name, _), mounted in sim.storage.attached.items() if mounted.place == key}
-    if len(users - {node}) >= int(volume.options.get("journals", "1")):
+    if len(users - {node}) >= (parse_integer(volume.options.get("journals")) or 1):
         raise MountError("mount(2) system call failed: Too many users.")
 
 
