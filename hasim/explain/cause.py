@@ -20,6 +20,8 @@ class CauseDepth(IntEnum):
     """A setting that keeps a resource off nodes, such as a ban or a policy."""
     RELATION = 2
     """A dependency, which matters only if the other resource has a problem."""
+    DETAIL = 3
+    """A circumstance that needs no repair, such as stickiness or a tie."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +73,9 @@ class Cause:
         return translate(f"explain.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: ResourceDependency) -> Cause:
-        """Return a copy with `link` prepended to the dependency chain."""
+        """Return a copy with `link` prepended to the dependency chain. Consecutive links within a group are merged."""
+        if self.links and link.id.startswith("#") and (link.key, link.id) == (self.links[0].key, self.links[0].id):
+            return replace(self, links=(replace(link, other=self.links[0].other), *self.links[1:]))
         return replace(self, links=(link, *self.links))
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from hasim.explain.cause import Cause, ResourceDependency
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.remedies import Remedy
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
@@ -114,14 +114,16 @@ class Explanation:
         -------
         Explanation
         """
-        current = {cause.key for cause in self.causes}
+        current = {cause.key.partition("-")[0] for cause in self.causes}
         recovery = [cause for cause in then.causes if cause.key.startswith("recovers")]
         earlier = [
-            cause.describe(self.lang) for cause in then.causes if cause.key not in current and cause not in recovery
+            cause.describe(self.lang)
+            for cause in then.causes
+            if cause.key.partition("-")[0] not in current and cause not in recovery and cause.depth < CauseDepth.DETAIL
         ]
         if then.situation.startswith("restarts") and not (recovery and "restarted" in current):
             earlier = [then.fields["reason"]]
-        if not earlier:
+        if not earlier or len(self.nodes) > 1:
             return self
         causes = translate("why.separator", self.lang).join(earlier[:2])
         reason = translate("placement_reason.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)

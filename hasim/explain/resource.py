@@ -14,7 +14,7 @@ from hasim.explain.activity import Activity, describe_operations, rank_activity
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
-from hasim.explain.causes.placement import explain_placement
+from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
@@ -48,7 +48,7 @@ SITUATIONS = (
 """All situations of a resource, most serious first."""
 HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
-FAILURE_CAUSES = ("restarted", "recovers", "recovers-repeatedly")
+REPAIRABLE_CAUSES = ("restarted", "recovers", "recovers-repeatedly", "failures", "start-failed", "cli-ban", "preferred")
 """The keys of the causes for which remedies are suggested even though the resource is running."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
@@ -180,7 +180,7 @@ class ResourceExplainer:
         facts: RuntimeFacts,
         decision: Decision | None = None,
     ) -> None:
-        self._scheduler, self._lang, self._facts = scheduler, lang, facts
+        self._scheduler, self._resource, self._lang, self._facts = scheduler, resource, lang, facts
         self._decision = decision or scheduler.schedule(explain=True)
         self._prediction = TransitionPrediction(self._decision)
         leaves = resolve_primitives(self._decision.cluster, resource)
@@ -215,7 +215,8 @@ class ResourceExplainer:
         explanation, leaf, lang = self._build_explanation(), self._status.leaf, self._lang
         cluster = self._decision.cluster
         leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
-        notes = describe_operations(self._decision, leaves, lang, explanation.causes)
+        notes = self._describe_other_causes(explanation)
+        notes += describe_operations(self._decision, leaves, lang, explanation.causes)
         related = set(self._ids)
         if self._status.situation in ("stop-blocked", "waiting"):
             related.update(device for problem in self._facts.fencing.values() for device in problem.devices)
@@ -234,6 +235,19 @@ class ResourceExplainer:
             ),
         )
 
+    def _describe_other_causes(self, explanation: Explanation) -> list[str]:
+        """Describe the causes that the first line omits, so that there is a reason for every node."""
+        causes, headline = list(explanation.causes), explanation.cause
+        if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
+            search, covered = BlockerSearch(self._decision, self._facts), {name for c in causes for name in c.nodes}
+            for node in [node for node in search.cluster.nodes if node.name not in covered][:MAX_OTHER_NODES]:
+                blockers = search.reset().find_blockers_on_node(self._status.leaf, node)
+                causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
+        elif explanation.situation.startswith("restarts"):
+            return []
+        texts = (cause.describe(self._lang) for cause in merge_causes(causes))
+        return [translate("explanation.also", self._lang, cause=text) for text in texts if text not in headline]
+
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
@@ -249,9 +263,9 @@ class ResourceExplainer:
                 find_evidence=lambda: evidence.find_lines(reasons, lang),
                 find_remedies=lambda: [
                     Remedy(adapt_changes([change], self._scheduler.cib), lang=lang)
-                    for cause in reasons
-                    if cause.key in FAILURE_CAUSES
-                    for change in cause.remedies
+                    for change in dict.fromkeys(
+                        change for cause in reasons if cause.key in REPAIRABLE_CAUSES for change in cause.remedies
+                    )
                 ],
             )
         if status.situation == "removed":
@@ -359,9 +373,7 @@ class ResourceExplainer:
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
         """Yield extended versions of a remedy that also place the resource on `node`."""
         cib = combine_edits(remedy.changes)(self._scheduler.cib)
-        result = find_remedies(
-            cib, self._scheduler.now, self._status.leaf.configured_id, node, zone=self._scheduler.zone
-        )
+        result = find_remedies(cib, self._scheduler.now, self._resource, node, zone=self._scheduler.zone)
         if result.is_satisfied:
             yield remedy
         for extension in result.remedies[:1]:

@@ -13,7 +13,7 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
-from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreRecord
+from hasim.core.scores import CauseDetail, ScoreCause, ScoreRecord
 from hasim.explain.reason_text import describe_reason
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
@@ -220,8 +220,12 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     -1000000
     """
     decision = schedule(cib, now, explain=True, zone=zone)
+    matches = [each for top in decision.cluster.resources for each in top.walk() if each.configured_id == resource]
     if decision.cluster.resource(resource) is None:
-        raise KeyError(f"no such resource: {resource}")
+        if not matches:
+            raise KeyError(f"no such resource: {resource}")
+        here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
+        resource = next(here, matches[0]).id
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
     return ScoreIndex(decision.scores).get_breakdown(resource, node)
@@ -239,29 +243,6 @@ class ScoreIndex:
         if record is None:
             return ScoreBreakdown(resource, node, None)
         return ScoreBreakdown(resource, node, record.score, record.causes)
-
-    def trace_dominant_cause(self, resource: str, node: str) -> tuple[ScoreCause, ...]:
-        """Return the chain of dominant terms: the largest term of a score, its largest subterm, and so on."""
-        chain: list[ScoreCause] = []
-        visited = {resource}
-        breakdown = self.get_breakdown(resource, node)
-        causes, positive = breakdown.causes, (breakdown.score or 0) >= 0
-        while causes:
-            cause = _find_dominant_cause(causes, positive)
-            if cause is None:
-                break
-            chain.append(cause)
-            causes = cause.because
-            if not causes and cause.kind is CauseKind.COLOCATION and cause.resource not in visited:
-                visited.add(cause.resource)
-                causes = self.get_breakdown(cause.resource, node).causes
-        return tuple(chain)
-
-
-def _find_dominant_cause(causes: Iterable[ScoreCause], positive: bool) -> ScoreCause | None:
-    """Return the cause with the largest magnitude among those with the given sign."""
-    matching = [cause for cause in causes if cause.score and (cause.score > 0) == positive]
-    return max(matching, key=lambda cause: abs(cause.score), default=None)
 
 
 @dataclass(frozen=True, slots=True)

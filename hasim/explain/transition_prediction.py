@@ -34,9 +34,8 @@ class PredictedResourceRoles:
 def resolve_primitives(cluster: WorkingSet, resource: str) -> list[Primitive]:
     """Return the primitives that a resource or instance name refers to, or an empty list if it is unknown."""
     match = cluster.resource(resource)
-    if match is None:
-        return [leaf for leaf in cluster.leaves() if leaf.configured_id == resource]
-    return list(match.leaves())
+    matches = [match] if match is not None else [each for top in cluster.resources for each in top.walk()]
+    return [leaf for each in matches if each is match or each.configured_id == resource for leaf in each.leaves()]
 
 
 def _select_highest_roles(placements: Iterable[tuple[str, Role]]) -> dict[str, Role]:
@@ -71,6 +70,7 @@ class TransitionPrediction:
         tasks = tuple(sorted({task for task, _ in actions} - {"monitor", "notify", "cancel"}))
         starts = [number for (task, _), number in actions.items() if task in ("start", "promote")]
         managed, blocked = all(leaf.managed for leaf in leaves), any(leaf.blocked for leaf in leaves)
+        current, planned = dict(sorted(current.items())), dict(sorted(planned.items()))
         return PredictedResourceRoles(current, planned, self._find_awaited_fencing(starts), tasks, managed, blocked)
 
     def get_placement(self) -> dict[str, tuple[str, ...]]:

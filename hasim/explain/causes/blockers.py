@@ -70,7 +70,7 @@ class BlockerSearch:
             yield self.lost_nodes.blame_quorum()
         yield from self._find_disabling_settings(leaf)
         if isinstance(leaf.in_clone, Clone) and not leaf.in_clone.clone_max:
-            yield from self._blame_clone_limit(leaf)
+            yield from self.blame_clone_limit(leaf)
         if leaf.blocked:
             yield from self._find_block_causes(leaf, "blocked-other")
 
@@ -147,7 +147,8 @@ class BlockerSearch:
         """
         failures = [failure for failure in self.cluster.failures if failure.resource is leaf]
         for failure in failures:
-            yield self.failures.blame_operation(failure, key)
+            is_unfenced = failure.operation.operation == "stop" and not self.cluster.options.fencing_enabled
+            yield self.failures.blame_operation(failure, "stop-unfenced" if is_unfenced else key)
         if not failures:
             yield from self.find_multiple_active(leaf)
         for constraint in (ticket for owner in iter_lineage(leaf) for ticket in owner.tickets) if not failures else ():
@@ -173,22 +174,27 @@ class BlockerSearch:
 
     # -- causes on one node --
 
-    def find_blockers_on_node(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
-        """Yield the causes that keep a primitive off a node, unless another of its instances is assigned there."""
-        if leaf.in_clone is not None and any(
-            instance.assigned is node and instance.configured_id == leaf.configured_id
-            for instance in leaf.in_clone.leaves()
-        ):
+    def find_instance(self, leaf: Primitive, node: Node) -> Primitive | None:
+        """Return the instance of a cloned primitive that is assigned to a node, if any."""
+        instances = leaf.in_clone.leaves() if leaf.in_clone is not None else ()
+        return next(
+            (one for one in instances if one.assigned is node and one.configured_id == leaf.configured_id), None
+        )
+
+    def find_blockers_on_node(self, leaf: Primitive, node: Node, *, promoted: bool = False) -> Iterator[Cause]:
+        """Yield the causes that keep a primitive off a node or, if `promoted`, keep its instance there unpromoted."""
+        if instance := self.find_instance(leaf, node):
+            yield from self._find_promotion_blockers(instance) if promoted else ()
             return
         yield from self.find_node_problems(node)
         breakdown = self.scores.get_breakdown(leaf.id, node.name)
         if breakdown.score is None:
             yield from self._blame_opt_in(leaf, node)
             return
-        yield from self._trace_negative_scores(breakdown.causes, leaf, node)
         entry = leaf.scores.get(node)
-        # The score became negative during assignment.
-        if breakdown.score >= 0 and entry is not None and entry.score < 0:
+        if breakdown.score < 0:
+            yield from self._trace_negative_scores(breakdown.causes, leaf, node)
+        elif entry is not None and entry.score < 0:  # The score became negative during assignment.
             yield from self._trace_negative_scores(entry.causes, leaf, node)
 
     def find_node_problems(self, node: Node) -> Iterator[Cause]:
@@ -267,7 +273,7 @@ class BlockerSearch:
             case CauseKind.CAPACITY:
                 yield self._blame_capacity(owner, node)
             case CauseKind.LIMIT:
-                yield from self._blame_clone_limit(owner)
+                yield from self.blame_clone_limit(owner)
             case CauseKind.DISCOVERY:
                 yield from self._blame_constraints(
                     "exclusive", owner, node, self.candidates.suggest_discovery_fixes(owner)
@@ -306,6 +312,8 @@ class BlockerSearch:
         )
         kind = "promotion-ban" if promoted else "cli-ban" if constraint.id.startswith("cli-") else "location"
         fields = {"id": constraint.id, "resource": owner.top.configured_id}
+        if kind == "location" and cause.score > -INFINITY:
+            kind, fields = "location-negative", fields | {"score": str(cause.score)}
         fixes = (changes.unmove(constraint, self.cib),)
         yield Cause(kind, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
 
@@ -350,7 +358,8 @@ class BlockerSearch:
             "capacity", fields, changes.combine_edits(fixes), (node.name,), fixes[:-1], elements=("utilization",)
         )
 
-    def _blame_clone_limit(self, owner: Resource) -> Iterator[Cause]:
+    def blame_clone_limit(self, owner: Resource) -> Iterator[Cause]:
+        """Yield the instance limits of the clone that contains a resource."""
         clone = owner.in_clone
         if isinstance(clone, Clone):
             fixes = tuple(self.candidates.suggest_clone_limits(owner))
@@ -368,13 +377,16 @@ class BlockerSearch:
         if score < 0 and constraint is not None:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            yield Cause(
-                "anti-colocation", fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE
-            )
+            key = "anti-colocation" if score <= -INFINITY else "anti-colocation-optional"
+            yield Cause(key, fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
             return
         promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
         link = ResourceDependency("with-promoted" if promoted else "with", owner.name, other.name, id)
-        yield from (blocker.with_link(link) for blocker in self._trace_absence(other, node, promoted=promoted))
+        own_ids = {ancestor.configured_id for ancestor in iter_lineage(owner)}
+        for blocker in self._trace_absence(other, node, promoted=promoted):
+            yield (
+                blocker if constraint is None and blocker.fields.get("resource") in own_ids else blocker.with_link(link)
+            )
         if constraint is None:
             fields = {"resource": owner.name, "other": other.name}
             yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
@@ -382,6 +394,22 @@ class BlockerSearch:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
             yield Cause("colocation", fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
+
+    def find_primary(self, leaf: Primitive, node: Node) -> tuple[Primitive, ResourceDependency] | None:
+        """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link."""
+        for term in self.scores.get_breakdown(leaf.id, node.name).causes:
+            other = self.cluster.resource(term.resource)
+            if term.kind is not CauseKind.COLOCATION or term.score > -INFINITY or other is None:
+                continue
+            colocation = self._find_colocation(term.id, leaf, other)
+            promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
+            running = [
+                one for one in other.leaves() if one.assigned and (one.next_role is Role.PROMOTED or not promoted)
+            ]
+            if running:
+                link = ResourceDependency("with-promoted" if promoted else "with", leaf.name, other.name, term.id)
+                return next((one for one in running if one.assigned is leaf.assigned), running[0]), link
+        return None
 
     def _find_colocation(self, id: str, owner: Resource, other: Resource) -> Colocation | None:
         matching = [colocation for colocation in self.cluster.colocations if colocation.id == id]
@@ -403,7 +431,7 @@ class BlockerSearch:
         elif all(leaf.assigned is not node for leaf in running) and (other.id, node.name) not in self._visited_pairs:
             self._visited_pairs.add((other.id, node.name))
             for leaf in running[:1]:
-                yield from self.find_blockers_on_node(leaf, node)
+                yield from self.find_blockers_on_node(leaf, node, promoted=promoted)
 
     def get_promotion_score(self, leaf: Primitive) -> tuple[Resource, ScoreRecord | None]:
         """Return the clone instance that contains a primitive, and its promotion score."""
@@ -419,7 +447,8 @@ class BlockerSearch:
             return
         if Role.parse(leaf.meta.get("target-role")) is Role.UNPROMOTED:
             yield self._blame_meta_attribute("unpromoted", leaf, "target-role", "Promoted")
-        yield from self._trace_negative_scores(record.causes, instance, leaf.assigned)
+        if record.score < 0:
+            yield from self._trace_negative_scores(record.causes, instance, leaf.assigned)
 
     def _blame_promotion_score(self, owner: Resource, node: Node, score: int) -> Cause:
         leaf = next(owner.leaves())

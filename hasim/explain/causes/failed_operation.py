@@ -158,13 +158,14 @@ class FailureCauseBuilder:
             failure for failure in self.cluster.failures if failure.node is node and failure.resource.name == leaf.name
         ]
         fix = self.candidates.suggest_cleanup(leaf, node)
+        count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
+        key, fields = "failures", {"resource": leaf.name, "count": count, "threshold": threshold}
         if recorded:
-            last = recorded[0].operation
+            last = min((failure.operation for failure in recorded), key=lambda entry: entry.operation != "start")
             result = describe_result(last.rc, last.status, last.exit_reason)
             fix = changes.repair(fix, result, missing=last.rc == NOT_INSTALLED)
-        count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
-        key = "start-failed" if any(failure.operation.operation == "start" for failure in recorded) else "failures"
-        fields = {"resource": leaf.name, "count": count, "threshold": threshold}
+            if last.operation == "start":
+                key, fields = "start-failed", {"resource": leaf.name, "result": result}
         ids = [failure.operation.id for failure in recorded]
         return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=("migration-threshold", *ids))
 

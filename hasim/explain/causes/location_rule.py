@@ -33,7 +33,8 @@ def blame_attribute(
     if value is None:
         if name in facts.unknown_attributes:
             return blame_unknown_attribute(name, constraint.id, node, edit, facts)
-        return Cause("attribute-unset", fields, edit, (node.name,), elements=(constraint.id,))
+        key, details = _diagnose_unset_attribute(cluster, name, node)
+        return Cause(key, fields | details, edit, (node.name,), elements=(constraint.id, details.get("writer", "")))
     is_permanent = name in node.permanent and name not in node.transient
     fixes = (
         (changes.set_node_attribute(node.name, name, alternative),) if is_permanent and alternative is not None else ()
@@ -43,7 +44,20 @@ def blame_attribute(
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
+    fixes = (changes.advise("reconnect", {"node": node.name, "hosts": fields["hosts"]}, edit), *fixes)
     return Cause("unreachable", fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+
+
+def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:
+    """Return the message key and fields for a missing attribute, naming the ping resource that should set it."""
+    writers = {get_parameters(leaf).get("name", "pingd"): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
+    if name in writers and _find_ping_resource(cluster, name, node) is None:
+        return "attribute-unwritten", {"writer": writers[name].configured_id}
+    tested = {each for constraint in cluster.cib.constraints.children for each in iter_tested_attributes(constraint)}
+    unused = [each for each in writers if each not in tested]
+    if unused and not any(name in other.attributes for other in cluster.nodes):
+        return "attribute-misnamed", {"writer": writers[unused[0]].configured_id, "written": unused[0]}
+    return "attribute-unset", {}
 
 
 def blame_unknown_attribute(name: str, constraint: str, node: Node, edit: CibEdit, facts: RuntimeFacts) -> Cause:

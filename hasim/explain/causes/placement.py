@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from hasim.cib.score import format_score
-from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.summary import ResourceRow
-from hasim.core.scores import CauseKind, ScoreCause
-from hasim.explain.cause import Cause, ResourceDependency, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.preference import explain_absence
+from hasim.explain.explanation import describe_links
 from hasim.explain.reason_text import describe_reason
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.explain.scores import describe_score_cause
 from hasim.explain.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
 
@@ -71,15 +68,16 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
 
 
 _FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "missing-constraint", "standby-on-fail")
-MAX_OTHER_NODES = 8
-"""The maximum number of other nodes to examine. Further nodes rarely add new causes."""
+MAX_OTHER_NODES = 32
+"""The maximum number of other nodes to examine, which only clusters with many remote nodes exceed."""
+MAX_HEADLINE_CAUSES = 2
 
 
 def explain_placement(
     decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str, facts: RuntimeFacts
 ) -> tuple[str, dict[str, str], list[Cause]]:
     """Return the situation, the message fields, and the causes that keep the resource off other nodes."""
-    search = BlockerSearch(decision, replace(facts, votes=None, fencing={}, missing_nodes={}))
+    search = BlockerSearch(decision, facts)
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
         return multiple_active
@@ -94,30 +92,8 @@ def explain_placement(
             ),
             leaf,
         )
-    host = leaf.assigned if leaf.assigned is not None else next(iter(leaf.active_on), None)
-    name = host.name if host is not None else ""
-    others = [node for node in decision.cluster.nodes if node.name not in state.planned][:MAX_OTHER_NODES]
-    blockers: list[Cause] = []
-    allowed: list[Node] = []
-    for node in others:
-        node_blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node))
-        blockers += sorted(node_blockers, key=lambda cause: (cause.depth, len(cause.links)))[:1]
-        allowed += [] if node_blockers else [node]
-    causes = merge_causes(blockers)
-    chain = search.scores.trace_dominant_cause(leaf.id, name)
-    if chain and chain[-1].kind is CauseKind.PROMOTION and not others:
-        chain = ()  # Every node has an instance, whatever its promotion score.
-    if facts.is_status_assumed and chain and chain[-1].kind in (CauseKind.STICKINESS, CauseKind.PROMOTION):
-        # Stickiness and promotion scores come from the assumed status, so report only configured preferences.
-        terms = search.scores.get_breakdown(leaf.id, name).causes
-        preferences = [term for term in terms if term.kind is CauseKind.LOCATION and term.score > 0]
-        chain = tuple(sorted(preferences, key=lambda term: term.score)[-1:])
-    parts = [cause.describe(lang) for cause in causes[:2]]
-    preference = _explain_preference(search, leaf, name, chain, allowed, lang)
-    mentioned = {id for cause in causes[:2] for id in cause.elements}
-    is_informative = _is_informative(chain) and chain[-1].id not in mentioned
-    parts = [preference, *parts] if allowed or not parts else [*parts, preference] if is_informative else parts
     old_nodes = [node for node in state.current if node not in state.planned]
+    causes, parts = _explain_other_nodes(search, leaf, state, lang)
     failed = _find_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
     is_banned = bool(recovers and old_nodes and causes)  # a ban on the old node is more informative than the failure
@@ -128,11 +104,13 @@ def explain_placement(
     if restart or recovers:
         parts = [restart] if restart and not failed else parts[:1]
     situation = "moves" if old_nodes else "restarts" if restart or recovers else "starts" if new_nodes else "running"
+    if old_nodes and not new_nodes:
+        situation = "instance.leaves"
     staying = [node for node in state.planned if node in state.current]
-    nodes = {"starts": new_nodes, "restarts": staying}.get(situation, list(state.planned))
+    nodes = {"starts": new_nodes, "restarts": staying, "instance.leaves": old_nodes}.get(situation, [*state.planned])
     for instance in instances if situation == "running" else ():
         if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
-            situation, nodes, parts = "promotes", [instance.assigned.name], [_explain_promotion(search, instance, lang)]
+            situation, nodes = "promotes", [instance.assigned.name]
     if situation == "running" and (change := _explain_other_change(search, instances, failed, lang)):
         situation, nodes, parts = change
     parts = [part for part in parts if part] or [
@@ -144,6 +122,36 @@ def explain_placement(
         "reason": translate("why.separator", lang).join(parts),
     }
     return situation, fields, causes
+
+
+def _explain_other_nodes(
+    search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
+) -> tuple[list[Cause], list[str]]:
+    """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
+    nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
+    others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
+    causes = merge_causes(cause for node in others for cause in explain_absence(search, leaf, node, lang))
+    # The nodes that the resource is leaving come first, followed by those that a preference favors in vain.
+    contested = {name for cause in causes if cause.key in ("tied", "outweighed") for name in cause.nodes}
+    causes.sort(
+        key=lambda cause: (
+            state.current.keys().isdisjoint(cause.nodes),
+            contested.isdisjoint(cause.nodes),
+            cause.depth is CauseDepth.DETAIL,
+        )
+    )
+    promoted = [node for node in nodes if state.planned.get(node.name) is Role.PROMOTED]
+    parts = []
+    if promoted and (instance := search.find_instance(leaf, promoted[0])):
+        rivals = [node for node in nodes if node.name in state.planned and node not in promoted]
+        causes += merge_causes(
+            cause for node in rivals for cause in explain_absence(search, instance, node, lang, promoted=True)
+        )
+        if instance.role is Role.PROMOTED:
+            names = format_list([node.name for node in promoted], lang)
+            parts.append(translate("placement_reason.promoted", lang, nodes=names))
+    main = causes[:MAX_HEADLINE_CAUSES]
+    return causes, [*parts, *(cause.describe(lang) for cause in main), *describe_links(main, lang)]
 
 
 _SITUATION_BY_VERB = {
@@ -186,17 +194,6 @@ def _explain_other_change(
     return None
 
 
-def _explain_promotion(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
-    """Describe the largest positive term of an instance's promotion score, if any."""
-    _, record = search.get_promotion_score(leaf)
-    best = max(record.causes if record is not None else (), key=lambda cause: cause.score, default=None)
-    if best is None or best.score <= 0:
-        return ""
-    return translate(
-        "placement_reason.main_score", lang, reason=describe_score_cause(best, lang), score=format_score(best.score)
-    )
-
-
 def _explain_multiple_active(
     search: BlockerSearch, leaf: Primitive, lang: str
 ) -> tuple[str, dict[str, str], list[Cause]] | None:
@@ -232,40 +229,3 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
                 key = "ignored" if failure.resource.failure_ignored else "restarted"
             causes.append(search.failures.blame_operation(failure, key, count=format_score(count)))
     return merge_causes(causes)
-
-
-def _is_informative(chain: tuple[ScoreCause, ...]) -> bool:
-    return bool(chain) and chain[-1].kind is not CauseKind.STICKINESS
-
-
-def _explain_preference(
-    search: BlockerSearch, leaf: Primitive, node: str, chain: tuple[ScoreCause, ...], others: list[Node], lang: str
-) -> str:
-    """Describe what favors the chosen node and what favors the best alternative."""
-    if not chain:
-        return (
-            translate(
-                "placement_reason.unopposed" if search.facts.is_status_assumed else "placement_reason.equal", lang
-            )
-            if others
-            else ""
-        )
-    text = translate(
-        "placement_reason.main_score",
-        lang,
-        reason=describe_score_cause(chain[-1], lang),
-        score=format_score(chain[-1].score),
-    )
-    rivals = [(search.scores.get_breakdown(leaf.id, other.name).score or 0, other.name) for other in others]
-    best = max(rivals, default=(0, ""))
-    rival_chain = search.scores.trace_dominant_cause(leaf.id, best[1]) if best[0] > 0 else ()
-    if rival_chain and not search.facts.is_status_assumed:
-        own_score = search.scores.get_breakdown(leaf.id, node).score
-        text += translate(
-            "placement_reason.tie" if best[0] == own_score else "placement_reason.outweighs",
-            lang,
-            node=best[1],
-            reason=describe_score_cause(rival_chain[-1], lang),
-            score=format_score(rival_chain[-1].score),
-        )
-    return text

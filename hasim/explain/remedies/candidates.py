@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true
 from hasim.core.node import Node
-from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import WorkingSet
@@ -15,6 +15,7 @@ from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scores import ScoreIndex
+from hasim.explain.transition_prediction import resolve_primitives
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 """The rule expression operations that become false when the attribute is set to the expression's value."""
@@ -31,10 +32,11 @@ def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[Reme
 
 
 def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
-    """Return all instances of a primitive, given its id or the name of one instance."""
-    match = cluster.resource(resource)
-    configured_id = match.configured_id if isinstance(match, Primitive) else resource
-    return [leaf for leaf in cluster.leaves() if leaf.configured_id == configured_id]
+    """Return all instances of a primitive. A group is represented by its last member, a bundle by its containers."""
+    leaves = resolve_primitives(cluster, resource)
+    if isinstance(cluster.resource(resource), Bundle):
+        return [leaf for leaf in leaves if leaf.is_container]
+    return [leaf for leaf in cluster.leaves() if leaves and leaf.configured_id == leaves[-1].configured_id]
 
 
 class CandidateGenerator:
@@ -212,6 +214,12 @@ class CandidateGenerator:
         leaf = next(other.leaves(), None)
         if leaf is None:
             return
+        instances = {child.id for child in other.walk()}
+        for record in self.cluster.records:  # Constraints that promote another node's instance instead.
+            if not record.function and record.resource in instances:
+                for cause in record.causes:
+                    if cause.kind is CauseKind.LOCATION and (cause.score < 0) == (record.node == node.name):
+                        yield from self._remove_constraint(cause.id)
         if leaf.assigned is node:
             yield changes.ban(leaf.top.configured_id, node.name)
         else:

@@ -34,8 +34,10 @@ RANKS = (
     "start-node",
     "add-fence-target",
     "confirm-off",
-    "ban",
+    "reconnect",
+    "join",
     "move",
+    "ban",
     "prefer",
     "allow",
     "move-force",
@@ -66,7 +68,7 @@ class RemedyChange:
     key : str
         The kind of change, such as "cleanup" or "ban". Its message is ``fix.<key>``.
     crm, pcs, low : str
-        Equivalent command lines for crmsh, pcs, and the low-level tools; empty for powering a node on.
+        Equivalent command lines for crmsh, pcs, and the low-level tools; empty for a manual repair.
     edit : callable
         Applies the change to a `Cib` and returns the result.
     fields : mapping of str to str
@@ -79,7 +81,7 @@ class RemedyChange:
     crm: str
     low: str
     edit: CibEdit = field(repr=False, compare=False)
-    fields: Mapping[str, str] = field(default_factory=dict, compare=False)
+    fields: Mapping[str, str] = field(default_factory=dict, hash=False)
     node: str = ""
     pcs: str = ""
 
@@ -96,12 +98,12 @@ class RemedyChange:
         str
             A sentence without a final period.
         """
-        return translate(f"fix.{self.key}", lang, **self.fields)
+        return translate(f"fix.{self.key}", lang, count=len(self.fields.get("id", "").split()) or 1, **self.fields)
 
     @property
     def rank(self) -> int:
         """The sort key that breaks ties between changes. A lower rank is less invasive."""
-        return RANKS.index(self.key)
+        return RANKS.index(self.key.partition(".")[0])
 
 
 def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
@@ -229,7 +231,12 @@ def start_node(node: str) -> RemedyChange:
 
 def power_on(node: str) -> RemedyChange:
     """Power on a node. This change has no command line."""
-    return RemedyChange("power-on", "", "", partial(cib_edits.mark_online, node=node), {"node": node})
+    return advise("power-on", {"node": node}, partial(cib_edits.mark_online, node=node))
+
+
+def advise(key: str, fields: Mapping[str, str], edit: CibEdit, command: str = "") -> RemedyChange:
+    """Return a repair outside the cluster configuration. The command, if any, runs on the node that `fields` names."""
+    return RemedyChange(key, command, command, edit, fields, fields["node"] if command else "", command)
 
 
 def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple[Element, ...]) -> RemedyChange:

@@ -23,6 +23,7 @@ from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, list_candidates, list_instances
 from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, adapt_changes, assess_risk, combine_edits
 from hasim.explain.remedies.remedy import Remedy, SideEffect
+from hasim.explain.transition_prediction import resolve_primitives
 from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable_runs, measure_size
 from hasim.i18n import translate
 
@@ -83,7 +84,9 @@ class RemedySearchResult:
 
 
 def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> RemedySearchResult:
-    """Find the smallest sets of up to three changes that place a primitive on a node.
+    """Find the smallest sets of up to three changes that place a resource on a node.
+
+    Constraints that a move or ban command left behind are removed first if they oppose the placement.
 
     Parameters
     ----------
@@ -92,7 +95,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
     now : int
         Time of the decision in seconds since the epoch.
     resource : str
-        Id of a primitive. For a cloned primitive, any instance counts.
+        Resource id. For a clone, any instance counts. For a group, all members must run on the node.
     node : str
         Destination node.
     zone : datetime.tzinfo, default UTC
@@ -105,7 +108,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
     Raises
     ------
     KeyError
-        If the primitive or node does not exist.
+        If the resource or node does not exist.
 
     Examples
     --------
@@ -152,8 +155,9 @@ class _RemedySearch:
             self._decide(self._start)
         if self._start.decision is not None and self._can_start(self._start):
             return RemedySearchResult(self._resource, self._node, is_satisfied=True)
-        seen = {self._start.key}
-        frontier = [self._start]
+        cleared = self._remove_leftovers()
+        frontier = [cleared] if cleared is not None else []
+        seen = {state.key for state in frontier}
         for _ in range(MAX_CHANGES):
             frontier = self._expand(frontier, seen)
             if any(not remedy.risk for remedy in self._remedies) or self._trials_left <= 0:
@@ -166,6 +170,19 @@ class _RemedySearch:
             is_truncated=self._trials_left <= 0,
             trial_count=self._trial_count,
         )
+
+    def _remove_leftovers(self) -> _TrialState | None:
+        """Remove the opposing constraints that move and ban commands left behind. Return None if that suffices.
+
+        All remedies start with these removals, because overriding such a constraint would leave a second one behind.
+        """
+        state = self._start
+        while leftovers := [change for change in self._iter_candidates(state) if change.key == "remove-cli-constraint"]:
+            successor = self._try_change(state, leftovers[0])
+            if successor is None:
+                return None if self._remedies else state
+            state = successor
+        return state
 
     def _expand(self, frontier: Iterable[_TrialState], seen: set[frozenset[RemedyChange]]) -> list[_TrialState]:
         """Extend each state by one change. Return the new states that are not yet solutions, most promising first."""
@@ -270,7 +287,8 @@ class _RemedySearch:
 
     def _build_remedy(self, state: _TrialState) -> Remedy:
         before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
-        own = {leaf.name for leaf in list_instances(state.cluster, self._resource)}
+        leaves = (*list_instances(state.cluster, self._resource), *resolve_primitives(state.cluster, self._resource))
+        own = {leaf.name for leaf in leaves}
         changes, risk = self._order_changes(state.changes), assess_risk(self._scheduler.cib, state.changes)
         return Remedy(adapt_changes(changes, self._scheduler.cib), tuple(find_side_effects(before, after, own)), risk)
 

@@ -1,0 +1,107 @@
+"""The reason why a running resource is not on a given node, traced to the resource whose placement decides."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from functools import reduce
+
+from hasim.cib.score import INFINITY, add, format_score
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scores import CauseKind, ScoreCause
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.remedies import changes
+from hasim.explain.scores import describe_score_cause
+from hasim.i18n import translate
+
+
+def explain_absence(
+    search: BlockerSearch, leaf: Primitive, node: Node, lang: str, *, promoted: bool = False
+) -> list[Cause]:
+    """Return why a primitive does not run, or is not promoted, on a node: a ban or else a comparison of scores."""
+    blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node, promoted=promoted))
+    if bans := [cause for cause in blockers if not cause.key.startswith("colocation")]:
+        return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
+    links, visited = [], {leaf}
+    while not promoted and (step := search.find_primary(leaf, node)) and step[0] not in visited:
+        leaf, link = step
+        promoted = link.key == "with-promoted"
+        links.append(link)
+        visited.add(leaf)
+    causes = list(_compare_scores(search, leaf, node, lang, promoted))
+    return [reduce(Cause.with_link, reversed(links), cause) for cause in causes]
+
+
+def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> Iterator[Cause]:
+    """Yield the term that decides between the primitive's node and another node, then the strongest opposing term."""
+    host = leaf.assigned or next(iter(leaf.active_on), node)
+    own, rival = (_list_terms(search, leaf, each, promoted) for each in (host, node))
+    own_total, rival_total = (reduce(add, (term.score for term in terms), 0) for terms in (own, rival))
+    own_terms, rival_terms = (list(_expand_dependents(terms)) for terms in (own, rival))
+    differences = [term for term in own_terms if term not in rival_terms]
+    differences += [replace(term, score=-term.score) for term in rival_terms if term not in own_terms]
+    differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
+    deciding = next((term for term in differences if term.score > 0), None)
+    opposing = next((term for term in differences if term.score < 0), None)
+    stays = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
+
+    def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
+        fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
+        ids = () if term is None else ("resource-stickiness" if term.kind is CauseKind.STICKINESS else term.id,)
+        constraint = search.find_constraint(ids[0]) if key == "preferred" and ids[0].startswith("cli-") else None
+        fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
+        depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
+        return Cause(key, fields, changes.combine_edits(fixes), (node.name,), fixes, elements=ids, depth=depth)
+
+    if not promoted and leaf.in_clone is not None:
+        yield from (replace(cause, nodes=(node.name,)) for cause in search.blame_clone_limit(leaf))
+    if deciding is not None and rival_total <= -INFINITY:
+        yield build("excluded", next((term for term in rival_terms if term.score <= -INFINITY), deciding))
+    elif deciding is not None and (own_total > rival_total or (own_total == rival_total and stays)):
+        key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
+        yield build(key, deciding, host=host.name, score=format_score(own_total), rival=format_score(rival_total))
+        if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
+            yield build("tied" if own_total == rival_total else "outweighed", opposing)
+    elif own_total != rival_total or search.facts.is_status_assumed:
+        yield build("allowed")
+    elif promoted or search.cluster.options.placement_strategy != "default":
+        yield build("equal")
+    else:
+        yield build("equal-stays" if stays else "equal-starts")
+
+
+def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> list[ScoreCause]:
+    """List the terms of an allocation or promotion score. Without a real status, only constraints are known."""
+    terms = search.scores.get_breakdown(leaf.id, node.name).causes
+    if promoted:
+        instance = search.find_instance(leaf, node)
+        record = search.get_promotion_score(instance)[1] if instance is not None else None
+        terms = record.causes if record is not None else (ScoreCause(CauseKind.PROMOTION, -INFINITY),)
+    if search.facts.is_status_assumed:
+        return [term for term in _expand_dependents(terms) if term.kind is CauseKind.LOCATION]
+    return list(terms)
+
+
+def _expand_dependents(terms: Iterable[ScoreCause]) -> Iterator[ScoreCause]:
+    """Replace each score that was merged from a dependent resource with the terms behind it."""
+    for term in terms:
+        if term.kind is CauseKind.DEPENDENT and term.because and term.score * sum(t.score for t in term.because) > 0:
+            yield from (
+                replace(inner, score=min(inner.score, term.score, key=abs))
+                for inner in _expand_dependents(term.because)
+                if inner.score * term.score > 0
+            )
+        elif term.score:
+            yield term
+
+
+def _describe_term(term: ScoreCause, lang: str) -> str:
+    """Describe a term of a score as the subject of a sentence."""
+    if term.kind is CauseKind.LOCATION and term.id.startswith("cli-"):
+        return translate("term.leftover", lang, id=term.id)
+    if term.kind in (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.STICKINESS, CauseKind.PROMOTION):
+        return translate(f"term.{term.kind}", lang, id=term.id, resource=term.resource)
+    return translate("term.other", lang, term=describe_score_cause(term, lang))
