@@ -847,9 +847,9 @@ class Session(Replay):
         Raises
         ------
         UnknownNameError
-            If a name does not exist, or no node is running Pacemaker.
+            If a name does not exist. While no node runs Pacemaker, any name gives the reason for that.
         SessionError
-            If `moment` is outside the history.
+            If `moment` is outside the history, or if `node` is given while no node runs Pacemaker.
 
         Examples
         --------
@@ -857,7 +857,7 @@ class Session(Replay):
         ('node1',)
         """
         from hasim.explain import break_down_score
-        from hasim.explain.live_cluster import explain_subject
+        from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
 
         lang = self._choose_language(lang)
         if moment is not None and abs(moment) > len(self._steps):
@@ -865,6 +865,10 @@ class Session(Replay):
         steps = self._steps[:moment]
         world = steps[-1].world if steps else self._initial_world
         viewpoint = _require_subject(world, resource, node, seen_from, lang)
+        if viewpoint is None:
+            if node is not None:
+                raise SessionError(translate("session.cluster_down", lang))
+            return explain_stopped_cluster(world, resource, lang)
         if node is not None:
             terms = break_down_score(viewpoint.cib, int(world.now), resource, node, zone=get_timezone(world.timezone))
             return replace(terms, lang=lang, seen_from=viewpoint.label)
@@ -884,17 +888,18 @@ class Session(Replay):
         Returns
         -------
         list of Explanation
-            Empty if the cluster is healthy, or if no node is running Pacemaker.
+            Empty if the cluster is healthy. If no node is running Pacemaker, one explanation gives the reason.
 
         Examples
         --------
         >>> Session("tutorial").diagnose()
         []
         """
-        from hasim.explain.live_cluster import explain_problems
+        from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster
 
         lang = self._choose_language(lang)
-        choose_viewpoint(self.world, seen_from, lang)
+        if choose_viewpoint(self.world, seen_from, lang) is None:
+            return [explain_stopped_cluster(self.world, self.nodes[0], lang)]
         return explain_problems(self.world, self.records(), lang, seen_from)
 
     def remedies(
@@ -921,7 +926,7 @@ class Session(Replay):
         Raises
         ------
         UnknownNameError
-            If a name does not exist, or no node is running Pacemaker.
+            If a name does not exist.
 
         Examples
         --------
@@ -930,12 +935,15 @@ class Session(Replay):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
+        from hasim.explain.live_cluster import needs_setup
         from hasim.explain.resource import suggest_remedies
 
         lang, now, zone = self._choose_language(lang), int(self.timestamp()), get_timezone(self.world.timezone)
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
-        if node is None:
-            remedies = list(self.why(resource, seen_from=seen_from, lang=lang).remedies)
+        if viewpoint is None:
+            return list(self.why(resource, lang=lang).remedies)
+        if node is None or needs_setup(self.world, viewpoint, node):
+            remedies = list(self.why(node or resource, seen_from=seen_from, lang=lang).remedies)
         else:
             facts = collect_runtime_facts(self.world, viewpoint.node)
             remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
@@ -1122,14 +1130,14 @@ class Session(Replay):
         return cls.loads(decode_link(text))
 
 
-def _require_subject(world: World, name: str, node: str | None, seen_from: str | None, lang: str) -> Viewpoint:
-    """Validate the names against the CIB of the viewpoint, and return the viewpoint."""
+def _require_subject(world: World, name: str, node: str | None, seen_from: str | None, lang: str) -> Viewpoint | None:
+    """Validate the names against the CIB of the viewpoint, and return the viewpoint, or None without a cluster."""
     if (viewpoint := choose_viewpoint(world, seen_from, lang)) is None:
-        raise UnknownNameError(translate("session.cluster_down", lang))
+        return None
     cluster = cluster_status.unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     if cluster.resource(name) is None:
         kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
         check_name(kind, name, [*index_resources(cluster), *nodes], lang)
     if node is not None:
-        check_name("node", node, [node.name for node in cluster.nodes], lang)
+        check_name("node", node, dict.fromkeys([*(node.name for node in cluster.nodes), *world.nodes]), lang)
     return viewpoint

@@ -175,6 +175,22 @@ class Explanation:
         sentence = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
         return join_sentences([sentence, self.actual_state], lang)
 
+    def describe_omitted(self, causes: Iterable[Cause]) -> list[str]:
+        """Describe the causes that the first line does not mention.
+
+        Parameters
+        ----------
+        causes : iterable of Cause
+            The causes to consider.
+
+        Returns
+        -------
+        list of str
+            One sentence per cause.
+        """
+        headline, texts = self._describe_situation(), (cause.describe(self.lang) for cause in causes)
+        return [translate("explanation.also", self.lang, cause=text) for text in texts if text not in headline]
+
     def format_lines(self) -> list[str]:
         """Format the cause, the notes, the evidence, and the remedies.
 

@@ -7,25 +7,28 @@ from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 
 from hasim.cib import Cib
-from hasim.cluster.status.cluster_status import find_running, read_cib_status
+from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
 from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord, TransitionRecord
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint, is_outside_partition
-from hasim.cluster.world import Simulation, World
+from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
+from hasim.explain.cause import Cause, merge_causes
+from hasim.explain.causes.membership import diagnose_link, diagnose_node, diagnose_pcsd
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_node
+from hasim.explain.remedies import Remedy
 from hasim.explain.resource import explain_resource, find_unsettled_resources
 from hasim.explain.runtime_facts import collect_runtime_facts
-from hasim.i18n import format_list, translate
-from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.network.reachability import passes_firewalls
+from hasim.i18n import join_sentences, translate
 from hasim.linux.time_formats import get_timezone
 
 PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
+MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "absent")
+"""The prefixes of the keys of the causes that result from a missing node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +116,7 @@ def explain_subject(
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
     explanation = _explain_from(viewpoint, world, records, name, lang)
+    explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
     if not viewpoint.is_partitioned:
         return explanation
     return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
@@ -124,9 +128,10 @@ def _explain_from(
     cib, facts = viewpoint.cib, collect_runtime_facts(world, viewpoint.node)
     now, timezone = int(world.now), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
-        explanation = explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone)
-        notes = (*explanation.notes, *describe_firewalls(world, name, lang))
-        return _add_fencing(replace(explanation, notes=notes), world, records)
+        if unpack_cached(cib, now, world.timezone).node(name) is None:
+            absent = Cause("absent", {"peer": viewpoint.node}, lambda cib: cib, (name,))
+            return Explanation(name, "node", causes=(absent,), lang=lang)
+        return _add_fencing(explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone), world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
     if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
         return unnoticed
@@ -144,30 +149,54 @@ def explain_problems(
     cib, status = viewpoint.cib, read_cib_status(viewpoint.cib, int(world.now), world.timezone)
     names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
     names += [name for name, state in status.nodes.items() if state != "online"]
+    names += [name for name in world.nodes if name not in status.nodes and world.stacks[name].corosync is not None]
     return [explain_subject(world, records, name, lang, seen_from) for name in names]
 
 
-def describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
-    """Yield a sentence for each firewall that blocks Corosync or pcsd between a node and a running peer."""
-    addresses = world.network.addresses
-    running = [name for name in world.nodes if world.machines[name].on and name in addresses]
-    pairs = [(a, b) for a in running for b in running if a != b and node in (a, b)]
-    for owner in (name for name in running if world.machines[name].chains):
-        sim = Simulation(world)  # Disable the other firewalls to test this one in isolation.
-        for name in running:
-            if name != owner:
-                sim.machines[name] = replace(world.machines[name], chains={})
-        blocked = [
-            f"{daemon} ({port}/{protocol})"
-            for daemon, protocol, port in (("corosync", "udp", COROSYNC_PORT), ("pcsd", "tcp", 2224))
-            if any(
-                world.machines[target].is_active(f"{daemon}.service")
-                and not passes_firewalls(sim, source, addresses[target], protocol, port)
-                for source, target in pairs
-            )
-        ]
-        if blocked:
-            yield translate("explanation.firewall", lang, node=owner, services=format_list(blocked, lang))
+def explain_stopped_cluster(world: World, name: str, lang: str) -> Explanation:
+    """Explain why no node runs the cluster. If `name` is a node, its own problem comes first."""
+    nodes = sorted(world.nodes, key=lambda node: node != name)
+    causes = merge_causes([*diagnose_pcsd(world), *(cause for node in nodes for cause in diagnose_node(world, node))])
+    return _add_obstacles(Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang), causes)
+
+
+def needs_setup(world: World, viewpoint: Viewpoint, node: str) -> bool:
+    """Return whether a machine is not in the CIB, or needs a repair before it can join the partition."""
+    if node not in world.nodes or node in viewpoint.members:
+        return False
+    is_absent = unpack_cached(viewpoint.cib, int(world.now), world.timezone).node(node) is None
+    return is_absent or bool(_find_obstacles(world, viewpoint, node))
+
+
+def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause]:
+    """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
+    configured, causes = {node.get("uname") for node in viewpoint.cib.nodes.all("node")}, list[Cause]()
+    for node in sorted(world.nodes, key=lambda node: node != name):
+        is_absent = node == name and node not in configured
+        if node in configured or is_absent:
+            causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
+        if node not in viewpoint.members:
+            causes += diagnose_link(world, viewpoint.node, node)
+    return merge_causes(causes)
+
+
+def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Explanation:
+    """Extend an explanation with the causes that keep nodes from joining, which come first if they are to blame."""
+    if not obstacles:
+        return explanation
+    lang, original = explanation.lang, explanation
+    fixes = [Remedy((change,), lang=lang) for cause in obstacles for change in cause.remedies]
+    keys = [cause.key for cause in explanation.causes]
+    if explanation.is_problem and (not keys or any(key.startswith(MEMBERSHIP_CAUSES) for key in keys)):
+        # A node that has been removed is explained by that fact, not by its missing files.
+        causes = [*explanation.causes, *obstacles] if keys == ["absent"] else [*obstacles, *explanation.causes]
+        explanation = replace(explanation, causes=tuple(causes), find_remedies=lambda: [*fixes, *original.remedies])
+    else:
+        sentence = translate("actual_state.separate", lang, cause=obstacles[0].describe(lang))
+        explanation = replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
+        explanation = replace(explanation, find_remedies=lambda: [*original.remedies, *fixes])
+    notes = explanation.describe_omitted((*obstacles, *(explanation.causes if explanation.is_problem else ())))
+    return replace(explanation, notes=tuple(dict.fromkeys((*notes, *explanation.notes))))
 
 
 def _add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:

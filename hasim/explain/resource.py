@@ -237,7 +237,7 @@ class ResourceExplainer:
 
     def _describe_other_causes(self, explanation: Explanation) -> list[str]:
         """Describe the causes that the first line omits, so that there is a reason for every node."""
-        causes, headline = list(explanation.causes), explanation.cause
+        causes = list(explanation.causes)
         if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
             search, covered = BlockerSearch(self._decision, self._facts), {name for c in causes for name in c.nodes}
             for node in [node for node in search.cluster.nodes if node.name not in covered][:MAX_OTHER_NODES]:
@@ -245,8 +245,7 @@ class ResourceExplainer:
                 causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
         elif explanation.situation.startswith("restarts"):
             return []
-        texts = (cause.describe(self._lang) for cause in merge_causes(causes))
-        return [translate("explanation.also", self._lang, cause=text) for text in texts if text not in headline]
+        return explanation.describe_omitted(merge_causes(causes))
 
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang

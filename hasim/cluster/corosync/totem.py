@@ -46,9 +46,9 @@ def can_communicate(sim: Simulation, node: str, other: str) -> bool:
         return False
     return (
         _has_working_link(sim, node, other)
-        and _is_compatible(a, b)
-        and _is_listed(sim, node, other)
-        and _is_listed(sim, other, node)
+        and not find_mismatch(a, b)
+        and is_listed(sim, node, other)
+        and is_listed(sim, other, node)
     )
 
 
@@ -76,14 +76,19 @@ def is_link_up(sim: Simulation, node: str, other: str, link: int) -> bool:
     return network.is_connected(node, other)
 
 
-def _is_compatible(a: CorosyncState, b: CorosyncState) -> bool:
-    """Return whether two daemons use the same transport, multicast group, and (if messages are signed) key."""
-    if (a.conf.transport, a.conf.cipher, a.conf.hash, a.key) != (b.conf.transport, b.conf.cipher, b.conf.hash, b.key):
-        return False
-    return a.conf.transport != "udp" or a.conf.group == b.conf.group
+def find_mismatch(a: CorosyncState, b: CorosyncState) -> str:
+    """Return the first setting on which two daemons must agree but do not, or "" if there is none."""
+    pairs = {
+        "transport": (a.conf.transport, b.conf.transport),
+        "crypto_cipher": (a.conf.cipher, b.conf.cipher),
+        "crypto_hash": (a.conf.hash, b.conf.hash),
+        "authkey": (a.key, b.key),
+        "mcastaddr/mcastport": (a.conf.group, b.conf.group) if a.conf.transport == "udp" else ("", ""),
+    }
+    return next((name for name, (first, second) in pairs.items() if first != second), "")
 
 
-def _is_listed(sim: Simulation, node: str, other: str) -> bool:
+def is_listed(sim: Simulation, node: str, other: str) -> bool:
     """Return whether `node` accepts `other`, which requires multicast or an entry in the nodelist."""
     corosync = sim.stacks[node].corosync
     if corosync is None or corosync.conf.transport == "udp":

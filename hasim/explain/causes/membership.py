@@ -1,0 +1,89 @@
+"""Causes that keep machines from forming a cluster: addresses, firewalls, pcsd, and Corosync's configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import permutations
+
+from hasim.cluster.corosync.conf import PATH, ConfError, is_loopback
+from hasim.cluster.corosync.startup import StartupError, read_files
+from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_listed
+from hasim.cluster.world import Simulation, World
+from hasim.explain.cause import Cause
+from hasim.explain.remedies import changes
+from hasim.linux.machine import COROSYNC_PORT
+from hasim.linux.network.reachability import passes_firewalls
+from hasim.tools.pcs.cluster import pcsd_client
+
+_ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
+
+
+def _blame(key: str, node: str, command: str = "", **fields: str) -> Cause:
+    """Return a cause with the message ``explain.join.<key>`` and a remedy with the message ``fix.join.<key>``."""
+    fix = changes.advise(f"join.{key}", {"node": node, **fields}, lambda cib: cib, command)
+    return Cause(f"join.{key}", fields, fix.edit, (node,), (fix,))
+
+
+def diagnose_node(world: World, node: str) -> Iterator[Cause]:
+    """Yield the first thing that a machine lacks to run the cluster services, if any."""
+    machine, stack, address = world.machines[node], world.stacks[node], world.network.addresses[node]
+    if not machine.on:
+        yield Cause("offline-power", {}, lambda cib: cib, (node,), (changes.power_on(node),))
+    elif address not in machine.addresses:
+        yield _blame("address", node, address=address)
+    elif stack.corosync is not None and stack.launcher is not None:
+        return
+    elif not (machine.find_file("/usr/sbin/corosync") and machine.find_file("/usr/sbin/pacemakerd")):
+        yield _blame("packages", node)
+    elif machine.find_file(PATH) is None:
+        yield _blame("no-conf", node)
+    else:
+        try:
+            read_files(Simulation(world), node, 0)
+        except (ConfError, StartupError) as error:
+            yield _blame("bad-conf", node, error=str(error))
+        else:
+            yield Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))
+
+
+def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
+    """Yield the reasons why two nodes that both run Corosync do not form one cluster."""
+    sim, own, other = Simulation(world), world.stacks[node].corosync, world.stacks[peer].corosync
+    if own is None or other is None or can_communicate(sim, node, peer):
+        return
+    for (name, state), (target, _) in permutations(((node, own), (peer, other))):
+        if not is_listed(sim, name, target):
+            yield _blame("unlisted", name, peer=target, address=world.network.addresses[target])
+        elif is_loopback(state.bind_address):
+            has_network = state.conf.network and not state.conf.nodes
+            yield _blame("bindnetaddr", name, network=state.conf.network) if has_network else _blame("loopback", name)
+        yield from _diagnose_firewall(world, name, target, "Corosync", "udp", COROSYNC_PORT)
+    if setting := find_mismatch(own, other):
+        yield _blame("mismatch", peer, peer=node, setting=setting)
+
+
+def diagnose_pcsd(world: World) -> Iterator[Cause]:
+    """Yield the reasons why pcs cannot set up a cluster on the machines where it is installed."""
+    machines = [world.machines[node] for node in world.nodes]
+    nodes = [machine.name for machine in machines if machine.on and "pcs" in machine.packages]
+    if world.has_implicit_pcsd or any(machine.find_file(PATH) for machine in machines):
+        return
+    stopped = [node for node in nodes if not world.machines[node].is_active("pcsd.service")]
+    causes = [_blame("pcsd", node, "systemctl enable --now pcsd") for node in stopped]
+    for node, peer in permutations(nodes, 2):
+        causes += _diagnose_firewall(world, node, peer, "pcsd", "tcp", pcsd_client.PORT)
+    unknown = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+    yield from causes or (_blame("auth", node) for node in unknown)
+
+
+def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:
+    """Yield a cause if the firewall of `node`, regardless of the peer's, blocks a port in either direction."""
+    sim, addresses = Simulation(world), world.network.addresses
+    sim.machines[peer] = replace(world.machines[peer], chains={})
+    if not all(passes_firewalls(sim, a, addresses[b], protocol, port) for a, b in permutations((node, peer))):
+        # firewalld is responsible if the port is open without the rules that iptables or ufw added.
+        chains = {name: rules for name, rules in world.machines[node].chains.items() if name.startswith("firewalld")}
+        sim.machines[node] = replace(world.machines[node], chains=chains)
+        is_firewalld = not passes_firewalls(sim, peer, addresses[node], protocol, port)
+        yield _blame("firewall", node, _ALLOW_CLUSTER if is_firewalld else "", daemon=daemon, port=f"{port}/{protocol}")
