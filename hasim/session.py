@@ -856,7 +856,7 @@ class Session(Replay):
         >>> Session("tutorial").why("httpd").nodes
         ('node1',)
         """
-        from hasim.explain import break_down_score
+        from hasim.explain import ScoreBreakdown, break_down_score
         from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
 
         lang = self._choose_language(lang)
@@ -870,7 +870,9 @@ class Session(Replay):
                 raise SessionError(translate("session.cluster_down", lang))
             return explain_stopped_cluster(world, resource, lang)
         if node is not None:
-            terms = break_down_score(viewpoint.cib, int(world.now), resource, node, zone=get_timezone(world.timezone))
+            now, terms = int(world.now), ScoreBreakdown(resource, node, None)
+            if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
+                terms = break_down_score(viewpoint.cib, now, resource, node, zone=get_timezone(world.timezone))
             return replace(terms, lang=lang, seen_from=viewpoint.label)
         records = [record for step in (*self._setup_steps, *steps) for record in step.records]
         return explain_subject(world, records, resource, lang, seen_from)

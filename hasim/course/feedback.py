@@ -17,6 +17,7 @@ from hasim.course.question import MANUAL, NOWHERE, SEVERAL, ClusterQuestion
 from hasim.explain import describe_score_cause, live_cluster
 from hasim.explain.cause import Cause
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.node import explain_fencing
@@ -303,7 +304,8 @@ class _Explainer:
             yield self._say("votes.none", node=viewer)
         elif state and self.after.cib(node) and node not in state.members:
             yield self._say("online.unreachable", node=node, viewer=viewer)
-            yield from live_cluster.describe_firewalls(self.world, node, self.lang)
+            if obstacles := list(diagnose_link(self.world, viewer, node))[:1]:
+                yield translate("actual_state.separate", self.lang, cause=self._join(obstacles))
         else:
             causes = [cause.describe(self.lang) for cause in search.find_node_problems(member)][-1:] if member else []
             yield self._say("online.not" if causes else "online.not_joined", node=node, causes=causes)

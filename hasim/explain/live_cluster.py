@@ -117,6 +117,9 @@ def explain_subject(
         raise KeyError("no configuration is available because the cluster is not running on any node")
     explanation = _explain_from(viewpoint, world, records, name, lang)
     explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
+    if name in world.nodes:
+        notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
+        explanation = replace(explanation, notes=(*explanation.notes, *notes))
     if not viewpoint.is_partitioned:
         return explanation
     return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
@@ -171,12 +174,11 @@ def needs_setup(world: World, viewpoint: Viewpoint, node: str) -> bool:
 def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
     configured, causes = {node.get("uname") for node in viewpoint.cib.nodes.all("node")}, list[Cause]()
-    for node in sorted(world.nodes, key=lambda node: node != name):
+    for node in [name] if name in world.nodes and name not in viewpoint.members else world.nodes:
         is_absent = node == name and node not in configured
-        if node in configured or is_absent:
+        if node not in viewpoint.members and (node in configured or is_absent):
             causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
-        if node not in viewpoint.members:
-            causes += diagnose_link(world, viewpoint.node, node)
+        causes += diagnose_link(world, viewpoint.node, node)
     return merge_causes(causes)
 
 
@@ -189,7 +191,10 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
     keys = [cause.key for cause in explanation.causes]
     if explanation.is_problem and (not keys or any(key.startswith(MEMBERSHIP_CAUSES) for key in keys)):
         # A node that has been removed is explained by that fact, not by its missing files.
-        causes = [*explanation.causes, *obstacles] if keys == ["absent"] else [*obstacles, *explanation.causes]
+        is_removed = keys == ["absent"] and obstacles[0].key in ("join.no-conf", "offline-software", "offline-power")
+        causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
+        if explanation.situation == "node" and not is_removed:
+            explanation = replace(explanation, situation="missing")
         explanation = replace(explanation, causes=tuple(causes), find_remedies=lambda: [*fixes, *original.remedies])
     else:
         sentence = translate("actual_state.separate", lang, cause=obstacles[0].describe(lang))

@@ -206,12 +206,11 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     Returns
     -------
     ScoreBreakdown
-        Its score is None for a node that is not in the cluster.
 
     Raises
     ------
     KeyError
-        If the resource does not exist.
+        If the resource or node does not exist.
 
     Examples
     --------
@@ -227,6 +226,8 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     if matches:  # In a clone, use the instance on the node.
         here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
         resource = next(here, matches[0]).id
+    if decision.cluster.node(node) is None:
+        raise KeyError(f"no such node: {node}")
     return ScoreIndex(decision.scores).get_breakdown(resource, node)
 
 

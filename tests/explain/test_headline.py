@@ -69,7 +69,7 @@ def test_planned_promotion_is_explained() -> None:
     )
     assert (
         explain_resource(cib, NOW, "c").cause
-        == 'd will be promoted on n2: its score comes mainly from "promotion score set by the resource agent" (10).'
+        == "d will be promoted on n2: the agent of d has not set a promotion score on n1 (master-d)."
     )
 
 

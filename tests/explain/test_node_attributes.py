@@ -73,7 +73,9 @@ def test_attribute_of_unknown_agent_is_undetermined(rule: str) -> None:
 
 def test_unset_attribute_is_reported_as_cause_without_stub() -> None:
     session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
-    assert session.why("app").cause.startswith("app is not running: ready is not set")
+    assert session.why("app").cause == (
+        "app is not running: the constraint needs excludes node1 and node2, where the node attribute ready is not set."
+    )
 
 
 def test_check_is_inconclusive_with_an_unknown_attribute(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

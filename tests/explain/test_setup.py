@@ -31,7 +31,11 @@ def apply_first_remedy(session: Session, subject: str) -> None:
         ("2.1", "iptables -A OUTPUT -p udp -j DROP", "the firewall on node2 blocks Corosync (5405/udp)"),
         ("2.1", "ip link set ens33 down", "node2 does not have its cluster address 192.168.0.202"),
         ("2.1", f"echo oops >> {CONF}; {RESTART}", "Corosync cannot start on node2 (parser error"),
-        ("1.1", f"sed -i 's/bindnetaddr:.*/bindnetaddr: 10.0.0.0/' {CONF}; {RESTART}", "matches bindnetaddr (10.0.0.0)"),
+        (
+            "1.1",
+            f"sed -i 's/bindnetaddr:.*/bindnetaddr: 10.0.0.0/' {CONF}; {RESTART}",
+            "matches bindnetaddr (10.0.0.0)",
+        ),
         ("1.1", f"sed -i 's/mcastaddr:.*/mcastaddr: 239.9.9.9/' {CONF}; {RESTART}", "mcastaddr/mcastport differs"),
     ],
 )

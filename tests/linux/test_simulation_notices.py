@@ -54,14 +54,15 @@ def test_firewall_enforcement_is_announced_and_explained(pcs_cluster: Session, l
     assert ("enforce its rules" in notice, ALLOW in notice) == (True, is_blocked)
     run_for_stderr(pcs_cluster, "sleep 30")
     text = str(pcs_cluster.why("node2"))
-    assert ("firewall on node2 blocks corosync (5405/udp) and pcsd (2224/tcp)" in text) == is_blocked
+    for service in ("Corosync (5405/udp)", "pcsd (2224/tcp)"):
+        assert (f"firewall on node2 blocks {service}" in text) == is_blocked
     assert "firewall on node1" not in text
 
 
 def test_why_reports_peer_firewall_in_japanese() -> None:
     session = Session("tutorial", lang="ja")
     run_for_stderr(session, "iptables -A INPUT -p udp -j DROP")
-    assert "node1 のファイアウォールが corosync (5405/udp) を遮断" in str(session.why("node2"))
+    assert "node1 のファイアウォールが Corosync（5405/udp）を遮断" in str(session.why("node2"))
 
 
 def test_crm_cluster_init_reports_unconfigured_firewall(servers: Session) -> None:

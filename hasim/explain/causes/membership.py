@@ -64,17 +64,17 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
 
 
 def diagnose_pcsd(world: World) -> Iterator[Cause]:
-    """Yield the reasons why pcs cannot set up a cluster on the machines where it is installed."""
+    """Yield the reasons why pcs cannot reach the nodes. Once a cluster is set up, only firewalls are reported."""
     machines = [world.machines[node] for node in world.nodes]
-    nodes = [machine.name for machine in machines if machine.on and "pcs" in machine.packages]
-    if world.has_implicit_pcsd or any(machine.find_file(PATH) for machine in machines):
-        return
-    stopped = [node for node in nodes if not world.machines[node].is_active("pcsd.service")]
-    causes = [_blame("pcsd", node, "systemctl enable --now pcsd") for node in stopped]
+    is_set_up = world.has_implicit_pcsd or any(machine.find_file(PATH) for machine in machines)
+    running = [machine.name for machine in machines if machine.on and machine.is_active("pcsd.service")]
+    nodes = running if is_set_up else [machine.name for machine in machines if machine.on and "pcs" in machine.packages]
+    causes = [_blame("pcsd", node, "systemctl enable --now pcsd") for node in nodes if node not in running]
     for node, peer in permutations(nodes, 2):
         causes += _diagnose_firewall(world, node, peer, "pcsd", "tcp", pcsd_client.PORT)
-    unknown = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
-    yield from causes or (_blame("auth", node) for node in unknown)
+    if not causes and not is_set_up:
+        causes = [_blame("auth", node) for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+    yield from causes
 
 
 def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:

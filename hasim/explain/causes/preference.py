@@ -46,7 +46,8 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
     deciding = next((term for term in differences if term.score > 0), None)
     opposing = next((term for term in differences if term.score < 0), None)
-    stays = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
+    is_current = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
+    stays = is_current and own_total > 0  # A tie at 0 is broken by the number of resources first.
 
     def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
         fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
@@ -70,7 +71,7 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     elif promoted or search.cluster.options.placement_strategy != "default":
         yield build("equal")
     else:
-        yield build("equal-stays" if stays else "equal-starts")
+        yield build("equal-stays" if stays else "equal-balanced" if is_current else "equal-starts")
 
 
 def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> list[ScoreCause]:

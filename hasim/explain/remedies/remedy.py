@@ -55,7 +55,7 @@ class Remedy:
     >>> from hasim import Session
     >>> remedy = Session("tutorial").remedies("vip", "node2")[0]
     >>> str(remedy), remedy.effects[0].describe()
-    ('ban web from node1', 'httpd moves from node1 to node2')
+    ('ban web from node1 until you remove the ban', 'httpd moves from node1 to node2')
     """
 
     changes: tuple[RemedyChange, ...]
