@@ -173,9 +173,10 @@ def needs_setup(world: World, viewpoint: Viewpoint, node: str) -> bool:
 
 def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
-    configured, causes = {node.get("uname") for node in viewpoint.cib.nodes.all("node")}, list[Cause]()
+    cluster, causes = unpack_cached(viewpoint.cib, int(world.now), world.timezone), list[Cause]()
+    configured = {node.name for node in cluster.nodes if not node.is_remote}
     for node in [name] if name in world.nodes and name not in viewpoint.members else world.nodes:
-        is_absent = node == name and node not in configured
+        is_absent = node == name and cluster.node(node) is None and cluster.resource(node) is None
         if node not in viewpoint.members and (node in configured or is_absent):
             causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
         causes += diagnose_link(world, viewpoint.node, node)

@@ -35,7 +35,8 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     elif stack.corosync is not None and stack.launcher is not None:
         return
     elif not (machine.find_file("/usr/sbin/corosync") and machine.find_file("/usr/sbin/pacemakerd")):
-        yield _blame("packages", node)
+        if "pacemaker-remote" not in machine.packages:
+            yield _blame("packages", node)
     elif machine.find_file(PATH) is None:
         yield _blame("no-conf", node)
     else:
