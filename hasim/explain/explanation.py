@@ -123,7 +123,9 @@ class Explanation:
         ]
         if then.situation.startswith("restarts") and not (recovery and "restarted" in current):
             earlier = [then.fields["reason"]]
-        if not earlier or len(self.nodes) > 1:
+        elif len(self.nodes) > 1:  # The instances of a clone were placed at different times.
+            return self
+        if not earlier:
             return self
         causes = translate("why.separator", self.lang).join(earlier[:2])
         reason = translate("placement_reason.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
