@@ -16,6 +16,7 @@ from hasim.cib.dialect import infer_dialect
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
+from hasim.cluster.daemons.election import put_property
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
@@ -24,7 +25,7 @@ from hasim.importers.config_remarks import list_remarks
 from hasim.importers.corosync_conf import import_corosync_conf, iter_setting_notes, iter_stack_notes, list_named_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference, format_differences
-from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
+from hasim.importers.format_detection import ConfigFormat, DetectedConfig, decode_text, detect_format
 from hasim.importers.import_notes import (
     ImportNote,
     format_assumptions,
@@ -43,6 +44,7 @@ from hasim.importers.scheduler_forecast import (
     list_nodes,
     simulate_startup,
 )
+from hasim.importers.status_text import list_status_nodes
 from hasim.replay.digests import recompute_digests
 from hasim.replay.inputs import INCOMPLETE_KEY
 from hasim.replay.masking import strip_cib
@@ -315,12 +317,13 @@ def parse_config(
     settings = StackSettings()
     conf = None if corosync_conf is None else _decode_conf(corosync_conf)
     listed = list_named_nodes(conf or "")
+    shown = list_status_nodes(detected.status)
     if detected.format is ConfigFormat.CRM:
         cib, guessed = crmsh.parse_statements(detected.text)
         if detected.dropped:
             notes.append(_note_skipped_lines("skipped", "line", detected.dropped))
     elif detected.format is ConfigFormat.SCRIPT:
-        names = nodes or (listed if pcs_commands.find_nodes(detected.text) == crmsh.DEFAULT_NODES else ())
+        names = nodes or shown or (listed if pcs_commands.find_nodes(detected.text) == crmsh.DEFAULT_NODES else ())
         (cib, failed), guessed = pcs_commands.run_script(detected.text, names, settings), ()
         if failed:
             notes.append(_note_skipped_lines("failed", "command", failed))
@@ -341,6 +344,7 @@ def parse_config(
             notes.append(ImportNote("nodes.status", "node", from_status))
         guessed = () if from_status or cib.nodes.all("node") else crmsh.find_mentioned_nodes(cib) or crmsh.DEFAULT_NODES
         cib = cib_xml.upgrade_failcounts(crmsh.add_nodes(cib, guessed))
+    nodes = nodes or (shown if guessed else ())
     if not nodes and (guessed == crmsh.DEFAULT_NODES or set(list_members(cib) or ()) <= set(listed)):
         nodes = listed
     if nodes:
@@ -349,10 +353,23 @@ def parse_config(
         notes.append(ImportNote("nodes.guessed", "node", guessed))
     if detected.format is ConfigFormat.CRM:
         cib = crmsh.expand_topology(cib, detected.text)
+    if detected.status:
+        notes.append(ImportNote("status.text", "status"))
+    if _lacks_fencing_settings(cib, detected):
+        cib = cib.with_section(put_property(cib.crm_config, "stonith-enabled", "false"))
+        notes.append(ImportNote("fencing.omitted", "crm_config"))
     bare = detected.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
     bare = bare and detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
     config = _validate_config(detected.format, cib, notes, bare)
     return _add_stack_options(config, settings, conf, _read_stored_options(detected.text))
+
+
+def _lacks_fencing_settings(cib: Cib, detected: DetectedConfig) -> bool:
+    """Return whether the input is a fragment that does not say how the cluster fences. Real CIBs have properties."""
+    is_complete = re.search(r"<cib[\s>]|\bcluster\s+setup\s|(?i:no stonith devices)", detected.text + detected.status)
+    return not (
+        is_complete or cib.crm_config.children or any(p.get("class") == "stonith" for p in list_primitives(cib))
+    )
 
 
 def _decode_conf(data: str | bytes) -> str:

@@ -10,6 +10,7 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.ids import is_id, sanitize_id
 from hasim.cib.secrets import mask_text
+from hasim.cluster.fencing.devices import parse_host_map
 from hasim.cluster.fencing.stubs import HOST_PARAMETERS, parse_hostlist
 from hasim.importers.errors import ConfigImportError
 from hasim.replay.scenarios.host_requirements import list_parameter_values
@@ -89,6 +90,8 @@ def find_mentioned_nodes(cib: Cib) -> tuple[str, ...]:
             names.append(element.get("value") or "")
         elif element.tag == "nvpair" and element.get("name") == "pcmk_host_list":
             names += re.split(r"[\s,;]+", (element.get("value") or "").strip())
+        elif element.tag == "nvpair" and element.get("name") == "pcmk_host_map":
+            names += parse_host_map(element.get("value") or "")
         elif element.get("class") == "stonith" and not (element.get("type") or "").startswith("fence_"):
             names += (
                 name for text in list_parameter_values(element, *HOST_PARAMETERS) for name in parse_hostlist(text)
@@ -102,7 +105,7 @@ PROMPT: Final = re.compile(
         | [\w.-]+@[\w.-]+:[^\s#$]*\s*[#$]\s    # root@node1:~#
         | [\w.-]+:[^\s#$]*\s[#$]\s             # node1:~ #
         | crm\([^)]*\)[\w/]*[#>]\s*            # crm(live/node1)configure#
-        | [#$]\s+(?=(sudo|crm|pcs)\s)             # # crm configure show
+        | ([\w.-]+\s?)?[#$]\s+(?=(sudo|crm|crm_mon|pcs)(\s|$))  # node1# crm configure show
     )""",
     re.VERBOSE,
 )
@@ -112,8 +115,10 @@ _CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(configure|cfg|conf)"
 _COMMAND: Final = re.compile(rf"^{_CRM}\s+", re.ASCII)
 _WRAPPER: Final = re.compile(
     rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|({_CRM}\s+)?show|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']?"
+    rf"|({SUDO})?(crm_mon|(crm|pcs) status)( .*)?"
 )
 """Matches the shell or crm syntax that surrounds statements."""
+_PRIMITIVE: Final = re.compile(r"primitive \S+ (\w+:\S|\S+ +(\\|params |op |meta ))")
 _LOG_LINE: Final = re.compile(r"^(INFO|WARNING|ERROR|DEBUG):")
 
 
@@ -151,7 +156,8 @@ def extract_statements(text: str) -> ExtractedStatements:
         continued = plain.endswith("\\")
     statement_count = sum(1 for line in kept if _get_first_word(line) in KEYWORDS)
     unknown_count = sum(1 for line in dropped if not PROMPT.match(line) and not _LOG_LINE.match(line))
-    if not statement_count or unknown_count > statement_count:  # Prose can also start with a keyword such as "order".
+    # Prose can also start with a keyword such as "order".
+    if not statement_count or (unknown_count > statement_count and not any(map(_PRIMITIVE.match, kept))):
         return ExtractedStatements(())
     return ExtractedStatements(tuple(kept), tuple(dropped))
 

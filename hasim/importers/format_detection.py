@@ -13,6 +13,7 @@ from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
+from hasim.importers.status_text import split_status
 from hasim.replay.share_link import is_link
 
 MAX_BYTES: Final = 8 * 1024 * 1024
@@ -30,10 +31,11 @@ class ConfigFormat(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DetectedConfig:
-    """A configuration extracted from its surrounding text. `dropped` holds the discarded lines."""
+    """A configuration extracted from its surrounding text. `status` and `dropped` hold the discarded parts."""
 
     format: ConfigFormat
     text: str
+    status: str = ""
     dropped: tuple[str, ...] = ()
 
 
@@ -44,7 +46,6 @@ _UNSUPPORTED_FORMATS: Final = (
     ("json", r'\s*[\[{]\s*["\[{\]}]'),
     ("corosync", r"(?m)^[^\S\n]*(totem|nodelist|quorum|logging)\s*\{"),
     ("pcs", r"(?m)^(Cluster Name:|Corosync Nodes:|Pacemaker Nodes:|Resources:\s*$|Fencing Levels:|Stonith Devices:)"),
-    ("status", r"(?m)^[^\S\n]*(Cluster Summary:|Stack: |Current DC: |\* Current DC: |Node List:|Online: \[)"),
     ("email", r"(?m)^(From|Received|Message-ID): "),
 )
 _XML: Final = re.compile(r"<\?xml|<(cib|configuration|resources)[\s>/]|^\s*<", re.ASCII)
@@ -101,30 +102,23 @@ def detect_format(data: str | bytes) -> DetectedConfig:
     xml = _extract_xml(text)
     if xml is not None:
         return DetectedConfig(ConfigFormat.CIB, xml)
+    status, text = split_status(re.sub(r"(?m)^```\w*$", "", text))
     if RESOURCE_LINE.search(text):
-        return DetectedConfig(ConfigFormat.PCS, text)
+        return DetectedConfig(ConfigFormat.PCS, text, status)
     script = extract_script(text)
     if script is not None:
-        return DetectedConfig(ConfigFormat.SCRIPT, script)
+        return DetectedConfig(ConfigFormat.SCRIPT, script, status)
     statements = extract_statements(text)
     if statements.lines:
-        return DetectedConfig(ConfigFormat.CRM, "\n".join(statements.lines) + "\n", statements.dropped)
-    raise ConfigImportError(_name_unsupported_format(text) or "unknown")
+        return DetectedConfig(ConfigFormat.CRM, "\n".join(statements.lines) + "\n", status, statements.dropped)
+    raise ConfigImportError(_name_unsupported_format(text) or ("status" if status else "unknown"))
 
 
 def _name_unsupported_format(text: str) -> str:
-    return next(
-        (
-            name
-            for name, pattern in _UNSUPPORTED_FORMATS
-            if re.match(pattern, text, re.I) or _has_matching_line(pattern, text)
-        ),
-        "",
-    )
-
-
-def _has_matching_line(pattern: str, text: str) -> bool:
-    return pattern.startswith("(?m)") and re.search(pattern, text) is not None
+    for name, pattern in _UNSUPPORTED_FORMATS:
+        if re.match(pattern, text, re.I) or (pattern.startswith("(?m)") and re.search(pattern, text)):
+            return name
+    return ""
 
 
 def _extract_xml(text: str) -> str | None:

@@ -37,6 +37,7 @@ MAX_LISTED_IDS: Final = 6
 INCOMPLETE_KEYS: Final = (
     "failed",
     "skipped",
+    "fencing.omitted",
     "attribute.unknown",
     "agent.unknown",
     "fencing.unknown",
@@ -50,6 +51,7 @@ ASSUMPTION_KEYS: Final = (
     "nodes.status",
     "pcs-config",
     "status.down",
+    "status.text",
     "stub",
     "units",
     "attribute",
@@ -277,6 +279,8 @@ def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportN
 _WARNING_KEYS: Final = (
     "failed",
     "skipped",
+    "fencing.omitted",
+    "status.text",
     "partial",
     "pcs-config",
     "nodes.status",

@@ -66,8 +66,9 @@ _VARIABLE: Final = re.compile(
 _REMOTE: Final = re.compile(r"\bpcs\s+cluster\s+node\s+add-(?:remote|guest)\s+([\w.-]+)")
 _NODE_MENTIONS: Final = (
     re.compile(r"\bpcs\s+(?:node|stonith)\s+(?:attribute|utilization|standby|maintenance|level add \d+)\s+([\w.-]+)"),
-    re.compile(r"\b(?:prefers|avoids)\s+(.*)"),
-    re.compile(r"\bpcmk_host_list=[\"']?([^\"'\n]+)"),
+    re.compile(r"\b(?:prefers|avoids)\s+([^;&|#\n]*)"),
+    re.compile(r"""\bpcmk_host_(?:list|map)=["']?((?<=["'])[^"'\n]+|[^\s;"']+)"""),
+    re.compile(r"""["']pcmk_host_(?:list|map)=([^"'\n]+)"""),
     re.compile(r"#uname\s+eq\s+(?:string\s+)?([\w.-]+)"),
 )
 """Patterns for the other places where commands name nodes."""
@@ -137,8 +138,9 @@ def find_nodes(text: str) -> tuple[str, ...]:
     names = {}
     for words in (match[1] for mention in _NODE_MENTIONS for match in mention.finditer(text)):
         for word in re.split(r"[\s,;]+", re.split(r"\s-|\s\w+ (?=\w+=)", words)[0]):
-            name = word.partition("=")[0]
-            if is_host_name(name) and (word == name or word[-1:].isdecimal() or "INF" in word):
+            name = re.split("[=:]", word)[0]
+            is_option = "=" in word and not word[-1:].isdecimal() and "INF" not in word
+            if is_host_name(name) and not name.isdecimal() and not is_option:
                 names.setdefault(name)
     return tuple(name for name in names if name not in remote)[:MAX_NODES] or DEFAULT_NODES
 

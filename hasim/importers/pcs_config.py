@@ -29,9 +29,10 @@ _CONTAINERS: Final = {"Docker": "docker", "Podman": "podman", "Rkt": "rkt"}
 _IGNORED: Final = re.compile(
     r"(Cluster Name|(Corosync|Pacemaker) Nodes|Alerts|Quorum|UID/GID.*|PCSD Status|No .*|Operations):?(?!\S)"
 )
-_BEGIN: Final = re.compile(
+SECTION_START: Final = re.compile(
     r"(?m)^( *)(?:Cluster Name:.*|(?:Resource|Group|Clone|Master|Bundle): \S+(?: \(.*)?|Cluster Properties:(?: \S+)?"
-    r"|(?:(?:Corosync|Pacemaker) Nodes|Resources|Stonith Devices|Fencing Levels|\w+ (?:Set )?Constraints):) *$"
+    r"|(?:(?:Corosync|Pacemaker) Nodes|Resources|Stonith Devices|Fencing Levels|\w+ (?:Set )?Constraints"
+    r"|\w+ Defaults):) *$"
 )
 """Matches the first line of the pcs output. Surrounding text, as in an email, may be indented less."""
 _TARGET: Final = re.compile(r"(?:Target|Node)(?: \((\w+)\))?: (.*)")
@@ -44,8 +45,8 @@ def parse_pcs_config(text: str, settings: StackSettings | None = None) -> tuple[
     Raise ConfigImportError if no resource can be parsed.
     """
     parser = _PcsConfigParser()
-    before, shown = _split_preamble(text.expandtabs())
-    lines = [line for line in (*parse_outline(before), *parse_outline(shown)) if not PROMPT.match(line.text)]
+    parts = (part for output in _split_outputs(text.expandtabs()) for part in _split_preamble(output))
+    lines = [line for part in parts for line in parse_outline(part)]
     for line in lines:
         parser.read_section(line)
         if line.label == "Quorum" and settings is not None:
@@ -58,12 +59,31 @@ def parse_pcs_config(text: str, settings: StackSettings | None = None) -> tuple[
     return cib, (*parser.unparsed, *(f"Resource: {id}" for id in lost))
 
 
+def _split_outputs(text: str) -> list[str]:
+    """Split a transcript at its prompts. The output of ``pcs resource defaults`` gets the heading that it lacks."""
+    outputs, indent = [""], ""
+    for line in text.splitlines(keepends=True):
+        if not PROMPT.match(line):
+            outputs[-1] += indent + line
+            continue
+        defaults = re.search(r"\bresource (op )?defaults(?: config| --\w+)*\s*$", line)
+        indent = " " if defaults else ""
+        outputs.append(f"{'Operations' if defaults[1] else 'Resources'} Defaults:\n" if defaults else "")
+    return outputs
+
+
 def _split_preamble(text: str) -> tuple[str, str]:
     """Split a text at the start of the pcs output. Return the preamble and the dedented output."""
-    begin = _BEGIN.search(text)
+    begin = SECTION_START.search(text)
     if begin is None:
         return "", text
     return text[: begin.start()], re.sub(rf"(?m)^ {{0,{len(begin[1])}}}", "", text[begin.start() :])
+
+
+def _collect_settings(line: IndentedLine) -> dict[str, str]:
+    """Return the settings under a heading. Depending on its release, pcs prints ``name: value`` or ``name=value``."""
+    plain = {child.label: child.value for child in line.children if re.match(r"[^\s=:]+: ", child.text)}
+    return plain | IndentedLine("", line.children).collect_pairs()
 
 
 class _PcsConfigParser:
@@ -81,7 +101,7 @@ class _PcsConfigParser:
         for section, elements in self._sections.items():
             cib = cib.with_section(Element(section, {}, tuple(elements)))
         remote = {item.id for item in cib.resources.all("primitive") if item.get("type") == "remote"}
-        listed = {line.label: [name for item in line.children for name in item.text.split()] for line in lines}
+        listed = {line.label: [n for item in line.children for n in item.text.split(":")[-1].split()] for line in lines}
         names = listed.get("Pacemaker Nodes") or listed.get("Corosync Nodes") or []
         nodes = [
             Element("node", {"id": str(number), "uname": name}, tuple(self._nodes.get(name, ())))
@@ -212,8 +232,7 @@ class _PcsConfigParser:
 
     def _read_defaults(self, line: IndentedLine) -> Iterator[Element]:
         tag = "rsc_defaults" if line.label.startswith("Res") else "op_defaults"
-        plain = {child.label: child.value for child in line.children if child.label not in _SETS and child.value}
-        if plain:
+        if plain := _collect_settings(line):
             yield self._build_nvset("meta_attributes", f"{tag}-options", plain)
         for child in line.children:
             if child.label in _SETS:
@@ -223,13 +242,11 @@ class _PcsConfigParser:
                 )
                 values = IndentedLine("", child.children).collect_pairs()
                 yield self._build_nvset("meta_attributes", id, values, rules).with_attributes(parse_pairs(options))
-            elif not child.value:
+            elif not child.value and "=" not in child.text:
                 self._skip(child)
 
     def _read_properties(self, line: IndentedLine) -> Iterator[Element]:
-        plain = {child.label: child.value for child in line.children if "=" not in child.label}
-        values = plain | IndentedLine("", line.children).collect_pairs()
-        if values:
+        if values := _collect_settings(line):
             yield self._build_nvset("cluster_property_set", line.value or "cib-bootstrap-options", values)
 
     def _read_tags(self, line: IndentedLine) -> Iterator[Element]:

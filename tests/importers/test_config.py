@@ -313,9 +313,8 @@ def test_legacy_failcounts_are_upgraded() -> None:
 @pytest.mark.parametrize("keyword", ["property", "rsc_defaults", "op_defaults"])
 def test_repeated_option_statements_are_merged(keyword: str) -> None:
     cib = parse_config(f"{keyword} a=1 b=2\nprimitive app Dummy\n{keyword} b=3 c=4").cib
-    pairs = [
-        (element.get("name"), element.get("value")) for element in cib.configuration.walk() if element.tag == "nvpair"
-    ]
+    section = cib.crm_config if keyword == "property" else cib.section(keyword)
+    pairs = [(element.get("name"), element.get("value")) for element in section.walk() if element.tag == "nvpair"]
     assert pairs == [("a", "1"), ("b", "3"), ("c", "4")]
 
 
