@@ -33,9 +33,8 @@ def import_config(
     except ConfigImportError as error:
         error.args = (error.describe(lang),)
         raise
-    if skipped := [
-        note for note in config.notes if note.key in ("failed", "skipped", "fencing.unknown", "corosync.unsupported")
-    ]:
+    keys = ("failed", "skipped", "fencing.omitted", "fencing.unknown", "corosync.unsupported")
+    if skipped := [note for note in config.notes if note.key in keys]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
     return config
 

@@ -105,7 +105,7 @@ def test_unparsed_line_is_inconclusive(tmp_path: Path) -> None:
     ],
 )
 def test_params_keyword_of_old_pcs_scripts_is_ignored(command: str) -> None:
-    config = parse_config(command)
+    config = parse_config(f"pcs property set stonith-enabled=false\n{command}")
     assert config.list_gaps() == []
     assert 'value="10.47.0.5"' in config.cib.text()
 

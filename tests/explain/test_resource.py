@@ -47,7 +47,11 @@ DUMMY = f"primitive d Dummy op monitor interval=10\n{NO_FENCING}"
 DEVICE = 'primitive f stonith:fence_ipmilan params ip=10.0.0.9 username=x pcmk_host_list="{hosts}"\n'
 PROBLEMS = (
     ProblemCase(
-        "no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"
+        "no fence device",
+        "primitive d Dummy\nproperty cluster-name=c",
+        "d",
+        "no fence device is configured",
+        "configure a fence device",
     ),
     ProblemCase("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
     ProblemCase(

@@ -95,9 +95,9 @@ def test_outputs_of_several_commands_are_combined() -> None:
 
 @pytest.mark.parametrize("text", [CRM, PCS, SCRIPT])
 def test_fragment_without_properties_runs_but_is_incomplete(text: str) -> None:
-    config = parse_config(text)
-    assert Session.from_header(config.build_header()).running()["app"]
-    assert "stonith-enabled=false is assumed" in config.list_gaps()[0]
+    with pytest.warns(UserWarning, match="stonith-enabled=false is assumed"):
+        assert Session.from_config(text).running()["app"]
+    assert parse_config(text).list_gaps()
 
 
 @pytest.mark.parametrize("text", [CRM + "property cluster-name=c", "pcs cluster setup c a b\n" + SCRIPT])

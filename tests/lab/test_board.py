@@ -137,7 +137,7 @@ def test_error_is_shown_and_traceback_is_logged(
 
 def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
     old_panel = board.view.panels.open("logs")
-    board.open(Session.from_config("primitive app Dummy", nodes=["a", "b"]))
+    board.open(Session.from_config("primitive app Dummy\nproperty cluster-name=c", nodes=["a", "b"]))
     assert (board.view.toolbar._node.options, board.controller.selected) == (("a", "b"), "app")
     assert board.view.panels.open("logs")._node.options == ("a", "b")
     assert old_panel.widget.comm is None
