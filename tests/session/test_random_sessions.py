@@ -11,7 +11,7 @@ import os
 import re
 import traceback
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, partial
 from itertools import cycle
@@ -101,7 +101,7 @@ def list_scripts() -> list[tuple[Data, list[Data]]]:
             scripts += [(cell.header, [])] if cell.header else []
             scripts[-1][1].extend(data for data in cell.inputs if not data.get("pause"))
     for guide in map(read_guide, sorted(GUIDES.iterdir())):
-        scripts.append(({"hasim": 1, **guide.arguments}, list_inputs(guide)))
+        scripts.append(({"hasim": 1, **guide.arguments}, [*list_inputs(guide)]))
     for text in CONFIGURED.values():
         header = {"hasim": 1, "scenario": "two-servers", "nodes": ["node1", "node2", "node3"], "configure": text}
         scripts.append((header, [{"at": "node1", "run": line} for line in COMMANDS]))
@@ -127,7 +127,7 @@ def choose_damage(random: Random, session: Session, node: str) -> str:
     text = " ".join(step.input.to_json().get("run", "") for step in session.history)
     paths = re.findall(r"(?<![\w/])(?:/[\w.-]+){2,}", text)
     paths += ["/run", "/var/log", "/var/lib/pacemaker", "/etc/hosts", "/etc/corosync/corosync.conf", "/etc/httpd/run"]
-    choices = {
+    choices: dict[str, Sequence[object]] = {
         "unit": random.choice([list(machine.units), list_units(machine.files)]),
         "package": list(machine.packages),
         "interface": [interface.name for interface in machine.interfaces],

@@ -196,13 +196,13 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
 
 @command("ifup")
 def ifup(context: MachineContext, arguments: list[str]) -> int:
-    """Activate an interface (``ifup INTERFACE``). An interface that is already active keeps all its addresses."""
+    """Activate an interface (``ifup INTERFACE``). Do nothing if it is active and has its own addresses."""
     if len(arguments) != 1:
         raise CommandUsageError("Usage: ifup <configuration>")
     interface = _find(context, arguments[0])
     if interface is None:
         raise CommandUsageError(f"/sbin/ifup: configuration for {arguments[0]} not found.\nUsage: ifup <configuration>")
-    if interface.active and interface.up:
+    if interface.active and interface.up and not interface.lacking:
         return 0
     if context.machine.processes.find_by_name("NetworkManager"):
         return _up(context, interface.name)
