@@ -3,22 +3,15 @@
 from typing import Final
 
 from hasim.course import predicates
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, TaskGoal
+from hasim.course.exercise_data import load_quiz, load_task
 from hasim.course.failover_goal import build_failover_goal
-from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 
-BRING_BACK = TaskExercise(
-    name="failover/bring-back",
-    title=Message("Exercise 1: Fail back to node1"),
-    text=Message(
-        "Overnight, `httpd` failed three times on node1, and the website failed over to node2. The cause "
-        "has been fixed. Move the website back to node1, and make sure that it can fail over in either "
-        "direction again."
-    ),
+BRING_BACK: Final = load_task(
+    "failover/bring-back",
     setup=ExerciseSetup(inputs=kill_httpd("node1", 3)),
     goals=(
         TaskGoal(
@@ -42,70 +35,20 @@ BRING_BACK = TaskExercise(
             lambda s: has_infinite_stickiness(s) and has_original_threshold(s),
         ),
     ),
-    misconceptions=(
-        Misconception(
-            "move-too-weak",
-            lambda s: predicates.get_site_node(s) == "node2" and bool(predicates.list_cli_constraints(s)),
-            Message(
-                "You requested a move, but the website is still on node2. The move added a constraint whose ID "
-                "starts with cli-, but that constraint cannot outweigh a resource-stickiness of INFINITY. Use a "
-                "command that bans the current node, and remove the constraints afterward."
-            ),
+    misconceptions={
+        "move-too-weak": lambda s: predicates.get_site_node(s) == "node2" and bool(predicates.list_cli_constraints(s)),
+        "move-without-clear": lambda s: bool(predicates.list_cli_constraints(s)),
+        "standby-for-good": lambda s: predicates.get_node_state(s, "node2") == "standby",
+        "inertia-gone": lambda s: not has_infinite_stickiness(s),
+        "limit-raised": lambda s: not has_original_threshold(s),
+        "a-rule-instead-of-an-action": lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
+        "counted-forever": lambda s: (
+            predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") >= 3
         ),
-        Misconception(
-            "move-without-clear",
-            lambda s: bool(predicates.list_cli_constraints(s)),
-            Message(
-                "The constraint that the move created is still in the configuration and can affect the next "
-                "failover. Look for an ID that starts with cli-, and remove that constraint."
-            ),
+        "cleanup-moves-back": lambda s: (
+            predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") == 0
         ),
-        Misconception(
-            "standby-for-good",
-            lambda s: predicates.get_node_state(s, "node2") == "standby",
-            Message("node2 is still in standby mode, so it cannot take over if node1 fails. Bring it back online."),
-        ),
-        Misconception(
-            "inertia-gone",
-            lambda s: not has_infinite_stickiness(s),
-            Message(
-                "You changed resource-stickiness, so the website might move unexpectedly when a node recovers. "
-                "Restore the value to INFINITY."
-            ),
-        ),
-        Misconception(
-            "limit-raised",
-            lambda s: not has_original_threshold(s),
-            Message(
-                "You changed migration-threshold, which affects every future failover. Set it back to 3, and "
-                "clear the fail count instead."
-            ),
-        ),
-        Misconception(
-            "a-rule-instead-of-an-action",
-            lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
-            Message(
-                "You added a permanent location constraint, but the task calls for a one-time move. Remove the "
-                "constraint once the website is on node1."
-            ),
-        ),
-        Misconception(
-            "counted-forever",
-            lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") >= 3,
-            Message(
-                "httpd cannot run on node1 because its fail count there has reached the migration threshold of 3. "
-                "Fixing the cause does not reset the fail count, so you need to run a cleanup."
-            ),
-        ),
-        Misconception(
-            "cleanup-moves-back",
-            lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") == 0,
-            Message(
-                "The fail count is cleared, so the website can run on node1 again. However, resource-stickiness "
-                "keeps it on node2 until you move it."
-            ),
-        ),
-    ),
+    },
 )
 
 
@@ -123,31 +66,14 @@ def has_original_threshold(session: Session) -> bool:
     return predicates.get_meta_attribute(session, "httpd", "migration-threshold") == "3"
 
 
-THIRD_DEATH = QuizExercise(
-    name="failover/one-more",
-    title=Message("Exercise 2: Predict the next failure"),
-    text=Message(
-        "`httpd` failed three times on node1, failed over, and then failed twice on node2. No cleanup has "
-        "been run. If it fails once more on node2, where will it run after the cluster settles?"
-    ),
+THIRD_DEATH: Final = load_quiz(
+    "failover/one-more",
     setup=ExerciseSetup(inputs=(*kill_httpd("node1", 3), *kill_httpd("node2", 2))),
     inputs=kill_httpd("node2"),
-    question=ClusterQuestion("where", "httpd"),
-    distractors=(
-        Distractor(
-            "restarted-in-place",
-            lambda before, after: predicates.get_location(before, "httpd"),
-            Message(
-                "httpd restarted on the same node after the first two failures. With migration-threshold=3, what "
-                "happens after the third?"
-            ),
-        ),
-        Distractor(
-            "other-node-is-fresh",
-            lambda before, after: get_peer(predicates.get_location(before, "httpd")),
-            Message("Check the fail count on that node. Fail counts do not expire unless failure-timeout is set."),
-        ),
-    ),
+    answers={
+        "restarted-in-place": lambda before, after: predicates.get_location(before, "httpd"),
+        "other-node-is-fresh": lambda before, after: get_peer(predicates.get_location(before, "httpd")),
+    },
 )
 
 EXERCISES: Final = (BRING_BACK, THIRD_DEATH)
