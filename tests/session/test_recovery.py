@@ -61,6 +61,16 @@ def test_ifup_keeps_addresses_of_active_interface(options: dict[str, str]) -> No
     assert session.run("node1", "ifup ens33 && ip -br address").stdout == before
 
 
+def test_repeated_cib_push_is_rejected_and_keeps_status() -> None:
+    session = Session("tutorial")
+    session.run("node1", "pcs cluster cib draft; pcs -f draft resource create extra ocf:pacemaker:Dummy")
+    assert session.run("node1", "pcs cluster cib-push draft").exit == 0
+    session.settle()
+    before = session.cib("node1")
+    assert "older than existing" in session.run("node1", "pcs cluster cib-push draft").stderr
+    assert session.cib("node1") is before
+
+
 def test_corosync_journal_shows_membership_changes() -> None:
     session = Session("two-servers")
     session.power("node2", on=False)

@@ -109,7 +109,8 @@ def _push(run: Invocation, new: Cib, scope: str) -> None:
     """Replace the CIB, or only one of its sections. Raises PcsError if the new CIB has an older version."""
     now = run.cib
     if not scope:
-        if new.version[:2] < now.version[:2]:
+        is_repeated = new.version < now.version and new.configuration == now.configuration
+        if is_repeated or new.version[:2] < now.version[:2]:
             raise PcsError(_OLDER)
         run.store(new)
         return
