@@ -73,12 +73,7 @@ def _select_necessary(
     """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
     local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
-    return deduplicate_causes([*needed, *(cause for group in local for cause in group)])
-
-
-def deduplicate_causes(causes: Iterable[Cause]) -> list[Cause]:
-    """Return one cause per identity, preserving the order."""
-    return list({cause.identity: cause for cause in causes}.values())
+    return list({cause.identity: cause for group in (needed, *local) for cause in group}.values())
 
 
 def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
+from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.remedies import Remedy
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
@@ -224,8 +224,5 @@ class Explanation:
 
 def describe_links(causes: Iterable[Cause], lang: str) -> list[str]:
     """Describe up to three distinct dependencies through which the causes affect the resource."""
-    links: dict[ResourceDependency, None] = {}
-    for cause in causes:
-        for link in cause.links:
-            links.setdefault(link)
+    links = dict.fromkeys(link for cause in causes for link in cause.links)
     return [link.describe(lang) for link in list(links)[:3]]

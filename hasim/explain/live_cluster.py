@@ -19,7 +19,7 @@ from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.membership import diagnose_link, diagnose_node, diagnose_pcsd
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
-from hasim.explain.node import explain_fencing, explain_node
+from hasim.explain.node import explain_fencing, explain_scheduled_node
 from hasim.explain.remedies import Remedy
 from hasim.explain.resource import explain_resource, find_unsettled_resources
 from hasim.explain.runtime_facts import collect_runtime_facts
@@ -134,7 +134,8 @@ def _explain_from(
         if unpack_cached(cib, now, world.timezone).node(name) is None:
             absent = Cause("absent", {"peer": viewpoint.node}, lambda cib: cib, (name,))
             return Explanation(name, "node", causes=(absent,), lang=lang)
-        return _add_fencing(explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone), world, records)
+        decision = schedule(cib, now, explain=True, zone=timezone)
+        return _add_fencing(explain_scheduled_node(decision, name, lang, facts, timezone), world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
     if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
         return unnoticed

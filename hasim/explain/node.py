@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
-from hasim.core.node import Node
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
 from hasim.explain.activity import describe_fencing
@@ -15,19 +14,12 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.reason_text import describe_reason
 from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
-from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.i18n import format_list
 
 
-def explain_node(
-    cib: Cib, now: int, name: str, *, lang: str = "en", facts: RuntimeFacts = NO_FACTS, zone: tzinfo = UTC
-) -> Explanation:
-    """Explain the state in which the cluster sees a node. Raises KeyError for an unknown name."""
-    return explain_scheduled_node(schedule(cib, now, explain=True, zone=zone), name, lang, facts, zone)
-
-
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
-    """Explain a node as `explain_node` does, given a decision that was computed with ``explain=True``."""
+    """Explain a node, given a decision that was computed with ``explain=True``. Raise KeyError for an unknown name."""
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
@@ -35,7 +27,7 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     causes = list(search.find_node_problems(node))
     changes = adapt_changes((change for cause in causes for change in cause.remedies), decision.cluster.cib)
     remedies = tuple(Remedy((change,), lang=lang) for change in changes)
-    notes = _describe_planned_fencing(decision, node, lang)
+    notes = tuple(describe_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
     if not causes and facts.is_status_assumed:
         return Explanation(node.name, "node-unknown", lang=lang)
     if not causes and notes:
@@ -70,8 +62,3 @@ def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = 
         BlockerSearch(decision).failures.blame_operation(failure, "failed").describe(lang) for failure in failed[:1]
     ]
     return descriptions[0] if descriptions else describe_reason(rows[0].reason, lang)
-
-
-def _describe_planned_fencing(decision: Decision, node: Node, lang: str) -> tuple[str, ...]:
-    """Return one note per planned fencing of the node."""
-    return tuple(describe_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)

@@ -53,7 +53,7 @@ def test_firewall_remedy_lets_node_join() -> None:
     session = Session("two-servers")
     run(session, "systemctl start firewalld", "node2")
     apply_first_remedy(session, "node2")
-    assert session.view("node1").nodes == {"node1": "online", "node2": "online"}
+    assert session.why("node2").cause.startswith("node2 is online")
     assert "firewall" not in str(session.why("node2"))
 
 

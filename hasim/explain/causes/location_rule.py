@@ -44,8 +44,8 @@ def blame_attribute(
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
-    fixes = (changes.advise("reconnect", {"node": node.name, "hosts": fields["hosts"]}, edit), *fixes)
-    return Cause("unreachable", fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+    repairs = (changes.advise("reconnect", {"node": node.name, "hosts": fields["hosts"]}, edit), *fixes)
+    return Cause("unreachable", fields, edit, (node.name,), repairs, elements=(constraint.id, writer.configured_id))
 
 
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:

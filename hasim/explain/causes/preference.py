@@ -51,11 +51,11 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
 
     def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
         fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
-        ids = () if term is None else ("resource-stickiness" if term.kind is CauseKind.STICKINESS else term.id,)
-        constraint = search.find_constraint(ids[0]) if key == "preferred" and ids[0].startswith("cli-") else None
+        id_ = "" if term is None else "resource-stickiness" if term.kind is CauseKind.STICKINESS else term.id
+        constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
         fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
         depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
-        return Cause(key, fields, changes.combine_edits(fixes), (node.name,), fixes, elements=ids, depth=depth)
+        return Cause(key, fields, changes.combine_edits(fixes), (node.name,), fixes, elements=(id_,), depth=depth)
 
     if not promoted and leaf.in_clone is not None:
         yield from (replace(cause, nodes=(node.name,)) for cause in search.blame_clone_limit(leaf))

@@ -23,12 +23,8 @@ _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 
 def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[RemedyChange]:
     """Return the distinct changes that may place a primitive on a node."""
-    generator = CandidateGenerator(cluster)
-    candidates: dict[RemedyChange, None] = {}
-    for leaf in list_instances(cluster, resource):
-        for candidate in generator.suggest_for_resource(leaf, node):
-            candidates.setdefault(candidate)
-    return list(candidates)
+    generator, leaves = CandidateGenerator(cluster), list_instances(cluster, resource)
+    return list(dict.fromkeys(change for leaf in leaves for change in generator.suggest_for_resource(leaf, node)))
 
 
 def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
