@@ -71,6 +71,11 @@ def test_repeated_cib_push_is_rejected_and_keeps_status() -> None:
     assert session.cib("node1") is before
 
 
+def test_number_too_long_to_convert_is_refused() -> None:
+    result = Session("bare").run("node1", f"tail -{'9' * 5000} /etc/hosts")
+    assert (result.exit, result.stderr) == (3, "not simulated by hasim: numbers with hundreds of digits\n")
+
+
 def test_corosync_journal_shows_membership_changes() -> None:
     session = Session("two-servers")
     session.power("node2", on=False)

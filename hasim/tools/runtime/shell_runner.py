@@ -5,6 +5,7 @@ The shell interpreter itself is `hasim.linux.shell`; this module gives it a mach
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -238,6 +239,11 @@ def run_text(
         return REFUSED
     except NestingTooDeep:
         streams.err("not simulated by hasim: commands nested this deeply\n")
+        return REFUSED
+    except (ValueError, OverflowError):
+        if not re.search(r"\d{300}", text):  # Python cannot convert much longer numbers to a float or an int.
+            raise
+        streams.err("not simulated by hasim: numbers with hundreds of digits\n")
         return REFUSED
     except CibError as fault:
         streams.err(f"{describe_refusal(fault)}\n")
