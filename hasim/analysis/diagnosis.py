@@ -24,10 +24,10 @@ from hasim.cluster.status.records import FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.explain.checks.dependencies import check_storage
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_subject
-from hasim.i18n import format_list, translate
-from hasim.importers.missing_constraints import iter_unconstrained
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.shell.quoting import quote_command
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
@@ -358,16 +358,17 @@ def _explain_missing_constraint(explanation: Explanation, world: World, lang: st
         for prerequisite in prerequisites.get(failure.resource.configured_id, ())
         if failure.operation.exit_reason == prerequisite.missing.reason
     }
-    for tag, key in (("rsc_order", "check.cause.no-order"), ("rsc_colocation", "check.cause.no-colocation")):
-        for resource, storage in iter_unconstrained(cluster, tag):
-            if resource in failed:
-                return translate(key, lang, cause=explanation.cause, resource=resource, storage=storage)
-    return ""
+    error = next((error for error in check_storage(cluster) if error.subject in failed), None)
+    if error is None or explanation.mistake:
+        return ""
+    return join_sentences([explanation.cause, error.describe(lang)], lang)
 
 
 def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
     """Explain an outage that the cluster has not detected, where the default explanation would cite only scores."""
     resource = explanation.subject
+    if explanation.mistake:
+        return explanation.mistake
     if not explanation.situation.startswith("running"):
         return translate("check.cause.pending", lang, resource=resource)
     unplugged = [node for node in explanation.nodes if node in world.network.unplugged]

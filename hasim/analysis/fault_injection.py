@@ -21,8 +21,16 @@ from hasim.cluster.status.records import (
     MembershipRecord,
     TransitionRecord,
 )
-from hasim.cluster.status.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
+from hasim.cluster.status.service_availability import (
+    Service,
+    ServiceMonitor,
+    ServicePartKind,
+    ServiceState,
+    read_activity,
+)
 from hasim.cluster.world import Simulation, World
+from hasim.core.scheduler import schedule
+from hasim.explain.checks.dependencies import find_stranded_addresses
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 from hasim.util.fast_replace import replace
@@ -179,7 +187,7 @@ class DowntimeMeter:
 
 
 def inject_disturbance(world: World, event: Disturbance, services: Sequence[Service]) -> InjectionResult | None:
-    """Inject an event and settle. Return None if it does not apply or a command fails.
+    """Inject an event and settle. Return None if it does not apply, has no effect, or a command fails.
 
     The simulated DC always wins a fence race, whereas a real one may lose. A partition is therefore also tried with
     another DC, and the worse result is returned, including the inputs that force the election.
@@ -238,7 +246,8 @@ def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) 
         inputs = build_inputs(sandbox.world, event)
         if not inputs:
             break
-        if not sandbox.apply(*inputs):
+        before = sandbox.world
+        if not sandbox.apply(*inputs) or _has_no_effect(event, before, sandbox.world, services):
             return None
         injected = sandbox.world.time
         flapping_since = _settle(sandbox, meter)
@@ -248,10 +257,40 @@ def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) 
     if not sandbox.steps:
         return None
     outcomes = tuple(_assess_outcomes(services, meter, sandbox.world, flapping_since))
+    outcomes = _mark_unserved(outcomes, services, world, sandbox.world)
     result = InjectionResult(event, sandbox.world, sandbox.inputs, outcomes, tuple(state.by for state in meter.initial))
     if any(outcome.verdict is ServiceVerdict.DOWN for outcome in outcomes):
         return _await_self_recovery(result, sandbox, meter, services)
     return result
+
+
+def _has_no_effect(event: Disturbance, before: World, after: World, services: Sequence[Service]) -> bool:
+    """Return whether a resource still serves after its injected failure, for example through a surviving process."""
+    parts = [part for service in services for part in service.parts if event.kind == "fails" and part.id == event.other]
+    if not parts:
+        return False
+    old, new = (read_activity(world.machines[event.node], parts) for world in (before, after))
+    return bool(new.serving) and new == old
+
+
+def _mark_unserved(
+    outcomes: tuple[ServiceOutcome, ...], services: Sequence[Service], before: World, after: World
+) -> tuple[ServiceOutcome, ...]:
+    """Count an address as down if every service runs, but the address no longer leads to its server."""
+    if any(outcome.verdict.is_outage for outcome in outcomes) or not (lost := _find_stranded(after, services)):
+        return outcomes
+    lost -= _find_stranded(before, services)
+    return tuple(
+        replace(item, verdict=ServiceVerdict.DOWN, nodes=()) if item.service in lost else item for item in outcomes
+    )
+
+
+def _find_stranded(world: World, services: Sequence[Service]) -> set[str]:
+    """Return the services whose address is on a node without its server."""
+    has_address = {any(part.kind is ServicePartKind.ADDRESS for part in service.parts) for service in services}
+    if has_address != {True, False} or (cib := get_current_cib(world)) is None:
+        return set()
+    return {error.subject for error in find_stranded_addresses(schedule(cib, int(world.now)).cluster)}
 
 
 def _settle(sandbox: Sandbox, meter: DowntimeMeter) -> int | None:

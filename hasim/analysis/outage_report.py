@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
-from hasim.analysis.config_errors import ConfigError, find_config_errors
 from hasim.analysis.diagnosis import NO_FENCING, NO_MONITOR, Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
 from hasim.analysis.outage_search import (
@@ -21,6 +20,8 @@ from hasim.analysis.outage_search import (
 from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.status.service_availability import ServiceMonitor, find_stopped_ids
+from hasim.core.scheduler import schedule
+from hasim.explain.checks import ConfigError, find_config_errors
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
 
@@ -231,7 +232,8 @@ def build_static_report(config: ImportedConfig, lang: str, baseline: frozenset[s
     names = tuple(outcome.service for outcome in table[0].outcomes) if table else ()
     accounted = {*names, *find_stopped_ids(config.cib, read_timestamp(config.cib))}
     inactive = tuple(name for name in map_service_primitives(config) if name not in accounted)
-    errors = find_config_errors(config.cib, read_timestamp(config.cib))
+    decision = schedule(config.cib, read_timestamp(config.cib))
+    errors = tuple(error for error in find_config_errors(decision) if error.is_certain)
     keys = (
         *(error.key for error in errors),
         *map(format_inactive_key, inactive),

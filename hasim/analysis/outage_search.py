@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption, find_advisories
-from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors, find_watchdog_errors
+from hasim.analysis.config_errors import build_unfenced_error, find_watchdog_errors
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
@@ -25,6 +25,8 @@ from hasim.cluster.status.cluster_status import get_current_cib, read_unsimulate
 from hasim.cluster.status.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
 from hasim.cluster.support.settings import SettingSupport
 from hasim.cluster.world import Simulation, World
+from hasim.core.scheduler import schedule
+from hasim.explain.checks import ConfigError, find_config_errors
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
@@ -119,8 +121,8 @@ class OutageSearch:
         self._static_errors: tuple[ConfigError, ...] = ()
         self._watchdog_errors = find_watchdog_errors(session.world, cib) if cib is not None else ()
         if cib is not None:
-            errors = find_config_errors(cib, int(session.world.now))
-            self._static_errors = (*errors, *self._watchdog_errors)
+            errors = find_config_errors(schedule(cib, int(session.world.now)))
+            self._static_errors = (*(error for error in errors if error.is_certain), *self._watchdog_errors)
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
         self.fault_count = len(self._faults) + len(self._failed_faults)

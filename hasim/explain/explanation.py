@@ -46,8 +46,10 @@ class Explanation:
         The nodes on which the cluster reports the primitive as running.
     actual_state : str
         A sentence about facts that the cluster has not detected, or "".
+    mistake : str
+        A sentence about the configuration mistake that decides the state, or "". It starts the `cause`.
     warnings : tuple of str
-        Mistakes in the resource's constraints. The first one is the `cause` if nothing else is wrong.
+        All configuration mistakes that concern the resource.
 
     Examples
     --------
@@ -69,6 +71,7 @@ class Explanation:
     primitive: str = ""
     nodes: tuple[str, ...] = ()
     actual_state: str = ""
+    mistake: str = ""
     warnings: tuple[str, ...] = ()
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
@@ -114,6 +117,8 @@ class Explanation:
         -------
         Explanation
         """
+        if then.mistake in self.warnings and not self.mistake:
+            return replace(self, mistake=then.mistake).with_history(when, then)
         current = {cause.key.partition("-")[0] for cause in self.causes}
         recovery = [cause for cause in then.causes if cause.key.startswith("recovers")]
         earlier = [
@@ -156,10 +161,15 @@ class Explanation:
 
     @property
     def cause(self) -> str:
-        """The cause in one sentence."""
-        if self.warnings and self.situation.startswith("running") and not self.actual_state:
-            return self.warnings[0]
-        return self._describe_situation()
+        """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
+        warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
+        return join_sentences([self.mistake, self._describe_situation(), *warnings], self.lang)
+
+    @property
+    def details(self) -> list[str]:
+        """The warnings that `cause` omits, followed by the notes."""
+        cause = self.cause
+        return list(dict.fromkeys([*(text for text in self.warnings if text not in cause), *self.notes]))
 
     def _describe_situation(self) -> str:
         lang = self.lang
@@ -201,10 +211,7 @@ class Explanation:
         list of str
             The lines of ``str()``.
         """
-        lang, lines = (
-            self.lang,
-            list(dict.fromkeys([self.cause, self._describe_situation(), *self.warnings, *self.notes])),
-        )
+        lang, lines = self.lang, [self.cause, *self.details]
         lines += [] if self.is_proven else [translate("explanation.unproven", lang)]
         if self.evidence:
             lines += ["", translate("explanation.evidence", lang), *(f"  {line}" for line in self.evidence)]

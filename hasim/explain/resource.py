@@ -15,10 +15,10 @@ from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
+from hasim.explain.checks import add_mistakes
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
-from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
 from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
 from hasim.explain.remedies.remedy import prefer_safe_remedies
@@ -30,7 +30,7 @@ from hasim.explain.transition_prediction import (
     count_expected_instances,
     resolve_primitives,
 )
-from hasim.explain.what_if import WhatIfScheduler
+from hasim.explain.what_if import CibEdit, WhatIfScheduler
 from hasim.i18n import format_list, translate
 
 SITUATIONS = (
@@ -225,14 +225,15 @@ class ResourceExplainer:
             notes.append(translate("explanation.no-status", lang))
             if explanation.situation == "running":
                 explanation = replace(explanation, situation="running.assumed")
-        return replace(
-            explanation,
-            primitive=leaf.configured_id,
-            nodes=tuple(self._status.state.current),
-            notes=tuple(notes),
-            warnings=tuple(
-                role.describe(lang) for role in find_impossible_roles(cluster) if leaf.top.id in role.related
-            ),
+        nodes = tuple(self._status.state.current)
+        explanation = replace(explanation, primitive=leaf.configured_id, nodes=nodes, notes=tuple(notes))
+        return add_mistakes(explanation, self._decision, leaf, self._changes_outcome)
+
+    def _changes_outcome(self, edit: CibEdit) -> bool:
+        """Return whether an edit solves the resource's problem or, if there is none, changes its placement."""
+        decision, status = self._scheduler.try_schedule(edit), self._status
+        return decision is not None and status.is_resolved(
+            TransitionPrediction(decision).get_state(status.leaf.configured_id)
         )
 
     def _describe_other_causes(self, explanation: Explanation) -> list[str]:

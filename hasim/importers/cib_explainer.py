@@ -10,8 +10,8 @@ from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.agents.node_attributes import find_external_attributes
 from hasim.explain.activity import describe_fencing, describe_operations, describe_other_actions
+from hasim.explain.checks import find_config_errors
 from hasim.explain.explanation import Explanation
-from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.explain.node import explain_scheduled_node
 from hasim.explain.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.runtime_facts import infer_runtime_facts
@@ -61,9 +61,8 @@ class CibExplainer:
         )
 
     def _iter_findings(self) -> Iterator[str]:
-        """Yield configuration mistakes, then unsettled resources and unavailable nodes, then failed operations."""
+        """Yield unsettled resources, unavailable nodes and failed operations, then configuration mistakes."""
         decision, cluster, lang = self._decision, self._decision.cluster, self._lang
-        yield from (role.describe(lang) for role in find_impossible_roles(cluster))
         names = find_unsettled_resources(decision)
         limit = count_affordable_runs(cluster, _WORK_LIMIT, _MIN_EXPLAINED, _MAX_EXPLAINED)
         explanations = [self.why(name) for name in names[:limit]]
@@ -78,3 +77,6 @@ class CibExplainer:
         yield from describe_operations(decision, dict.fromkeys(cluster.leaves()), lang, causes)
         if not cluster.quorate and not any("no-quorum" in cause.key for cause in causes):
             yield translate("explanation.no-quorum", lang, policy=cluster.options.no_quorum_policy)
+        errors = (error for error in find_config_errors(decision) if error.symptom or error.correction)
+        mistakes = (error.describe(lang) for error in errors if error.is_certain)
+        yield from (text for text in mistakes if not any(text in item.cause for item in explanations))

@@ -1,4 +1,4 @@
-"""Detection of likely typing errors, and of settings that limit what a check can show."""
+"""Detection of misspelled agents, and remarks on settings that limit what a check can show."""
 
 from __future__ import annotations
 
@@ -9,16 +9,13 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.agents import list_agents
-from hasim.cluster.agents.node_attributes import find_external_attributes, iter_published_attributes
 from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.support.settings import SETTINGS, SettingUse, iter_setting_uses
 from hasim.core.roles import Role
-from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler import schedule
 from hasim.data import split_toml
+from hasim.explain.checks import find_config_errors
 from hasim.i18n import translate
-from hasim.importers.missing_constraints import iter_unconstrained
 from hasim.replay.scenarios.host_requirements import get_agent_name
 
 MAX_NAMES: Final = 6
@@ -27,13 +24,6 @@ MIN_SIMILARITY: Final = 0.8
 """The minimum `difflib` ratio at which an unknown name counts as a misspelling of a known one."""
 STANDARD_PROVIDERS: Final = ("heartbeat", "pacemaker")
 RETIRED_AGENTS: Final = ("ocf:pacemaker:pingd", "ocf:pacemaker:SystemHealth")
-
-_BOOLEANS: Final = ("stonith-enabled", "maintenance-mode", "symmetric-cluster", "is-managed", "maintenance",
-                    "promotable", "interleave", "notify", "globally-unique", "enabled")  # fmt: skip
-_CHOICES: Final = {
-    "no-quorum-policy": ("stop", "ignore", "freeze", "demote", "suicide", "fence"),
-    "target-role": ("started", "stopped", "promoted", "unpromoted", "master", "slave"),
-}
 
 
 def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
@@ -56,11 +46,10 @@ def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
 
 
 def list_remarks(cib: Cib, lang: str) -> list[str]:
-    """Describe disabled fencing, offline nodes, disabled resources, likely typing errors and missing constraints."""
-    cluster = unpack_cluster(cib, read_timestamp(cib))
+    """Describe disabled fencing, offline nodes, disabled resources, and possible mistakes."""
+    decision = schedule(cib, read_timestamp(cib))
+    cluster = decision.cluster
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed)
-    nodes = {node.name for node in cluster.nodes}
-    locations = (item for item in cib.constraints.all("rsc_location") if item.get("node"))
     members = [node for node in cluster.nodes if not node.is_remote]
     offline = [node.name for node in members if not node.online or node.pending or node.unclean]
     devices = {item.id for item in list_primitives(cib)} | {"watchdog"}
@@ -69,13 +58,9 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
         "offline": offline if len(offline) < len(members) else [],
         "unknown-device": [name for text in levels for name in re.findall(r"[^,\s]+", text) if name not in devices],
         "disabled": [leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED],
-        "misspelled": [str(use) for use in iter_setting_uses(cib.configuration) if _is_misspelled(use)],
-        "unknown-node": [f"{item.id} ({item.get('node')})" for item in locations if item.get("node") not in nodes],
-        "attribute": [f"{name} ({similar}?)" for name, similar in _iter_misspelled_attributes(cib)],
-        "no-order": [f"{name} ({storage})" for name, storage in iter_unconstrained(cluster, "rsc_order")],
-        "no-colocation": [f"{name} ({storage})" for name, storage in iter_unconstrained(cluster, "rsc_colocation")],
     }
     remarks = [] if cluster.options.fencing_enabled else [translate("check.assumption.unfenced", lang)]
+    remarks += [error.describe(lang) for error in find_config_errors(decision) if not error.is_certain][:MAX_NAMES]
     return remarks + [
         translate(f"check.assumption.{key}", lang, names=abbreviate_names(names, lang))
         for key, names in groups.items()
@@ -88,26 +73,3 @@ def abbreviate_names(names: list[str], lang: str) -> str:
     distinct = list(dict.fromkeys(names))
     listed, more = ", ".join(distinct[:MAX_NAMES]), len(distinct) - MAX_NAMES
     return f"{listed} {translate('import.more', lang, count=more)}" if more > 0 else listed
-
-
-def _iter_misspelled_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
-    """Yield (name, suggestion) for each likely misspelled node attribute.
-
-    Such an attribute is tested by a rule and never set, but resembles an attribute that is set.
-    """
-    defined = {attribute.name for attribute in iter_published_attributes(cib)}
-    defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
-    recorded = {pair.get("name") for pair in cib.status.walk() if pair.tag == "nvpair"}
-    for name in sorted(find_external_attributes(cib) - recorded):
-        yield from ((name, similar) for similar in get_close_matches(name, defined, 1, MIN_SIMILARITY))
-
-
-def _is_misspelled(use: SettingUse) -> bool:
-    """Return whether a setting has an invalid value, or an unknown name that resembles a known name."""
-    if use.find_setting() is None:
-        return bool(get_close_matches(use.name, SETTINGS[use.scope], 1, MIN_SIMILARITY + 0.05))
-    if use.value.lower() in ("", "#default"):
-        return False
-    if use.name in _BOOLEANS:
-        return parse_boolean(use.value) is None
-    return use.name in _CHOICES and use.value.lower() not in _CHOICES[use.name]

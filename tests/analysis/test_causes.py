@@ -78,25 +78,27 @@ def test_missing_ordering_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
     ("text", "expected"),
     [
         (GROUP + ORDER + COLOCATION, []),
-        (GROUP + ORDER, ["these resources have no colocation constraint with the storage that they need: fs (drbd)"]),
+        (GROUP + ORDER, ["fs needs drbd, but no colocation constraint keeps them together. Add one."]),
         (
             GROUP + COLOCATION,
-            ["these resources have no ordering constraint with the storage that they need: fs (drbd)"],
+            ["fs needs drbd, but no ordering constraint starts them in that order. Add one."],
         ),
         ("order o Mandatory: disks:promote fs:start db:start\ncolocation c inf: ( db fs ) disks:Master", []),
         (
             "order o Mandatory: disks:promote fs:start\ncolocation c inf: ( db fs ) disks:Master",
-            ["these resources have no ordering constraint with the storage that they need: db (fs)"],
+            ["db needs fs, but no ordering constraint starts them in that order. Add one."],
         ),
     ],
 )
 def test_missing_storage_constraints_are_listed_in_assumptions(text: str, expected: list[str]) -> None:
     assumptions = parse_config(BASE + DRBD + text).list_assumptions()
-    assert [line for line in assumptions if "the storage that" in line] == expected
+    assert [line for line in assumptions if line.endswith("Add one.")] == expected
 
 
 @pytest.mark.parametrize(("name", "count"), [("pingdd", 1), ("pingd", 0), ("ready", 0)])
 def test_misspelled_node_attribute_is_reported(name: str, count: int) -> None:
     ping = "primitive ping ocf:pacemaker:ping params host_list=10.0.0.1\nclone pings ping\n"
     config = parse_config(f"{BASE}{APP}{ping}location uplink app rule -inf: {name} lte 0")
-    assert sum(f"{name} (pingd?)" in line for line in config.list_assumptions()) == count
+    assert (
+        sum(f"{name}, which nothing sets. Did you mean pingd?" in line for line in config.list_assumptions()) == count
+    )

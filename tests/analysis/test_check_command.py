@@ -95,7 +95,11 @@ def test_static_config_is_checked_with_scheduler_only(tmp_path: Path, capsys: py
     rows = {row["key"]: row["services"]["pinned"]["outcome"] for row in data["table"]}
     assert rows["power-off:a"] == "down"
     assert rows["power-off:b"] == "stays"
-    assert data["accepted"] == ["power-off:a pinned=down", "leaves:a pinned=down"]
+    assert [key for key in data["accepted"] if not key.endswith(" monitor")] == [
+        "power-off:a pinned=down",
+        "leaves:a pinned=down",
+    ]
+    assert "resource:pinned monitor" in data["accepted"]
 
 
 def test_interrupted_search_keeps_existing_findings() -> None:

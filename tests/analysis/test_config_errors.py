@@ -7,8 +7,9 @@ import pytest
 from hasim import Session
 from hasim.analysis import Disturbance, OutageSearch
 from hasim.analysis.check_command import CheckOptions, run_check
-from hasim.analysis.config_errors import find_config_errors
 from hasim.analysis.fault_injection import inject_disturbance
+from hasim.core.scheduler import schedule
+from hasim.explain.checks import find_config_errors
 from hasim.importers import parse_config
 
 BASE = """\
@@ -72,7 +73,8 @@ def test_unusable_idle_node_fails_check(text: str, failures: tuple[str, ...]) ->
     ],
 )
 def test_static_config_errors_are_detected(text: str, is_error: bool) -> None:
-    errors = find_config_errors(parse_config(BASE + text).cib, 0)
+    errors = find_config_errors(schedule(parse_config(BASE + text).cib, 0))
+    errors = tuple(error for error in errors if error.is_certain and not error.key.endswith(" monitor"))
     assert len(errors) == is_error
     assert all(error.subject in error.describe(lang) for error in errors for lang in ("en", "ja"))
 
@@ -98,11 +100,8 @@ def test_misspelled_agent_gets_suggestion(agent: str, suggestion: str) -> None:
     ("text", "expected"),
     [
         ("property stonith-enabled=false", "fencing is disabled"),
-        ("property stonith-enabld=false", "misspelled settings: stonith-enabld=false"),
-        ("property no-quorum-policy=ignor", "misspelled settings: no-quorum-policy=ignor"),
-        ("rsc_defaults migration-treshold=1 is-managed=ture", "migration-treshold=1, is-managed=ture"),
         ("fencing_topology a: power powr", "do not exist: powr"),
-        ("location lost app 5: c", "no effect: lost (c)"),
+        ("location lost app 5: c", "lost has no effect because there is no node named c"),
         ("primitive off Dummy meta target-role=Stopped", "not checked: off"),
         ("primitive web systemd:ngnix", "every node: ngnix"),
     ],
@@ -142,7 +141,7 @@ def test_disabled_fence_device_is_reported_first() -> None:
 )
 def test_fence_device_with_wrong_target_is_an_error(devices: list[str], count: int) -> None:
     text = BASE + "".join(f"primitive f{number} stonith:{device}\n" for number, device in enumerate(devices))
-    assert len(find_config_errors(parse_config(text).cib, 0)) == count
+    assert len(find_config_errors(schedule(parse_config(text).cib, 0))) == count
 
 
 @pytest.mark.parametrize(
@@ -160,7 +159,8 @@ def test_invalid_watchdog_timeout_is_diagnosed(setting: str, expected: str) -> N
 
 
 def test_duplicate_address_is_an_error() -> None:
-    text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5\nlocation at-{n} {n}ip inf: {n}\n" for n in "ab")
+    text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5 op monitor interval=10\n" for n in "ab")
+    text += "location at-a aip inf: a\nlocation at-b bip inf: b\n"
     search = OutageSearch(Session.from_header(parse_config(BASE + text).build_header()))
     assert [error.key for error in search.config_errors] == ["resource:bip duplicate"]
     next(

@@ -201,7 +201,8 @@ def test_scheduler_only_analysis_is_inconclusive(tmp_path: Path) -> None:
     ("setting", "missing"), [("params fail_start_on=a", ("second", "third")), ("meta target-role=Stopped", ())]
 )
 def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]) -> None:
-    members = f"primitive second ocf:pacemaker:Dummy {setting}\nprimitive third Dummy\ngroup all app second third\n"
+    members = f"primitive second ocf:pacemaker:Dummy {setting} op monitor interval=10s\n"
+    members += "primitive third Dummy op monitor interval=10s\ngroup all app second third\n"
     search = OutageSearch(
         Session.from_header(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").build_header())
     )

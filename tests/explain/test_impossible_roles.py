@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.explain.impossible_roles import find_impossible_roles
+from hasim.explain.checks.roles import check_roles
 from hasim.importers import parse_config
 
 RESOURCES = """\
@@ -39,9 +39,10 @@ tag plain ip webs
     ],
 )
 def test_impossible_roles_are_detected(constraint: str, expected: list[tuple[str, str]]) -> None:
-    roles = find_impossible_roles(unpack_cluster(parse_config(RESOURCES + constraint).cib, 0))
+    roles = [error.fields for error in check_roles(unpack_cluster(parse_config(RESOURCES + constraint).cib, 0))]
     assert [
-        (role.resource, role.setting.replace("Master", "Promoted").replace("Slave", "Unpromoted")) for role in roles
+        (role["resource"], role["setting"].replace("Master", "Promoted").replace("Slave", "Unpromoted"))
+        for role in roles
     ] == expected
 
 
@@ -57,7 +58,7 @@ def test_bundle_is_promotable_with_promoted_max(option: str, count: int) -> None
     cib = f"""<configuration><resources><bundle id="b"><podman image="i" {option}/><network control-port="3121"/>
     <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></bundle></resources><constraints>
     <rsc_location id="c" rsc="b" role="Promoted" node="node1" score="5"/></constraints></configuration>"""
-    assert len(find_impossible_roles(unpack_cluster(parse_config(cib).cib, 0))) == count
+    assert len(list(check_roles(unpack_cluster(parse_config(cib).cib, 0)))) == count
 
 
 def test_root_cause_precedes_impossible_role_warning() -> None:

@@ -13,6 +13,7 @@ from hasim.analysis.formatters.terminal import format_item, format_table, wrap_t
 from hasim.analysis.outage_report import ExplainedFinding, OutageReport
 from hasim.analysis.outage_search import OutageFinding
 from hasim.analysis.verdict import CheckResult
+from hasim.explain.checks import ConfigError
 from hasim.i18n import format_list, translate
 
 MAX_NAMES: Final = 5
@@ -65,7 +66,9 @@ def _format_bullets(items: Sequence[str]) -> list[str]:
 def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[tuple[list[str], list[str]]]:
     """Yield the paragraphs and saved files of each root cause. Advisories precede outages that need several events."""
     unfenced = [error for error in report.config_errors if error.message == UNFENCED_MESSAGE]
-    yield from (([error.describe(lang)], []) for error in report.config_errors if error not in unfenced)
+    unmonitored = [error for error in report.config_errors if error.message == "check.error.monitor"]
+    yield from (([error.describe(lang)], []) for error in report.config_errors if error not in unfenced + unmonitored)
+    yield from _merge_errors(unmonitored, lang)
     if report.inactive:
         diagnosis = report.inactive_diagnosis
         parts = (("check.label.cause", diagnosis.cause), ("check.label.fix", diagnosis.prevention))
@@ -73,15 +76,19 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
         yield [summary, *(translate(key, lang, words=text) for key, text in parts if text)], []
     leaders = [entry for entry in report.findings if not entry.grouped_under]
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if entry.finding.is_single_fault)
-    if unfenced:  # Unfenced nodes are listed after the outages, whose diagnoses name the specific cause.
-        merged = replace(unfenced[0], subject=format_names([error.subject for error in unfenced], lang))
-        yield [merged.describe(lang)], []
+    yield from _merge_errors(unfenced, lang)  # These follow the outages, whose diagnoses name the specific cause.
     commands = set()
     for advisory in report.advisories:
         if verbose or advisory.command not in commands:
             commands.add(advisory.command)
             yield [advisory.describe(lang), translate("check.label.prevention", lang, words=advisory.command)], []
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if not entry.finding.is_single_fault)
+
+
+def _merge_errors(errors: Sequence[ConfigError], lang: str) -> Iterator[tuple[list[str], list[str]]]:
+    """Yield one finding for errors that differ only in their subject."""
+    for first in errors[:1]:
+        yield [replace(first, subject=format_names([error.subject for error in errors], lang)).describe(lang)], []
 
 
 def _format_finding(

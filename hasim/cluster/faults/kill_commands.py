@@ -17,7 +17,7 @@ from hasim.cluster.agents.storage.nfs import Exportfs, NfsServer
 from hasim.cluster.agents.stub import StubAgent
 from hasim.cluster.agents.systemd import SystemdUnit
 from hasim.cluster.daemons.daemon_state import list_internal_resources
-from hasim.cluster.faults.targets import build_break_command, build_signal_command, find_fault_target, find_pid_file
+from hasim.cluster.faults.targets import build_break_command, build_signal_command, build_tree_kill, find_fault_target
 from hasim.cluster.primitive_lookup import read_parameters
 from hasim.cluster.world import World
 from hasim.core.resource import Bundle, Primitive, Resource
@@ -117,24 +117,12 @@ def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
                 for process in machine.processes.by_pid.values()
                 if str(process.data.get("resource", "")).partition(":")[0] == primitive.configured_id
             )
-            return _join(_build_tree_kill(machine, process) for process in owned)
+            return _join(build_tree_kill(machine, process) for process in owned)
     if isinstance(process := find_fault_target(world, node, target.element), Process):
-        return _build_tree_kill(machine, process)
+        return build_tree_kill(machine, process)
     if isinstance(agent, SystemdUnit):
         return quote_command("systemctl", "stop", primitive.type)
     return build_break_command(target.element, node, world)
-
-
-def _build_tree_kill(machine: Machine, process: Process) -> str:
-    """Return a command that kills a process and its workers, which would otherwise keep serving."""
-    workers = {other.pid for other in machine.processes.by_pid.values() if other.parent == process.pid}
-    if not workers:
-        return build_signal_command(process, machine, "9")
-    if {other.pid for other in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
-        return quote_command("pkill", "-9", "-x", process.name)
-    path = find_pid_file(machine, process)
-    pid = f"$(cat {quote_command(path)})" if path else str(process.pid)
-    return f"kill -9 {pid} $(pgrep -P {pid})"
 
 
 def _prepend_unmount(machine: Machine, pattern: str, command: str) -> str:

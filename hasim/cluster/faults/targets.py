@@ -120,7 +120,7 @@ def build_break_command(primitive: Element, node: str, world: World) -> str | No
     """Return a command that removes the resource's fault target on the node, or None."""
     match find_fault_target(world, node, primitive):
         case Process() as process:
-            return build_signal_command(process, world.machines[node], "9")
+            return build_tree_kill(world.machines[node], process)
         case AddressFaultTarget(ip, prefix, interface):
             return quote_command("ip", "addr", "del", f"{ip}/{prefix}", "dev", interface)
         case MountFaultTarget(directory):
@@ -128,6 +128,18 @@ def build_break_command(primitive: Element, node: str, world: World) -> str | No
         case StateFileFaultTarget(path):
             return quote_command("rm", "-f", path)
     return None
+
+
+def build_tree_kill(machine: Machine, process: Process) -> str:
+    """Return a command that kills a process and its workers, which would otherwise keep serving."""
+    workers = {other.pid for other in machine.processes.by_pid.values() if other.parent == process.pid}
+    if not workers:
+        return build_signal_command(process, machine, "9")
+    if {other.pid for other in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
+        return quote_command("pkill", "-9", "-x", process.name)
+    path = find_pid_file(machine, process)
+    pid = f"$(cat {quote_command(path)})" if path else str(process.pid)
+    return f"kill -9 {pid} $(pgrep -P {pid})"
 
 
 def build_signal_command(process: Process, machine: Machine, signal: str) -> str:

@@ -47,6 +47,8 @@ DATABASE_AGENT_PREFIXES: Final = (
     "mongod",
 )
 """The name prefixes of agent types whose programs write their own data."""
+SERVER_AGENT_PREFIXES: Final = ("apache", "httpd", "nginx", "haproxy", "lighttpd", "tomcat", "squid", "nfsserver")
+"""The name prefixes of agent types, other than databases, whose programs accept connections from clients."""
 
 
 class ServicePartKind(StrEnum):
@@ -222,6 +224,11 @@ def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind
     if (type_ in STORAGE_AGENTS and not shared) or type_.lower().startswith(DATABASE_AGENT_PREFIXES):
         return ServicePartKind.DATA
     return ServicePartKind.PROGRAM
+
+
+def is_server(type_: str) -> bool:
+    """Return whether an agent type or unit name is known to run a program that clients connect to."""
+    return type_.lower().startswith(SERVER_AGENT_PREFIXES + DATABASE_AGENT_PREFIXES)
 
 
 class ServingPrimitives(NamedTuple):

@@ -80,7 +80,7 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
     origins, explanation = StatementIndex(cib), session.why(name, lang=lang)
     parts = [
         f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
-        *(f"<p>{escape(note)}</p>" for note in explanation.notes),
+        *(f"<p>{escape(note)}</p>" for note in explanation.details),
         _render_list(
             "explanation.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang
         ),

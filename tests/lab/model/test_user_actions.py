@@ -109,10 +109,10 @@ def test_break_command_stops_each_resource_type(daemons: Session) -> None:
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_apache_is_killed_using_configured_pid_file(dialect: str) -> None:
+def test_apache_is_killed_with_its_workers(dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
     line = build_break_command(element(session, "httpd"), "node1", session.world)
-    assert line == "kill -9 $(cat /var/run/httpd/httpd.pid)"
+    assert line == "pkill -9 -x httpd"
     assert build_break_command(element(session, "httpd"), "node2", session.world) is None
 
 

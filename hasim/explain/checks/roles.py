@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 
 from hasim.cib import Element
 from hasim.core.resource import Bundle, Resource
@@ -11,39 +10,13 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.unpack.location import match_pattern
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.i18n import translate
+from hasim.explain.checks.config_error import ConfigError, Symptom
 
 _PROMOTION_ACTIONS = ("promote", "demote")
 
 
-@dataclass(frozen=True, slots=True)
-class ImpossibleRole:
-    """A constraint that applies a promotion role or action to a resource that is not promotable.
-
-    `setting` is the offending attribute, such as ``rsc-role=Promoted``. `related` holds the ids of the top-level
-    resources in the constraint. `is_ignored` is True if the scheduler is known to ignore the constraint for this
-    resource.
-    """
-
-    constraint: str
-    resource: str
-    setting: str
-    related: frozenset[str]
-    is_ignored: bool
-
-    @property
-    def message(self) -> str:
-        """The key of the message that describes the mistake."""
-        return "explanation.impossible-role.ignored" if self.is_ignored else "explanation.impossible-role"
-
-    def describe(self, lang: str) -> str:
-        """Describe the mistake, its effect and the correction."""
-        return translate(self.message, lang, id=self.constraint, resource=self.resource, setting=self.setting)
-
-
-def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
-    """Find impossible roles in location, colocation, ordering and ticket constraints, including resource sets."""
-    found: dict[tuple[str, str], ImpossibleRole] = {}
+def check_roles(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each constraint that applies a promotion role or action to a resource without roles."""
     for constraint in cluster.cib.constraints.children:
         references = list(_iter_references(cluster, constraint))
         related = frozenset(resource.top.id for resources, _, _ in references for resource in resources)
@@ -58,10 +31,11 @@ def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
             mistaken = [resource for resource in resources if not _is_promotable(resource)]
             if constraint.get("rsc-pattern") and len(mistaken) < len(resources):
                 continue  # Here the role only filters the matching resources.
+            message = "explanation.impossible-role.ignored" if is_ignored else "explanation.impossible-role"
             for resource in mistaken:
-                finding = ImpossibleRole(constraint.id, resource.id, f"{name}={value}", related, is_ignored)
-                found.setdefault((constraint.id, resource.id), finding)
-    return list(found.values())
+                key = f"constraint:{constraint.id} {resource.id}=not-promotable"
+                fields = {"resource": resource.id, "setting": f"{name}={value}"}
+                yield ConfigError(key, constraint.id, related, message, fields, Symptom.PLACEMENT)
 
 
 def _is_promotable(resource: Resource) -> bool:

@@ -1,0 +1,64 @@
+"""Checks for common configuration mistakes, shared by `Session.why` and ``hasim check``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import replace
+
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision
+from hasim.explain.checks import dependencies, options, resources, roles
+from hasim.explain.checks.config_error import ConfigError, Symptom
+from hasim.explain.explanation import Explanation
+from hasim.explain.what_if import CibEdit
+
+__all__ = ["ConfigError", "add_mistakes", "find_config_errors"]
+
+MAX_CORRECTIONS = 4
+"""The maximum number of scheduler runs for finding the mistake that decides a resource's state."""
+_CHECKS = (
+    options.check_options,
+    roles.check_roles,
+    resources.check_failed_stops,
+    resources.check_parameters,
+    resources.check_duplicate_addresses,
+    dependencies.check_shared_devices,
+    dependencies.check_drbd_colocation,
+    dependencies.check_orders_and_addresses,
+    resources.check_fence_targets,
+    resources.check_locations,
+    resources.check_monitors,
+    dependencies.check_storage,
+)
+
+
+def find_config_errors(decision: Decision) -> tuple[ConfigError, ...]:
+    """Return the mistakes in a scheduled cluster that can be found without injecting a fault."""
+    errors: dict[str, ConfigError] = {}
+    for error in (error for check in _CHECKS for error in check(decision.cluster)):
+        errors.setdefault(error.key, error)
+    return tuple(errors.values())
+
+
+def add_mistakes(
+    explanation: Explanation, decision: Decision, leaf: Primitive, changes_outcome: Callable[[CibEdit], bool]
+) -> Explanation:
+    """Add the mistakes that concern a primitive to its explanation.
+
+    A mistake comes first only if its correction changes the scheduler's decision or the primitive shows its symptom.
+    """
+    lang = explanation.lang
+    errors = sorted(find_config_errors(decision), key=lambda error: leaf.top.id not in error.related)
+    own = [error for error in errors if leaf.top.id in error.related]
+    symptoms = {Symptom.PLACEMENT} if explanation.situation.startswith("running") else set()
+    if any(item.resource.top is leaf.top and item.operation.operation == "start" for item in decision.cluster.failures):
+        symptoms.add(Symptom.FAILURE)
+    corrections = [(error, error.correction) for error in errors if error.correction][:MAX_CORRECTIONS]
+    deciding = [error for error, correction in corrections if changes_outcome(correction)]
+    deciding += (error for error in own if error.symptom in symptoms)
+    # Omit the constraints and failures that the explanation already names.
+    named = {name for cause in explanation.causes for name in cause.elements}
+    named.update(re.findall(r"[\w.-]*\w", explanation.cause, re.ASCII))
+    warnings = tuple(error.describe(lang) for error in own if error.fields.get("element") not in named)
+    return replace(explanation, mistake=deciding[0].describe(lang) if deciding else "", warnings=warnings)

@@ -1,0 +1,60 @@
+"""The data model of configuration mistakes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum, auto
+
+from hasim.explain.what_if import CibEdit
+from hasim.i18n import translate
+
+
+class Symptom(Enum):
+    """What a mistake explains about the resources that it affects."""
+
+    PLACEMENT = auto()
+    FAILURE = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigError:
+    """A mistake in a configuration.
+
+    Attributes
+    ----------
+    key : str
+        The identifier in a baseline.
+    subject : str
+        The misconfigured constraint, resource, option or node.
+    related : frozenset of str
+        Ids of the affected top-level resources.
+    message : str
+        The key of the message.
+    fields : mapping
+        Values for the message.
+    symptom : Symptom, optional
+        What the mistake explains about the current state.
+    is_certain : bool
+        False if the configuration may be intended. Such a mistake does not fail a check.
+    correction : callable, optional
+        Returns a CIB without the mistake, so that the scheduler can test whether it matters.
+    """
+
+    key: str
+    subject: str
+    related: frozenset[str]
+    message: str
+    fields: Mapping[str, str] = field(default_factory=dict)
+    symptom: Symptom | None = None
+    is_certain: bool = True
+    correction: CibEdit | None = field(default=None, repr=False, compare=False)
+
+    def describe(self, lang: str) -> str:
+        """Describe the mistake, its effect and the correction."""
+        places = {
+            name: translate(f"check.option.{name}.{place}", lang, owner=self.fields["owner"])
+            for name, place in self.fields.items()
+            if name in ("where", "instead")
+        }
+        return translate(self.message, lang, id=self.subject, **{**self.fields, **places})

@@ -1,0 +1,154 @@
+"""Detection of mistakes in the definitions and location constraints of individual resources."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Mapping
+from difflib import get_close_matches
+from ipaddress import ip_interface
+from typing import Final
+
+from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
+from hasim.cluster.agents.node_attributes import (
+    PING_AGENTS,
+    find_external_attributes,
+    iter_published_attributes,
+    iter_tested_attributes,
+)
+from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
+from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.status.service_availability import MONITORING_AGENTS
+from hasim.core.resource import Clone, Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve
+from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.explain.checks.config_error import ConfigError, Symptom
+from hasim.tools.equivalents.diff import is_cli_constraint
+
+CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
+"""The file system types that the Filesystem agent of resource-agents 4.12 allows in a clone."""
+ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
+BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
+DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
+"""The parameters that together identify a management board. The first two specify its host."""
+
+
+def list_enabled(cluster: WorkingSet) -> list[Primitive]:
+    """Return the configured primitives that are not disabled, with one instance for each cloned primitive."""
+    leaves = (leaf for leaf in cluster.leaves() if not leaf.removed and leaf.target_role is not Role.STOPPED)
+    return list({leaf.configured_id: leaf for leaf in leaves}.values())
+
+
+def check_failed_stops(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each resource that is blocked because its stop failed while fencing is disabled."""
+    for failure in cluster.failures if not cluster.options.fencing_enabled else ():
+        name, related = failure.resource.configured_id, frozenset({failure.resource.top.id})
+        if failure.operation.operation == "stop" and failure.resource.blocked:
+            fields = {"node": failure.node.name, "element": failure.operation.id}
+            yield ConfigError(f"resource:{name} blocked", name, related, "check.error.stop", fields)
+
+
+def check_monitors(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each service, ping resource or promoted role that no recurring monitor watches."""
+    for leaf in list_enabled(cluster):
+        is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
+        if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
+            continue
+        roles = {
+            Role.parse(operation.get("role"))
+            for (task, interval), operation in leaf.operation_by_key.items()
+            if task in ("monitor", "status") and interval and parse_boolean(operation.get("enabled")) is not False
+        } - {Role.STOPPED}
+        name, related = leaf.configured_id, frozenset({leaf.top.id})
+        if not roles or (leaf.top.promotable and Role.PROMOTED not in roles):
+            message = "check.error.monitor.promoted" if roles else "check.error.monitor"
+            yield ConfigError(f"resource:{name} monitor", name, related, message)
+
+
+def check_locations(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield the location constraints that a move left behind, or that name an unknown node or node attribute."""
+    cib = cluster.cib
+    defined = {attribute.name for attribute in iter_published_attributes(cib)}
+    defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
+    unset = find_external_attributes(cib).difference(*(node.attributes for node in cluster.nodes))
+    for constraint in cib.constraints.all("rsc_location"):
+        name, node, resource = constraint.id, constraint.get("node"), constraint.get("rsc") or ""
+        related = frozenset(item.top.id for item in resolve(cluster, resource))
+        if is_cli_constraint(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
+            fields = {"resource": resource, "element": name}
+            yield ConfigError(f"constraint:{name} leftover", name, related, "check.error.leftover", fields)
+        if node and cluster.node(node) is None:
+            fields = {"node": node}
+            yield ConfigError(f"constraint:{name} node", name, related, "check.error.node", fields, is_certain=False)
+        for attribute in sorted(unset.intersection(iter_tested_attributes(constraint))):
+            for similar in get_close_matches(attribute, defined, 1, cutoff=0.8):
+                key, fields = f"constraint:{name} attribute", {"name": attribute, "similar": similar}
+                yield ConfigError(key, name, related, "check.error.attribute", fields, is_certain=False)
+
+
+def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each resource whose address another resource holds on a different node."""
+    owners: dict[str, Primitive] = {}
+    for leaf in cluster.leaves():
+        values = get_parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
+        if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
+            continue
+        owner = owners.setdefault(values["ip"], leaf)
+        if set(owner.active_on) != set(leaf.active_on):
+            name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
+            related = frozenset({leaf.top.id, owner.top.id})
+            yield ConfigError(f"resource:{name} duplicate", name, related, "check.error.duplicate", fields)
+
+
+def check_fence_targets(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each node whose power device would switch off another node."""
+    owners: dict[Hashable, str] = {}
+    nodes = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
+    for device in read_devices(cluster.cib, cluster.now):
+        agent_class = AGENT_CLASSES.get(device.type)
+        if agent_class is None or agent_class.effect is not FenceEffect.POWER:
+            continue
+        address = tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
+        is_board = agent_class.dependency is FenceDependency.BMC and any(address[:2])
+        for node in (name for name in device.hosts or device.aliases if name in nodes):
+            plug = device.aliases.get(node)
+            outlet = (device.id, plug) if plug else (device.type, address) if is_board else node
+            other = plug if plug in nodes else owners.setdefault(outlet, node)
+            if other != node:
+                key, fields = f"resource:{device.id} target={node}", {"node": node, "other": str(other)}
+                yield ConfigError(key, device.id, frozenset({device.id}), "check.error.target", fields)
+
+
+def check_parameters(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each address or cloned mount that its agent rejects."""
+    for leaf in list_enabled(cluster):
+        for node in cluster.nodes if leaf.provider == "heartbeat" else ():
+            yield from _check_values(leaf, get_parameters(leaf, node))
+
+
+def _check_values(leaf: Primitive, values: Mapping[str, str]) -> Iterator[ConfigError]:
+    name, related = leaf.configured_id, frozenset({leaf.top.id})
+    if leaf.type in ADDRESS_TYPES and values.get("ip"):
+        address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
+        try:
+            ip_interface(address)
+        except ValueError:
+            fields = {"address": address}
+            yield ConfigError(f"resource:{name} address", name, related, "check.error.address", fields, Symptom.FAILURE)
+    if leaf.type == "Filesystem" and isinstance(leaf.top, Clone) and is_exclusive_mount(values):
+        fields = {"setting": f"fstype={values.get('fstype') or 'auto'}"}
+        yield ConfigError(f"resource:{name} fstype", name, related, "check.error.fstype", fields, Symptom.FAILURE)
+
+
+def is_exclusive_mount(values: Mapping[str, str]) -> bool:
+    """Return whether the Filesystem agent refuses to run this mount as a clone.
+
+    Read-only mounts are not exempt, because they can still replay a journal.
+    """
+    fstype = values.get("fstype", "")
+    if fstype in SINGLE_NODE_TYPES:
+        return not is_true(values.get("force_clones"))
+    is_read_only = "ro" in values.get("options", "").split(",")
+    is_block_device = values.get("device", "").startswith(BLOCK_DEVICE_PREFIXES)
+    return is_block_device and not is_read_only and fstype not in CLONEABLE_FILE_SYSTEMS
