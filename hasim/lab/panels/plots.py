@@ -28,6 +28,7 @@ OVERVIEW: Final = "overview"
 FILE_FORMATS: Final = ("png", "svg")
 SAVED_SIZE_PIXELS: Final = (800, 320)
 """The size of the default plot in a file."""
+_LATEST_TRANSITION: Final = -1  # A dropdown whose value is None shows no label.
 
 
 class PlotWidget(anywidget.AnyWidget):
@@ -135,7 +136,8 @@ class PlotsPanel(ObservingView):
                 file_format=file_format,
                 scores_of=self.scores_of,
             )
-        args = (self._transition.value,) if kind == "transition" and self._transition.value is not None else ()
+        number = self._transition.value
+        args = (number,) if kind == "transition" and number != _LATEST_TRANSITION else ()
         return render_plot(
             kind, self._session, *args, lang=lang, file_format=file_format, pixel_ratio=ratio, palette=palette
         )
@@ -145,9 +147,9 @@ class PlotsPanel(ObservingView):
         self.plot.send({"download": name, "src": self._render(SAVED_SIZE_PIXELS, LIGHT, file_format, 2).to_uri()})
 
 
-def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
+def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int], ...]:
     """Return the dropdown options for the current and past transitions, latest first."""
-    options: list[tuple[str, int | None]] = [(translate("panel.plots.latest", lang), None)]
+    options = [(translate("panel.plots.latest", lang), _LATEST_TRANSITION)]
     numbers = set()
     for record in reversed(session.records()):
         number = record.number if isinstance(record, TransitionRecord) else None

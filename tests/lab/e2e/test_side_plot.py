@@ -81,3 +81,16 @@ def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     saved = json.loads(lab_page.save())["cells"][1]["outputs"][-1]["data"]
     assert "image/png" in saved
     assert "moved to node2" in "".join(saved["text/html"])
+
+
+@pytest.mark.exhaustive
+def test_wide_plot_scrolls_instead_of_shrinking(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1024, "height": 680})
+    lab_page.open_lab(browser.BOARD, "%%on node1\ncrm node standby node1")
+    page.select_option(".hasim-plot-kind select", label="Transition")
+    image = page.locator(f"{browser.PLOT}[width]")
+    width = int(image.get_attribute("width"))
+    assert image.bounding_box()["width"] == pytest.approx(width, abs=1)
+    assert page.locator(".hasim-plot").bounding_box()["width"] < width
+    assert page.locator(".hasim-plot-transition option:checked").text_content().split() == ["current", "or", "latest"]

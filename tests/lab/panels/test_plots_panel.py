@@ -43,7 +43,7 @@ def test_past_transition_can_be_chosen(board: Board) -> None:
     board.view.plots._kind.value = "transition"
     number = board.view.plots._transition
     last, first = number.options[1][1], number.options[-1][1]
-    assert number.options[0][1] is None
+    assert number.label == "current or latest"
     assert last > first
     number.value = first
     alt = request_plot(board)["alt"]
