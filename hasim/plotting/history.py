@@ -67,7 +67,8 @@ class _Lane(NamedTuple):
 
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
-    return 6.0, 1.4 + 0.24 * min(len(resolve_source(source, None)[0].primitives), 30)
+    rows = len(resolve_source(source, None)[0].primitives)
+    return 6.0, 1.4 + 0.24 * min(max(rows, 3), 30)  # In a lower figure, the legend overlaps the action labels.
 
 
 def plot_history(
