@@ -17,7 +17,7 @@ from hasim.linux.packages.catalog import get_catalog
 ROOTFS = Path(hasim.data.__file__).with_name("rootfs")
 
 
-@pytest.mark.parametrize("file", ["agents", "options", "pcs", "results", "schema", "texts", "tools", "verbs"])
+@pytest.mark.parametrize("file", ["agent_checks", "agents", "options", "pcs", "results", "schema", "texts", "tools", "verbs"])
 def test_split_toml_tables_match_complete_file(file: str) -> None:
     assert {name: tomllib.loads(body) for name, body in split_toml(file).items()} == load_toml(file)
 

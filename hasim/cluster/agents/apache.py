@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.agents.status_page import fetch_page, has_match
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.machine import Machine
@@ -93,18 +93,17 @@ GRACEFUL_STOP_MS, RETRY_INTERVAL_MS, NO_OP_STOP_MS, ORPHAN_CHECK_MS = 2100, 1000
 TERM_TIMEOUT_MS = 10_000
 """Time in ms allowed for the server to exit after SIGTERM. The graceful stop before it may use half the timeout."""
 NO_RESPONSE = -1
-INVALID_ENVIRONMENT_REASON = "environment is invalid, resource considered stopped"
-"""The exit reason if the program or the configuration file is missing."""
 
 
 @register_agent("ocf:heartbeat:apache")
 class Apache(ResourceAgent):
     """ocf:heartbeat:apache: the web server, monitored through its PID file and its status page."""
 
+    checks = "apache"
     fits_any_server = False
 
     def _config(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        return parameters.get("configfile", machine.os.apache.config)
+        return parameters.get("configfile") or machine.os.apache.config
 
     def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
         """Return the process ID from the pid file if that process is alive, else 0."""
@@ -137,13 +136,10 @@ class Apache(ResourceAgent):
             return False
         return any(path in process.command for process in processes) or self.is_running(machine, parameters)
 
-    def _validate(self, call: AgentCall) -> str:
-        """Return an error message if the program or configuration file is missing, or else ""."""
-        binary = call.parameters.get("httpd", call.machine.os.apache.program)
-        if call.machine.find_file(binary) is None:
-            return "apache httpd program not found"
-        path = self._config(call.machine, call.parameters)
-        return "" if call.machine.find_file(path) is not None else f"Configuration file {path} not found!"
+    def get_defaults(self, call: AgentCall) -> Mapping[str, str]:
+        """Return the distribution's program and configuration file."""
+        layout = call.machine.os.apache
+        return {"httpd": layout.program, "#httpd": layout.program, "configfile": layout.config}
 
     def _check_status(self, call: AgentCall) -> int:
         """Return the server's status, which is ERROR for an invalid status page and NO_RESPONSE without a response."""
@@ -160,13 +156,6 @@ class Apache(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the process is alive and that its status page answers."""
-        missing = self._validate(call)
-        if missing:
-            return (
-                ActionResult(NOT_RUNNING, missing, MONITOR_MS)
-                if call.probe
-                else ActionResult(ERROR, INVALID_ENVIRONMENT_REASON, MONITOR_MS)
-            )
         state = self._check_status(call)
         if state == NO_RESPONSE:
             return ActionPending("silent", CHECK_INTERVAL_MS)
@@ -186,9 +175,6 @@ class Apache(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start httpd and wait until its status page responds or the operation times out."""
-        missing = self._validate(call)
-        if missing:
-            return ActionResult(NOT_INSTALLED, INVALID_ENVIRONMENT_REASON)
         if not call.phase and self.pid(call.machine, call.parameters):
             # The agent does not check the status page if httpd is already running.
             return ActionResult(OK, after=MONITOR_MS)
@@ -210,32 +196,32 @@ class Apache(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server gracefully, then with SIGTERM, and finally terminate any orphaned workers."""
-        if self._validate(call):
-            return ActionResult(OK)
         pid = self.pid(call.machine, call.parameters)
         if pid and not call.phase:
             kill(call.sim, call.node, pid, WINCH)
-            return ActionPending("graceful", GRACEFUL_STOP_MS)
+            return ActionPending("graceful", GRACEFUL_STOP_MS, (f"INFO: Attempting graceful stop of apache PID {pid}",))
         if pid and call.phase == "graceful" and call.elapsed < call.request.timeout // 2:
-            return ActionPending("graceful", RETRY_INTERVAL_MS)
+            return ActionPending("graceful", RETRY_INTERVAL_MS, call.progress)
         if pid and call.phase == "graceful":
             kill(call.sim, call.node, pid, TERM)
-            return ActionPending("forced", RETRY_INTERVAL_MS)
+            return ActionPending("forced", RETRY_INTERVAL_MS, (*call.progress, f"INFO: Killing apache PID {pid}"))
+        if pid and call.elapsed < call.request.timeout // 2 + TERM_TIMEOUT_MS:
+            return ActionPending("forced", RETRY_INTERVAL_MS, call.progress)
         if pid:
-            patience = call.request.timeout // 2 + TERM_TIMEOUT_MS
-            return ActionResult(ERROR) if call.elapsed >= patience else ActionPending("forced", RETRY_INTERVAL_MS)
+            return ActionResult(ERROR, f"apache still running ({pid}). Killing pid failed.", log=call.progress or ())
         return self._kill_orphans(call)
 
     def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
         """Send SIGTERM, SIGHUP and SIGKILL, one second apart, until no process with this configuration remains."""
         orphans = self._find_orphans(call)
         if not orphans:
-            return ActionResult(OK, after=ORPHAN_CHECK_MS if call.phase in _SIGNALS else NO_OP_STOP_MS)
+            log = (*call.progress, "INFO: apache stopped.") if call.progress else ("INFO: apache is not running.",)
+            return ActionResult(OK, after=ORPHAN_CHECK_MS if call.phase in _SIGNALS else NO_OP_STOP_MS, log=log)
         phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
         for orphan in orphans:
             if orphan in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
                 kill(call.sim, call.node, orphan, signal)
-        return ActionPending(phase, RETRY_INTERVAL_MS)
+        return ActionPending(phase, RETRY_INTERVAL_MS, call.progress)
 
     def _find_orphans(self, call: AgentCall) -> list[int]:
         """Return the process IDs of httpd processes with this configuration file that run without their parent."""

@@ -6,8 +6,11 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from hasim.cluster.agents.ocf import UNIMPLEMENTED
+from hasim.cluster.agents.ocf import ERROR, EXIT_REASON_PREFIX, OK, UNIMPLEMENTED
+from hasim.cluster.agents.validation import CheckRule, iter_failed_rules, merge_values
 from hasim.cluster.fencing.catalog import AGENT_CLASSES
+from hasim.data import load_table
+from hasim.linux.log import syslog
 from hasim.linux.packages.agent_files import format_model_call, read_agent_script
 from hasim.linux.packages.executables import AGENTS
 
@@ -38,6 +41,8 @@ class ActionResult:
         The output of a script agent.
     is_volatile : bool
         Whether the next monitor can return a different result even if its machine does not change.
+    log : tuple of str
+        The messages that a built-in agent writes before its exit reason, such as ``INFO: apache stopped.``.
     """
 
     rc: int
@@ -47,6 +52,14 @@ class ActionResult:
     stdout: str = ""
     stderr: str = ""
     is_volatile: bool = False
+    log: tuple[str, ...] = ()
+
+    def format_stderr(self, prefix: str = "") -> str:
+        """Return what the agent writes to standard error when a user runs it, with `prefix` before each log message."""
+        lines = [line if line.startswith(EXIT_REASON_PREFIX) else prefix + line for line in self.log]
+        if self.reason and not self.status:
+            lines.append(EXIT_REASON_PREFIX + self.reason)
+        return self.stderr or "".join(f"{line}\n" for line in lines)
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,8 +137,8 @@ class AgentCall:
 
     @property
     def probe(self) -> bool:
-        """Whether the call is a probe, which is a one-time monitor that the cluster requested."""
-        return self.request.operation == "monitor" and self.request.interval == 0 and not self.by_hand
+        """Whether the call is a probe, which is a monitor without an interval."""
+        return self.request.operation == "monitor" and self.request.interval == 0
 
     @property
     def elapsed(self) -> int:
@@ -145,6 +158,8 @@ class ResourceAgent:
         The names of the agent's parameters.
     required : tuple of str
         The names of the required parameters.
+    checks : str
+        The agent's table in ``data/agent_checks.toml``, whose rules are applied before each action.
     reloadable : frozenset of str or None
         The parameters that can change without a restart, or None if the agent has no reload action.
     timeouts : mapping of str to int
@@ -161,6 +176,7 @@ class ResourceAgent:
         Whether any server meets the agent's requirements. If not, imported clusters use a stub instead.
     """
 
+    checks: ClassVar[str] = ""
     wide: ClassVar[bool] = False
     in_executor: ClassVar[bool] = False
     reloadable: ClassVar[frozenset[str] | None] = None
@@ -187,12 +203,56 @@ class ResourceAgent:
         """Return the actions that the agent implements, each with its recommended timeout in seconds."""
         return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
 
+    @property
+    def can_validate(self) -> bool:
+        """Whether the ``validate-all`` action is simulated."""
+        return bool(self.checks) or hasattr(self, "validate_all")
+
+    def get_defaults(self, call: AgentCall) -> Mapping[str, str]:
+        """Return the values for the agent's checks that depend on the machine or on other parameters."""
+        return {}
+
     def execute(self, call: AgentCall) -> ActionOutcome:
-        """Run the requested action. The exit status is ``UNIMPLEMENTED`` if the agent lacks that action."""
+        """Check the parameters and run the action. The exit status is ``UNIMPLEMENTED`` if the agent lacks it."""
+        if self.checks and not call.phase and (failure := self._run_checks(call)):
+            return failure
         method: Callable[[AgentCall], ActionOutcome] | None = getattr(
             self, call.request.operation.replace("-", "_"), None
         )
-        return method(call) if method is not None else ActionResult(UNIMPLEMENTED)
+        if method is None:
+            return ActionResult(OK if self.checks and call.request.operation == "validate-all" else UNIMPLEMENTED)
+        return method(call)
+
+    def _run_checks(self, call: AgentCall) -> ActionResult | None:
+        """Return the result of the first check that fails, or None."""
+        request, action = call.request, "probe" if call.probe else call.request.operation
+        given = {name: value for name, value in call.parameters.items() if value}
+        values = merge_values(self.checks, self.get_defaults(call), given, request.meta, {"#id": request.resource})
+        for rule in iter_failed_rules(self.checks, action, values, call.machine):
+            log = (f"ERROR: {rule.error.format_map(values)}",) if rule.error else ()
+            result: ActionResult | None = ActionResult(rule.rc, rule.reason.format_map(values), log=log)
+            if rule.method:
+                result = getattr(self, rule.method)(call)
+            if result is None:
+                continue
+            result = _apply_handler(rule, action, result)
+            if action == "start" and not call.by_hand:
+                for line in result.format_stderr().replace(EXIT_REASON_PREFIX, "ERROR: ").splitlines():
+                    syslog(call.sim, call.node, f"{request.type}({request.resource})", line)
+            return result
+        return None
+
+
+def _apply_handler(rule: CheckRule, action: str, result: ActionResult) -> ActionResult:
+    """Adapt a failed check to the action. For example, a resource that cannot run is usually reported as stopped."""
+    handler = load_table("agent_checks", "handlers")[rule.handler]
+    result = replace(result, rc=handler.get(action, result.rc))
+    if action in handler and result.rc != ERROR:
+        return replace(result, reason="") if rule.quiet else result
+    if "reason" not in handler:
+        return result
+    earlier = (EXIT_REASON_PREFIX + result.reason,) if result.reason else ()
+    return replace(result, reason=handler["reason"], log=(*result.log, *earlier))
 
 
 _agents: dict[str, ResourceAgent] = {}

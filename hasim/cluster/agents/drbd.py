@@ -26,6 +26,7 @@ They apply if the data is merely consistent, up to date only on the peer, up to 
 class Drbd(ResourceAgent):
     """ocf:linbit:drbd: a replicated block device. Promotion scores show which replicas are up to date."""
 
+    checks = "drbd"
     fits_any_server = False
     has_metadata = False
     wide = True
@@ -55,9 +56,8 @@ class Drbd(ResourceAgent):
     def _get_replica(self, call: AgentCall) -> drbd_state.DrbdReplica:
         return drbd_state.load(call.machine, self._name(call))
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        if not self._name(call):
-            return ActionResult(NOT_CONFIGURED, "No resource name specified!", 30)
+    def check_resource(self, call: AgentCall) -> ActionResult | None:
+        """Check that the DRBD resource is configured and allows as many Primaries as the clone."""
         config = drbd_state.list_resources(call.machine).get(self._name(call))
         if config is None:
             reason = f"DRBD resource {self._name(call)} not found in configuration file /etc/drbd.conf."
@@ -71,9 +71,6 @@ class Drbd(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED, OK, or NOT_RUNNING according to the role, and update the promotion score."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         drbd_state.synchronize(call.sim, call.node, self._name(call))
         role = self._get_replica(call).role
         if role == DOWN:
@@ -91,7 +88,8 @@ class Drbd(ResourceAgent):
     def _update_score(self, call: AgentCall) -> None:
         """Set the promotion score according to the local disk state and the connection to the peer."""
         copy = self._get_replica(call)
-        consistent, remote, unknown, known = (call.parameters.get("adjust_master_score") or SCORES).split()
+        scores = call.parameters.get("adjust_master_score", "").split()
+        consistent, remote, unknown, known = scores if len(scores) == 4 else SCORES.split()
         linked = drbd_state.list_connected_peers(call.sim, call.node, self._name(call))
         if copy.up_to_date:
             self._set(call, known if copy.role == PRIMARY or linked else unknown)
@@ -106,9 +104,6 @@ class Drbd(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Bring the local replica up as Secondary and connect to the peer."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         # Without an OS profile, a replica that was never created is treated as initialized.
         if call.machine.os.name and not call.machine.files.is_file(drbd_state.get_state_path(self._name(call))):
             return ActionResult(ERROR, "No valid meta-data signature found", START_MS)
@@ -118,9 +113,6 @@ class Drbd(ResourceAgent):
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Become Primary; fails if the local data is outdated or a second Primary is not allowed."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)

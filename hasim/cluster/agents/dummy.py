@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.linux.machine import Machine
 
 DURATION_MS = 30
@@ -19,6 +19,7 @@ COLLISION_REASON = "alternate universe collision"
 class Dummy(ResourceAgent):
     """ocf:pacemaker:Dummy: a test resource that consists of a state file. It fails if the file is deleted."""
 
+    checks = "pacemaker:Dummy"
     directory = "/run"
     drops_instance_number = True
     parameters: tuple[str, ...] = ("state", "passwd", "fake", "op_sleep", "fail_start_on", "envfile")
@@ -111,16 +112,12 @@ class Dummy(ResourceAgent):
         """Accept new parameter values, starting the resource if it is stopped."""
         return self.start(call)
 
-    def validate_all(self, call: AgentCall) -> ActionOutcome:
-        """Check that `op_sleep` is a number."""
-        text = call.parameters.get("op_sleep", "0")
-        return ActionResult(OK if text.isdecimal() else NOT_CONFIGURED, after=DURATION_MS)
-
 
 @register_agent("ocf:heartbeat:Dummy")
 class HeartbeatDummy(Dummy):
     """ocf:heartbeat:Dummy: the same as `ocf:pacemaker:Dummy`, but with its state file in a different location."""
 
+    checks = "heartbeat:Dummy"
     directory = "/run/resource-agents"
     drops_instance_number = False
     parameters = ("state", "fake")

@@ -26,8 +26,6 @@ from hasim.util.fast_replace import replace
 START_MS, MONITOR_MS, STOP_MS = 180, 60, 120
 UNMOUNT_TIMEOUT_MS = 6000
 """Time in ms for which the agent retries unmounting a busy file system."""
-REQUIRED_PROGRAMS = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
-"""Programs that the agent requires for every action and that a minimal installation may lack."""
 CLUSTER_AWARE = frozenset({"gfs2", "ocfs2", "nfs", "nfs4", "cifs", "smbfs", "glusterfs", "ceph", "tmpfs", "none"})
 """File system types that several machines may mount at the same time."""
 SINGLE_NODE_TYPES = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jfs"})
@@ -48,33 +46,21 @@ def fail_mount(device: str, directory: str) -> ActionResult:
 class Filesystem(ResourceAgent):
     """ocf:heartbeat:Filesystem: a mounted file system. In a split brain, two nodes can write to the same disk."""
 
+    checks = "Filesystem"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether something is mounted on the directory."""
         return find_mount(machine, parameters.get("directory", "")) is not None
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return an error if the `device` or `directory` parameter or a required program is missing."""
-        if not call.parameters.get("device"):
-            return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
-        if not call.parameters.get("directory"):
-            return ActionResult(NOT_CONFIGURED, "Please specify the directory", 30)
-        missing = next((name for name in REQUIRED_PROGRAMS if call.machine.find_file(name) is None), None)
-        if missing:
-            name = missing.rpartition("/")[2]
-            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {name}", 30)
-        return None
-
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the mount table; with OCF_CHECK_LEVEL 10 or 20, the block device must also be readable."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         mount = find_mount(call.machine, call.parameters["directory"])
         if mount is None:
             return ActionResult(NOT_RUNNING, after=MONITOR_MS)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
+        if level.isdecimal() and level.lstrip("0") not in ("", "10", "20"):
+            return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", MONITOR_MS)
         if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
             return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR_MS)
         return ActionResult(OK, after=MONITOR_MS)
@@ -86,9 +72,6 @@ class Filesystem(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the device. Fails if it is missing, read-only, inaccessible, or lacks the configured file system."""
-        lacking = self._validate(call) or self._check_clone_safety(call)
-        if lacking:
-            return lacking
         device, directory = call.parameters["device"], call.parameters["directory"].rstrip("/") or "/"
         fstype = call.parameters.get("fstype") or "auto"
         if find_mount(call.machine, directory):
@@ -113,21 +96,6 @@ class Filesystem(ResourceAgent):
             self._record_double_mount(call, done)
         return ActionResult(OK, after=START_MS)
 
-    def _check_clone_safety(self, call: AgentCall) -> ActionResult | None:
-        """Return an error if the resource is a clone of a file system that only one machine may mount."""
-        fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
-        cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
-        if (
-            not cloned
-            or fstype not in SINGLE_NODE_TYPES
-            or "ro" in options
-            or is_true(call.parameters.get("force_clones"))
-        ):
-            return None
-        return ActionResult(
-            NOT_CONFIGURED, f"DANGER! {fstype} on {call.parameters['device']} is NOT cluster-aware!", 40
-        )
-
     def _record_double_mount(self, call: AgentCall, mount: MountEntry) -> None:
         """Record a "double-mount" event if another machine has mounted the same disk without a cluster file system."""
         if mount.fstype in CLUSTER_AWARE or not is_local(mount.device, mount.fstype):
@@ -149,10 +117,9 @@ class Filesystem(ResourceAgent):
 
         A file system exported over NFS stays busy regardless of signals, so the agent gives up after 6 seconds.
         """
-        lacking = self._validate(call)
         directory = call.parameters.get("directory", "").rstrip("/") or "/"
-        if lacking or find_mount(call.machine, directory) is None:
-            return lacking or ActionResult(OK, after=STOP_MS)
+        if find_mount(call.machine, directory) is None:
+            return ActionResult(OK, after=STOP_MS)
         if is_true(call.parameters.get("force_unmount") or "yes"):
             for pid in filter(None, find_holders(call.machine, directory)):
                 kill(call.sim, call.node, pid, KILL if call.phase else TERM)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED, UNIMPLEMENTED
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.daemons import attributes
 from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import can_reach_peer
@@ -27,6 +27,7 @@ BEST_SCORE, STREAMING_SCORE, DISCONNECTED_SCORE = "1000", "100", "-INFINITY"
 class Pgsql(ResourceAgent):
     """ocf:heartbeat:pgsql: PostgreSQL, either standalone or with synchronous or asynchronous replication."""
 
+    checks = "pgsql"
     fits_any_server = False
     wide = True
 
@@ -78,6 +79,17 @@ class Pgsql(ResourceAgent):
             n for n in call.sim.nodes if n != call.node and can_reach_peer(call.sim, call.node, n, "tcp", 5432)
         )
         return next((name for name in reachable if self._role(call, name) == "primary"), "")
+
+    def get_defaults(self, call: AgentCall) -> Mapping[str, str]:
+        """Return the default programs, files, and user.
+
+        A data directory with a hand-written ``PG_VERSION`` stands in for a complete installation, so none are checked.
+        """
+        data, files = self._data(call.parameters), call.machine.files
+        if files.is_file(f"{data}/PG_VERSION") and not files.is_file(f"{data}/{postgres.CONTROL}"):
+            return {}
+        programs = {"pgctl": "/usr/bin/pg_ctl", "psql": "/usr/bin/psql"}
+        return {**programs, "pgdba": "postgres", "pgdata": data, "config": f"{data}/postgresql.conf"}
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the server's process and role; with replication, also update its attributes and promotion score."""
@@ -150,12 +162,8 @@ class Pgsql(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server, as a standby if replication is enabled. Fails if a crashed primary left its lock file."""
-        if call.parameters.get("rep_mode", "none") not in ("none", "async", "sync", "slave"):
-            return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", CHECK_MS)
         if self._role(call):
             return ActionResult(OK, after=CHECK_MS)
-        if not call.machine.files.is_dir(self._data(call.parameters)):
-            return ActionResult(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", CHECK_MS)
         if self._replicates(call) and call.machine.find_file(self._lock(call)):
             reason = f"My data may be inconsistent. You have to remove {self._lock(call)} file to force start."
             return ActionResult(ERROR, reason, CHECK_MS)
@@ -178,8 +186,6 @@ class Pgsql(ResourceAgent):
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Become primary: restart the server in that role, create the lock file, and begin a new timeline."""
-        if not self._replicates(call):
-            return ActionResult(UNIMPLEMENTED, after=CHECK_MS)
         if not self._role(call):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if self._role(call) != "primary":
@@ -192,8 +198,6 @@ class Pgsql(ResourceAgent):
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the server, because a running primary cannot become a standby."""
-        if not self._replicates(call):
-            return ActionResult(UNIMPLEMENTED, after=CHECK_MS)
         return self.stop(call)
 
     def stop(self, call: AgentCall) -> ActionOutcome:

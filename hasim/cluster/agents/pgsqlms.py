@@ -70,6 +70,10 @@ class Pgsqlms(ResourceAgent):
             return ActionResult(INVALID_ARGUMENTS, text, CHECK_MS)
         return None
 
+    def validate_all(self, call: AgentCall) -> ActionResult:
+        """Run the checks that precede the other actions."""
+        return self._validate(call) or ActionResult(OK, after=CHECK_MS)
+
     def _state(self, call: AgentCall) -> int:
         """Return the exit status of a monitor; after a crash, the role is read from the data directory."""
         data = self._data(call.parameters)

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.daemons import attributes
+from hasim.linux.filesystem import get_parent, normalize_path
 from hasim.linux.machine import Machine
 from hasim.linux.network.reachability import can_ping, is_address, is_internet_host, passes_firewalls, resolve
 
@@ -54,6 +55,7 @@ def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
 class Ping(ResourceAgent):
     """ocf:pacemaker:ping: a node attribute that counts the reachable hosts. A count of 0 is not a failure."""
 
+    checks = "ping"
     wide = True
     parameters = (
         "pidfile", "dampen", "name", "multiplier", "host_list", "attempts", "timeout", "options", "failure_score",
@@ -101,19 +103,16 @@ class Ping(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Ping all hosts if the resource was started, and update the attribute."""
-        if not call.parameters.get("host_list"):
-            return ActionResult(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
         if not call.phase and call.machine.find_file(self._pid_file(call.machine, call.parameters)) is None:
             return ActionResult(NOT_RUNNING, after=PROBE_MS)
         return self._rounds_and_result(call)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the pid file, ping all hosts and set the attribute."""
-        if not call.parameters.get("host_list"):
-            return ActionResult(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
         if not call.phase:
             path = self._pid_file(call.machine, call.parameters)
-            call.set_machine(call.machine.with_file(path, "", now=call.sim.now))
+            if call.machine.files.is_dir(get_parent(normalize_path(path))):  # The agent ignores this failure.
+                call.set_machine(call.machine.with_file(path, "", now=call.sim.now))
         return self._rounds_and_result(call)
 
     def stop(self, call: AgentCall) -> ActionOutcome:

@@ -105,6 +105,7 @@ class _Progress(NamedTuple):
 class ScriptAgent(ResourceAgent):
     """An OCF agent whose script runs in the simulated shell."""
 
+    can_validate = True
     has_metadata = False
     phases = (_RUNNING, _ENDLESS)
 

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.cluster.agents.status_page import fetch_page, has_match
 from hasim.cluster.agents.stub import StubAgent, find_promotable
 from hasim.linux.machine import Machine
@@ -90,6 +90,7 @@ class PidFileAgent(ResourceAgent):
 class NginxAgent(PidFileAgent):
     """ocf:heartbeat:nginx: the web server, monitored through its PID file and, at depth 10, its status page."""
 
+    checks = "nginx"
     program = "/usr/sbin/nginx"
 
     def build_command(self, parameters: Mapping[str, str]) -> list[str]:
@@ -105,14 +106,16 @@ class NginxAgent(PidFileAgent):
         return match[1] if match else nginx.PID_FILE
 
     def validate_all(self, call: AgentCall) -> ActionResult:
-        """Check the installation and the configuration, as ``nginx -t`` does."""
-        if (result := super().validate_all(call)).rc:
-            return result
+        """Check the configuration, as ``nginx -t`` does."""
+        command = self.build_command(call.parameters)
         try:
-            nginx.read_config(call.machine, self.build_command(call.parameters))
+            nginx.read_config(call.machine, command)
         except ServerError as error:
-            return ActionResult(NOT_INSTALLED, str(error))
-        return result
+            if call.request.operation != "validate-all":
+                return ActionResult(NOT_INSTALLED, str(error))
+            reason = f"{self.program}  -t -c {command[-1]} reported a configuration error."
+            return ActionResult(NOT_CONFIGURED, reason, log=(f"ERROR: {error}",))
+        return ActionResult(OK)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the process. At depth 10 or above, also check that the status page matches ``status10regex``."""
@@ -158,6 +161,7 @@ class HaproxyAgent(PidFileAgent):
 class MysqlAgent(StubAgent):
     """A MariaDB or MySQL server with its data directory. Instances can be promoted but do not replicate."""
 
+    checks = "mysql"
     fits_any_server = False
 
     def _get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
@@ -180,24 +184,15 @@ class MysqlAgent(StubAgent):
         process = find_server(machine, self._get_pid_file(machine, parameters))
         return process is not None and not process.stopped
 
-    def validate_all(self, call: AgentCall) -> ActionResult:
-        """Check that the program, the option file and the data directory exist."""
-        files, binary = call.machine.files, call.parameters.get("binary") or "/usr/bin/mysqld_safe"
-        datadir = call.parameters.get("datadir") or mysql.DATADIR
-        if not find_mysqld(call.machine) or (binary.startswith("/") and not files.is_file(binary)):
-            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {binary}")
-        if not files.is_file(self._get_config(call)):
-            return ActionResult(NOT_INSTALLED, f"Config {self._get_config(call)} doesn't exist")
-        return (
-            ActionResult(OK)
-            if files.is_dir(datadir)
-            else ActionResult(NOT_INSTALLED, f"Datadir {datadir} doesn't exist")
-        )
+    def get_defaults(self, call: AgentCall) -> Mapping[str, str]:
+        """Return the distribution's program, option file, and data directory."""
+        binary = find_mysqld(call.machine) or "/usr/bin/mysqld_safe"
+        return {"binary": binary, "config": self._get_config(call), "datadir": mysql.DATADIR}
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server unless it is running; ``enable_creation`` initializes an empty data directory."""
-        if (result := self.validate_all(call)).rc or self._process(call) is not None:
-            return result
+        if self._process(call) is not None:
+            return ActionResult(OK)
         datadir = call.parameters.get("datadir") or mysql.DATADIR
         is_promotable = call.request.resource.partition(":")[0] in find_promotable(call)
         words = [

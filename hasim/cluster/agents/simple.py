@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_RUNNING, OK
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
@@ -20,6 +20,7 @@ _SECONDS = re.compile(r"[0-9]{1,12}(\.[0-9]*)?|\.[0-9]+")
 class AnythingAgent(ResourceAgent):
     """ocf:heartbeat:anything: a background program that is monitored by its process ID."""
 
+    checks = "anything"
     fits_any_server = False
 
     def _process(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
@@ -42,8 +43,6 @@ class AnythingAgent(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the program and write its process ID into the pid file."""
         binary = call.parameters.get("binfile", "")
-        if not call.machine.files.is_file(binary):
-            return ActionResult(NOT_INSTALLED, f"binfile {binary} does not exist or is not executable", ACTION_MS)
         if self._pid(call) is None:
             command = f"{binary} {call.parameters.get('cmdline_options', '')}".strip()
             user = call.parameters.get("user") or "root"
@@ -85,6 +84,7 @@ class StateFileAgent(ResourceAgent):
 class MailTo(StateFileAgent):
     """ocf:heartbeat:MailTo: an email on each start and stop, simulated as a line in the system log."""
 
+    checks = "MailTo"
     file_name = "MailTo_{resource}"
 
     def _mail(self, call: AgentCall, word: str) -> None:
@@ -98,15 +98,13 @@ class MailTo(StateFileAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Send an email about the takeover."""
-        if not call.parameters.get("email"):
-            return ActionResult(NOT_CONFIGURED, after=ACTION_MS)
         self._mail(call, "Takeover in progress")
         self._set(call, True)
         return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Send an email reporting that the resource is leaving this node."""
-        if self._is_up(call) and call.parameters.get("email"):
+        if self._is_up(call):
             self._mail(call, "Migrating resource away")
         self._set(call, False)
         return ActionResult(OK, after=ACTION_MS)

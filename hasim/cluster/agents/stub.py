@@ -201,6 +201,7 @@ class StubAgent(ResourceAgent):
 class ContainerAgent(StubAgent):
     """A bundle's container, which has its host's files and runs Pacemaker Remote."""
 
+    checks = "container"
     fits_any_server = False
 
 

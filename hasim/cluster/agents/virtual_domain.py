@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.remote.guest import GUEST_SPEC_KEY, read_guest_spec
 from hasim.cluster.status.records import DoubleMountRecord
 from hasim.linux.machine import Machine
@@ -22,6 +22,7 @@ FORCE_STOP_MARGIN_MS = 5000
 class VirtualDomain(ResourceAgent):
     """A virtual machine, with live migration (allow-migrate) and guest nodes (remote-node)."""
 
+    checks = "VirtualDomain"
     fits_any_server = False
 
     def _xml(self, machine: Machine, parameters: Mapping[str, str]) -> str:
@@ -32,25 +33,9 @@ class VirtualDomain(ResourceAgent):
         """Return whether the domain defined in the configuration file is running."""
         return find_process(machine, parse_name(self._xml(machine, parameters))) is not None
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return an error for a missing parameter, program, or configuration file. A stop succeeds without the file."""
-        if "config" not in call.parameters:
-            return ActionResult(NOT_CONFIGURED, "config: required parameter not set", CHECK_MS)
-        if call.machine.find_file("/usr/bin/virsh") is None:
-            return self._invalid(call, "virsh: required binary not installed")
-        if not self._xml(call.machine, call.parameters):
-            path = call.parameters["config"]
-            return self._invalid(call, f"Configuration file {path} does not exist or not readable.")
-        if not parse_name(self._xml(call.machine, call.parameters)):
-            return self._invalid(call, "Unable to determine domain name.")
-        return None
-
-    def _invalid(self, call: AgentCall, reason: str) -> ActionResult:
-        if call.request.operation == "stop":
-            return ActionResult(OK, after=CHECK_MS)
-        if call.request.operation == "monitor":
-            return ActionResult(NOT_RUNNING, after=CHECK_MS) if call.probe else ActionResult(ERROR, reason, CHECK_MS)
-        return ActionResult(NOT_INSTALLED, reason, CHECK_MS)
+    def get_defaults(self, call: AgentCall) -> Mapping[str, str]:
+        """Return the name of the domain in the configuration file."""
+        return {"#domain": self._name(call)}
 
     def _name(self, call: AgentCall) -> str:
         return parse_name(self._xml(call.machine, call.parameters))
@@ -58,13 +43,12 @@ class VirtualDomain(ResourceAgent):
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Query the domain's state. A paused domain counts as running."""
         up = find_process(call.machine, self._name(call)) is not None
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
+        return ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the domain from its configuration file."""
-        lacking = self._validate(call)
-        if lacking or find_process(call.machine, self._name(call)) is not None:
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        if find_process(call.machine, self._name(call)) is not None:
+            return ActionResult(OK, after=CHECK_MS)
         try:
             guest = read_guest_spec(call.request.meta)
             inside = {GUEST_SPEC_KEY: guest} if guest is not None else {}
@@ -87,10 +71,10 @@ class VirtualDomain(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Shut down the guest, powering it off shortly before the timeout or if force_stop is set."""
-        lacking, name = self._validate(call), self._name(call)
+        name = self._name(call)
         process = find_process(call.machine, name)
-        if lacking or process is None:
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        if process is None:
+            return ActionResult(OK, after=CHECK_MS)
         late = call.elapsed >= call.request.timeout - FORCE_STOP_MARGIN_MS
         done = call.elapsed >= libvirt.SHUTDOWN_MS and not process.stopped
         if late or done or is_true(call.parameters.get("force_stop")):
@@ -100,10 +84,8 @@ class VirtualDomain(ResourceAgent):
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Migrate the running domain. If the target rejects it, it keeps running on the source node."""
-        lacking, name = self._validate(call), self._name(call)
+        name = self._name(call)
         target = call.request.meta.get("CRM_meta_migrate_target", "")
-        if lacking:
-            return lacking
         if find_process(call.machine, name) is None:
             return ActionResult(ERROR, f"{name}: migrate_to: Not active locally!", CHECK_MS)
         if not call.phase:
@@ -117,4 +99,4 @@ class VirtualDomain(ResourceAgent):
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Wait until the domain is running on this node."""
         up = find_process(call.machine, self._name(call)) is not None
-        return self._validate(call) or (ActionResult(OK, after=CHECK_MS) if up else ActionPending("wait", 1000))
+        return ActionResult(OK, after=CHECK_MS) if up else ActionPending("wait", 1000)

@@ -35,6 +35,7 @@ UNKNOWN_HOST = "Name or service not known"
 class RemoteConnectionAgent(ResourceAgent):
     """A connection to a Pacemaker Remote node."""
 
+    checks = "remote"
     wide = True
     in_executor: ClassVar[bool] = True
     parameters = ("server", "port", "reconnect_interval")

@@ -246,6 +246,11 @@ def _format_meta_name(name: str) -> str:
     return "CRM_meta_" + name.replace("-", "_")
 
 
+def format_meta_attributes(meta: Mapping[str, str]) -> dict[str, str]:
+    """Return meta-attributes under the ``CRM_meta_*`` names by which an agent knows them."""
+    return {_format_meta_name(name): value for name, value in meta.items()}
+
+
 def _build_resource_meta(resource: Resource) -> dict[str, str]:
     if isinstance(resource, Clone):
         known = {

@@ -8,16 +8,15 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ResourceAgent, find_agent, format_agent_name
 from hasim.cluster.agents.simple import DelayAgent
+from hasim.cluster.agents.validation import iter_failed_rules, merge_values
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.configured_operations import read_op_options
+from hasim.core.scheduler.graph import format_meta_attributes
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, merge_operation_parameters
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
-
-ESSENTIAL_PARAMETERS = {"IPaddr": "ip", "IPaddr2": "ip", "ping": "host_list"}
-"""Maps each agent type to the parameter that its simulated agent requires."""
 
 
 def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
@@ -35,7 +34,7 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
         if agent is None or resource.agent_class == "stonith" or resource.is_remote_connection:
             continue
         if (
-            _lacks_parameter(resource, cluster)
+            _rejects_parameters(resource, agent, cluster)
             or _lacks_action(resource, agent, reloads=resource in reloaded)
             or _has_other_defaults(resource, agent)
         ):
@@ -45,10 +44,13 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
     return names | ({"ocf:heartbeat:apache"} if len(servers) > 1 else set())
 
 
-def _lacks_parameter(resource: Primitive, cluster: WorkingSet) -> bool:
-    name = ESSENTIAL_PARAMETERS.get(resource.type)
-    return name is not None and not any(
-        name in merge_operation_parameters(resource, node, "start", 0) for node in cluster.nodes
+def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: WorkingSet) -> bool:
+    """Return whether the agent's checks would reject the resource on every node."""
+    meta = format_meta_attributes(resource.meta)
+    by_node = (merge_operation_parameters(resource, node, "start", 0) for node in cluster.nodes)
+    return bool(agent.checks) and all(
+        any(not rule.method for rule in iter_failed_rules(agent.checks, "validate-all", values))
+        for values in (merge_values(agent.checks, parameters, meta) for parameters in by_node)
     )
 
 

@@ -50,6 +50,7 @@ class VirtualIp:
     ip: IPv4Address
     network: IPv4Network
     nic: str
+    has_netmask: bool
 
 
 def get_agent_name(primitive: Element) -> str:
@@ -117,6 +118,11 @@ class HostRequirements:
         ]
 
     @cached_property
+    def state_files(self) -> list[str]:
+        """The files that resources create in directories that must already exist."""
+        return [path for primitive in self.primitives for path in list_parameter_values(primitive, "state", "pidfile")]
+
+    @cached_property
     def connections(self) -> dict[str, tuple[str, str]]:
         """The (server, port) of each remote connection; an empty value means the default."""
         endpoints = {}
@@ -166,7 +172,7 @@ def _launches_guest(primitive: Element) -> bool:
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
     """Return the addresses of an IPaddr2 resource, or None if any of them is not IPv4."""
-    nic = next(iter(list_parameter_values(primitive, "nic")), "")
+    nic = next(iter(list_parameter_values(primitive, "nic")), "").partition(":")[0]
     mask = next(iter(list_parameter_values(primitive, "cidr_netmask", "netmask")), "")
     addresses = []
     for text in list_parameter_values(primitive, "ip"):
@@ -175,7 +181,7 @@ def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
             network = IPv4Network(f"{text}/{mask or DEFAULT_PREFIX}", strict=False)
         except ValueError:
             return None
-        addresses.append(VirtualIp(ip, network, nic))
+        addresses.append(VirtualIp(ip, network, nic, bool(mask)))
     return addresses
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
@@ -16,6 +17,7 @@ from hasim.cib import Cib
 from hasim.cluster.daemons.daemon_state import NodeDaemonStates
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import World
+from hasim.linux.filesystem import get_parent, normalize_path
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
 from hasim.linux.network.reachability import is_address
 from hasim.linux.packages.agent_files import render_program
@@ -84,6 +86,11 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
         machine = add_stub_unit(machine, name, now)
     for name in requirements.list_service_names("lsb"):
         machine = machine.with_file(f"/etc/init.d/{name}", SCRIPT_TEXT, now=now, mode=0o755)
+    for directory in (get_parent(normalize_path(path)) for path in requirements.state_files):
+        with suppress(OSError):
+            machine = replace(machine, files=machine.files.mkdir(directory, now=now, parents=True))
+            if machine.files.resolve(directory).startswith("/run/"):
+                machine = replace(machine, tmpfiles=(*machine.tmpfiles, directory))
     for address in requirements.virtual_ips:
         machine = _ensure_interface(machine, address, reserved)
     return reload_unit_files(machine)
@@ -133,11 +140,11 @@ def _install_agents(machine: Machine, requirements: HostRequirements, now: float
 
 def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:
     """Ensure that the machine has an interface that can hold a virtual IP address."""
-    if virtual_ip.nic:
-        if machine.find_interface(virtual_ip.nic) is None:
-            return _add_interface(machine, virtual_ip.nic, ())
-        return machine
-    if any(virtual_ip.ip in network for network in _list_networks(machine)):
+    nic = virtual_ip.nic
+    if nic and machine.find_interface(nic) is None:
+        machine = _add_interface(machine, nic, ())
+    wanted = virtual_ip.network if virtual_ip.has_netmask else IPv4Network(virtual_ip.ip)
+    if (nic and virtual_ip.has_netmask) or any(map(wanted.subnet_of, _list_networks(machine, nic))):
         return machine
     network = virtual_ip.network
     if network.prefixlen > 29:  # The network is too small for the servers' own addresses.
@@ -145,11 +152,14 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     host_address = _find_free_address(network, reserved)
     reserved.add(host_address)
     address = InterfaceAddress(host_address, network.prefixlen, str(network.broadcast_address), permanent=True)
+    if nic:
+        return machine.with_address(nic, address)
     return _add_interface(machine, f"ens{33 + len(machine.interfaces) - 1}", (address,))
 
 
-def _list_networks(machine: Machine) -> Iterable[IPv4Network]:
-    addresses = (address for interface in machine.interfaces for address in interface.addresses if address.permanent)
+def _list_networks(machine: Machine, nic: str = "") -> Iterable[IPv4Network]:
+    interfaces = (interface for interface in machine.interfaces if nic in ("", interface.name))
+    addresses = (address for interface in interfaces for address in interface.addresses if address.permanent)
     return [IPv4Network(f"{address.ip}/{address.prefix}", strict=False) for address in addresses]
 
 

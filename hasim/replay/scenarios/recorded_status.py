@@ -145,7 +145,7 @@ class RecordedInstance:
         meta |= {
             f"CRM_meta_{name.replace('-', '_')}": text
             for name, text in resource.meta.items()
-            if name.startswith("remote-")
+            if name.startswith(("remote-", "globally-unique"))
         }
         parameters = {name: text for name, text in values.items() if name not in meta}
         names = resource.agent_class, resource.provider, resource.type

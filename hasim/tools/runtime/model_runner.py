@@ -39,7 +39,7 @@ def run_model(host: MachineHost, arguments: list[str], streams: CommandStreams, 
         return ocf.OK
     if agent is None or isinstance(agent, ScriptAgent):
         raise Unsupported(f"the resource agent {name}")
-    if action == "validate-all" and not hasattr(agent, "validate_all"):
+    if action == "validate-all" and not agent.can_validate:
         raise Unsupported(f"the action {action} of {name}")
     if action not in (*ACTIONS, "reload-agent", "validate-all"):
         streams.out(f"usage: {type_} {{{'|'.join((*agent.actions(), 'meta-data'))}}}\n")
@@ -58,8 +58,7 @@ def run_model(host: MachineHost, arguments: list[str], streams: CommandStreams, 
         if not isinstance(outcome, ActionPending):
             break
         call = call.resume(outcome)
-    if outcome.reason:
-        streams.err(f"{ocf.EXIT_REASON_PREFIX}{outcome.reason}\n")
+    streams.err(outcome.format_stderr())
     return outcome.rc
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.cluster.daemons.controller import get_cluster_option
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
@@ -20,6 +20,7 @@ DLM, LOCKD = "dlm_controld", "lvmlockd"
 class Controld(ResourceAgent):
     """ocf:pacemaker:controld: the distributed lock manager. It requires fencing but does not wait for it."""
 
+    checks = "controld"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -66,32 +67,20 @@ class Controld(ResourceAgent):
 class Lvmlockd(ResourceAgent):
     """ocf:heartbeat:lvmlockd: the lock daemon for shared volume groups. The agent enables it in lvm.conf."""
 
+    checks = "lvmlockd"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the daemon is running."""
         return bool(machine.processes.find_by_name(LOCKD))
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        missing = next(
-            (name for name in (LOCKD, "dlm_tool") if call.machine.find_file(f"/usr/sbin/{name}") is None), None
-        )
-        return (
-            ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", CHECK_MS)
-            if missing
-            else None
-        )
-
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the daemon is running."""
         up = self.is_running(call.machine, call.parameters)
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
+        return ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Set use_lvmlockd and start the daemon, which requires a running lock manager."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         self._enable(call)
         if not find_pids(call.sim, call.node, DLM):
             return ActionResult(NOT_CONFIGURED, "DLM is not running. Is it configured?", CHECK_MS)
@@ -105,9 +94,8 @@ class Lvmlockd(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon. Fails while a volume in a shared volume group is active."""
-        lacking = self._validate(call)
-        if lacking or not self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(OK, after=CHECK_MS)
         if any("=" in lock for lock in get_locks(call.machine)):
             return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP_MS)
         for pid in find_pids(call.sim, call.node, LOCKD):

@@ -14,6 +14,7 @@ from hasim.linux.storage.disks import VolumeGroup
 from hasim.util.fast_replace import replace
 
 CHECK_MS, START_MS, STOP_MS = 120, 450, 300
+ACCESS_MODES = ("lvmlockd", "clvmd", "system_id", "tagging")
 
 
 def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
@@ -30,6 +31,7 @@ def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
 class LvmActivate(ResourceAgent):
     """A volume group that is active on one node (system_id, tagging) or on all (lvmlockd)."""
 
+    checks = "LVM-activate"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -60,15 +62,6 @@ class LvmActivate(ResourceAgent):
         lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
         return ActionResult(ERROR if level == "10" and lost else OK, after=CHECK_MS)
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Return an error if the parameters are invalid."""
-        mode = call.parameters.get("activation_mode") or "exclusive"
-        if not call.parameters.get("vgname"):
-            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", CHECK_MS)
-        if mode not in ("shared", "exclusive"):
-            return ActionResult(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", CHECK_MS)
-        return None
-
     def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
         """Return the volume group to activate, or the error that prevents its activation."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
@@ -76,7 +69,7 @@ class LvmActivate(ResourceAgent):
             group = lvm.get_group(call.sim, call.node, name, others=True)
         except lvm.LvmError:
             return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", CHECK_MS)
-        if wanted != "tagging" and wanted != self._mode(group):
+        if wanted != "tagging" and (wanted if wanted in ACCESS_MODES else "") != self._mode(group):
             text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
             return ActionResult(NOT_CONFIGURED, text, CHECK_MS)
         if not group.volumes:
@@ -92,6 +85,8 @@ class LvmActivate(ResourceAgent):
     def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
         """Return an error if lvm.conf or the daemons do not match the access mode."""
         mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
+        if mode not in ACCESS_MODES:
+            return ActionResult(NOT_CONFIGURED, "Incorrect VG access mode detected!", CHECK_MS)
         if mode == "system_id" and not lvm.get_system_id(machine):
             return ActionResult(INVALID_ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", CHECK_MS)
         if mode == "lvmlockd" and lvm.read_setting(machine, "use_lvmlockd", "0") != "1":
@@ -107,7 +102,7 @@ class LvmActivate(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Take ownership of the group or start its lockspace, and activate its volumes."""
-        group = self._validate(call) or self._group(call)
+        group = self._group(call)
         if isinstance(group, ActionResult):
             return group
         if self._is_active(call):
@@ -141,9 +136,6 @@ class LvmActivate(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Deactivate the volumes. Fails if one is in use, or the group is inaccessible or owned by another node."""
-        misread = self._validate(call)
-        if misread:
-            return misread
         if not self._is_active(call):
             return ActionResult(OK, after=CHECK_MS)
         name = call.parameters["vgname"]
@@ -170,5 +162,5 @@ class LvmActivate(ResourceAgent):
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Run the same checks as the start action."""
-        result = self._validate(call) or self._group(call)
+        result = self._group(call)
         return result if isinstance(result, ActionResult) else ActionResult(OK, after=CHECK_MS)

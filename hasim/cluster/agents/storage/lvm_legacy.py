@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.agents.storage.lvm_activate import CHECK_MS, START_MS, STOP_MS, check_volume_list
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
@@ -32,6 +32,7 @@ def _deactivate(call: AgentCall, group: VolumeGroup) -> bool:
 class Lvm(ResourceAgent):
     """ocf:heartbeat:LVM: a volume group. With `exclusive`, a tag reserves it for one node."""
 
+    checks = "LVM"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -56,13 +57,16 @@ class Lvm(ResourceAgent):
             return ActionResult(ERROR, f'WARNING: {group.name} is active without the cluster tag, "{tag}"', CHECK_MS)
         return ActionResult(OK, after=CHECK_MS)
 
+    def check_group(self, call: AgentCall) -> ActionResult | None:
+        """Check that the volume group is visible and not owned by another machine."""
+        group = self._find_group(call)
+        reason = f"Volume group [{call.parameters['volgrpname']}] does not exist or contains error!"
+        return ActionResult(ERROR, reason, CHECK_MS) if group is None or lvm.is_foreign(call.machine, group) else None
+
     def start(self, call: AgentCall) -> ActionOutcome:
         """Tag the group if it is exclusive, and activate its volumes."""
-        name, group = call.parameters.get("volgrpname"), self._find_group(call)
-        if not name:
-            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", CHECK_MS)
-        if group is None or lvm.is_foreign(call.machine, group):
-            return ActionResult(ERROR, f"Volume group [{name}] does not exist or contains error!", CHECK_MS)
+        group = self._find_group(call)
+        assert group is not None, "check_group has found it"
         if tag := self._get_tag(call, group):
             if problem := check_volume_list(call.machine, group, tag):
                 return ActionResult(ERROR, problem, CHECK_MS)
@@ -71,7 +75,7 @@ class Lvm(ResourceAgent):
             if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
                 lvm.activate(call.sim, call.node, group, volume)
         if not self.is_running(call.machine, call.parameters):
-            return ActionResult(ERROR, f"LVM: {name} did not activate correctly", START_MS)
+            return ActionResult(ERROR, f"LVM: {group.name} did not activate correctly", START_MS)
         return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
@@ -88,6 +92,7 @@ class Lvm(ResourceAgent):
 class Clvm(ResourceAgent):
     """ocf:heartbeat:clvm: the daemon that keeps clustered volume groups active on all nodes."""
 
+    checks = "clvm"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:

@@ -24,34 +24,30 @@ HELPER_UNITS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
 class NfsServer(ResourceAgent):
     """ocf:heartbeat:nfsserver: the NFS server, which keeps its state on shared storage (nfs_shared_infodir)."""
 
+    checks = "nfsserver"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the server's unit is active."""
         return is_serving(machine)
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        if systemd.get_unit_file(call.machine, SERVER) is None:
-            return ActionResult(NOT_INSTALLED, "No init script or systemd unit file detected for nfs server", CHECK_MS)
-        if call.parameters.get("nfs_shared_infodir") and "CRM_meta_clone" in call.request.meta:
-            text = "This RA does not support clone mode when a shared info directory is in use."
-            return ActionResult(NOT_CONFIGURED, text, CHECK_MS)
-        return None
+    def check_unit(self, call: AgentCall) -> ActionResult | None:
+        """Check that the server is installed."""
+        reason = "No init script or systemd unit file detected for nfs server"
+        return None if systemd.get_unit_file(call.machine, SERVER) else ActionResult(NOT_INSTALLED, reason, CHECK_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the server and the lock daemon."""
-        lacking = self._validate(call)
-        if lacking or not is_serving(call.machine):
-            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
+        if not is_serving(call.machine):
+            return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(HELPER_UNITS[0]):
             return ActionResult(ERROR, "rpc-statd is not running", CHECK_MS)
         return ActionResult(OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the shared state directory and start the units. Fails if the directory cannot be created."""
-        lacking = self._validate(call)
-        if lacking or (is_serving(call.machine) and not call.phase):
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        if is_serving(call.machine) and not call.phase:
+            return ActionResult(OK, after=CHECK_MS)
         if not call.phase:
             self._bind(call)
             set_exports(call.sim, call.node, [])
@@ -70,9 +66,6 @@ class NfsServer(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the units and unmount the shared state directory."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         if not call.phase:
             for unit in (SERVER, *HELPER_UNITS):
                 if call.machine.is_active(unit):
@@ -90,6 +83,7 @@ class NfsServer(ResourceAgent):
 class Exportfs(StateFileAgent):
     """ocf:heartbeat:exportfs: directories that the NFS server exports to the specified clients."""
 
+    checks = "exportfs"
     fits_any_server = False
 
     def _directories(self, parameters: Mapping[str, str]) -> list[str]:
@@ -101,38 +95,23 @@ class Exportfs(StateFileAgent):
         client = parameters.get("clientspec", "")
         return bool(known) and all((entry, client) in known for entry in self._directories(parameters))
 
-    def _validate(self, call: AgentCall) -> ActionResult | None:
-        """Validate the parameters. The directories must exist, except for a stop or monitor."""
-        if missing := [name for name in ("directory", "fsid", "clientspec") if name not in call.parameters]:
-            return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", CHECK_MS)
-        missing = [
-            directory for directory in self._directories(call.parameters) if not call.machine.files.is_dir(directory)
-        ]
-        if missing and call.request.operation not in ("stop", "monitor"):
-            return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", CHECK_MS)
-        if call.machine.find_file("/usr/sbin/exportfs") is None:
-            return self._invalid(call, NOT_INSTALLED, "exportfs: required binary not installed")
-        if missing:
-            return self._invalid(call, NOT_INSTALLED, "environment is invalid, resource considered stopped")
-        return None
+    def check_paths(self, call: AgentCall) -> ActionResult | None:
+        """Check that all paths exist."""
+        missing = [path for path in self._directories(call.parameters) if not call.machine.files.exists(path)]
+        return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", CHECK_MS) if missing else None
 
-    def _invalid(self, call: AgentCall, rc: int, reason: str) -> ActionResult:
-        if call.request.operation == "stop":
-            return ActionResult(OK, after=CHECK_MS)
-        if call.request.operation == "monitor":
-            return ActionResult(NOT_RUNNING, after=CHECK_MS) if call.probe else ActionResult(ERROR, reason, CHECK_MS)
-        return ActionResult(rc, reason, CHECK_MS)
+    def check_directories(self, call: AgentCall) -> ActionResult | None:
+        """Check that all paths are directories."""
+        is_valid = all(map(call.machine.files.is_dir, self._directories(call.parameters)))
+        return None if is_valid else ActionResult(NOT_INSTALLED, after=CHECK_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the directories are exported."""
         up = self._is_up(call) and self.is_running(call.machine, call.parameters)
-        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
+        return ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Export the directories, each with a distinct fsid."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         first = call.parameters["fsid"]
         for number, directory in enumerate(self._directories(call.parameters)):
             fsid = str(int(first) + number) if first.isdecimal() else first
@@ -148,9 +127,6 @@ class Exportfs(StateFileAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the exports, optionally waiting for the clients' leases to expire."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
         if not call.phase and self._is_up(call) and is_true(call.parameters.get("wait_for_leasetime_on_stop")):
             return ActionPending("lease", 92_000)
         for directory in self._directories(call.parameters):
@@ -163,6 +139,7 @@ class Exportfs(StateFileAgent):
 class Nfsnotify(StateFileAgent):
     """ocf:heartbeat:nfsnotify: a request to NFSv3 clients to reclaim their locks, simulated as a log message."""
 
+    checks = "nfsnotify"
     fits_any_server = False
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:

@@ -6,19 +6,20 @@ reproduced and everything else is reported as not simulated.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from hasim.cib import Element, Unsupported
 from hasim.cib.duration import parse_duration
 from hasim.cluster.agents import ActionResult, AgentCall, find_installed_agent
-from hasim.cluster.agents.script import ScriptAgent
 from hasim.cluster.daemons.daemon_state import OperationRequest
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.core.scheduler.configured_operations import read_op_options
+from hasim.core.scheduler.graph import format_meta_attributes
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS
 from hasim.core.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.linux.machine import Machine
+from hasim.linux.time_formats import format_journal_time
 from hasim.tools.common.exit_codes import ToolError, describe_exit_status
 from hasim.tools.crm.language.agents import list_agent_names
 from hasim.tools.pacemaker.crm_resource.invocation import USAGE, Invocation, parse_overrides
@@ -45,6 +46,7 @@ class _AgentCall:
     type: str
     parameters: dict[str, str]
     timeout: int
+    meta: dict[str, str] = field(default_factory=dict)
 
     @property
     def name(self) -> str:
@@ -54,13 +56,13 @@ class _AgentCall:
 
 def execute(run: Invocation, command: str) -> int:
     """Run the agent action for a command such as ``force-start``, and return the agent's exit status."""
-    _parse_check_level(run, command)
+    level = _parse_check_level(run, command)
     if any(name in run.parsed for name in AGENT_OPTIONS):
         agent = _make_call_from_options(run)
     else:
         agent = _make_call_from_resource(run, run.require_resource(), command)
     given = parse_overrides(run)
-    agent.parameters.update(given)
+    agent.parameters.update(given | level)
     if run.parsed.get("output-as") != "xml":
         about = f" for '{agent.resource}'" if agent.resource else ""
         for name, value in given.items():
@@ -72,10 +74,11 @@ def execute(run: Invocation, command: str) -> int:
     return done.rc
 
 
-def _parse_check_level(run: Invocation, command: str) -> None:
+def _parse_check_level(run: Invocation, command: str) -> dict[str, str]:
     level = run.parsed.get(command)
     if level and not level.removeprefix("+").isdecimal():
         raise ToolError(f"crm_resource: Invalid check level setting: {level}", USAGE)
+    return {"OCF_CHECK_LEVEL": level.lstrip("+")} if level else {}
 
 
 def _make_call_from_options(run: Invocation) -> _AgentCall:
@@ -128,7 +131,8 @@ def _make_call_from_resource(run: Invocation, resource: Resource, command: str) 
     timeout = _parse_timeout(run) or parse_duration(configured)
     standard, provider, type_ = resource.agent
     values = dict(get_parameters(resource))
-    return _AgentCall(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT_MS)
+    meta = format_meta_attributes(resource.meta)
+    return _AgentCall(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT_MS, meta)
 
 
 def _parse_timeout(run: Invocation) -> int:
@@ -161,12 +165,10 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
 def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
     sim, node = context.sim, context.node
     kind = find_installed_agent(context.machine, agent.standard, agent.provider, agent.type, sim.stub_agents)
-    if kind is None or (
-        action == "validate-all" and not (isinstance(kind, ScriptAgent) or hasattr(kind, "validate_all"))
-    ):
+    if kind is None or (action == "validate-all" and not kind.can_validate):
         raise Unsupported(f"the action {action} of {agent.name}", "command", action)
     names = agent.resource or "test", agent.standard, agent.provider, agent.type
-    request = OperationRequest(*names, action, 0, agent.timeout, "", 0, parameters=agent.parameters)
+    request = OperationRequest(*names, action, 0, agent.timeout, "", 0, agent.parameters, agent.meta)
     call = AgentCall(sim, node, request, started_at=sim.time, by_hand=True)
     while True:
         outcome = kind.execute(call)
@@ -176,16 +178,15 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
             note = "" if isinstance(outcome, ActionResult) else outcome.note
             return ActionResult(1, note or "Resource agent did not exit within specified timeout", 0, _TIMED_OUT)
         if isinstance(outcome, ActionResult):
-            return outcome
+            return replace(outcome, stderr=outcome.format_stderr(f"{format_journal_time(sim.now, sim.timezone)} "))
         call = call.resume(outcome)
 
 
 def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
-    stderr = done.stderr or (f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else "")
     if run.dialect.uses_legacy_messages:
-        _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, stderr)
+        _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done)
         return
-    run.parsed.content.append(_build_result_element(run, agent, command, done, given, stderr))
+    run.parsed.content.append(_build_result_element(run, agent, command, done, given))
     if run.parsed.get("output-as") == "xml":
         return
     about = f" for {agent.resource}" if agent.resource else ""
@@ -195,24 +196,24 @@ def _print_result(run: Invocation, agent: _AgentCall, command: str, done: Action
         run.warn(f"{head} could not be executed ({describe_execution_status(done.status, run.dialect)}{reason})")
     else:
         run.out(f"{head} returned {done.rc} ({describe_agent_exit(done.rc, run.dialect)}{reason})")
-    for text in filter(None, (done.stdout, stderr)):
+    for text in filter(None, (done.stdout, done.stderr)):
         run.out(text)
 
 
-def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult, stderr: str) -> None:
+def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult) -> None:
     head = f"Operation {action} for {agent.resource or 'test'} ({agent.standard}:{agent.provider}:{agent.type})"
     if done.status:
         run.out(f"{head} failed: '{describe_execution_status(done.status, run.dialect)}' ({done.status})")
     else:
         run.out(f"{head} returned: '{describe_agent_exit(done.rc, run.dialect)}' ({done.rc})")
     if action != "validate-all" or "verbose" in run.parsed:
-        for source, text in (("stdout", done.stdout), ("stderr", stderr)):
+        for source, text in (("stdout", done.stdout), ("stderr", done.stderr)):
             for line in text.splitlines():
                 run.out(f" >  {source}: {line}")
 
 
 def _build_result_element(
-    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str], stderr: str
+    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]
 ) -> Element:
     about = {"rsc": agent.resource} if agent.resource else {}
     attributes = {"action": command, "class": agent.standard, "type": agent.type, **about}
@@ -227,7 +228,7 @@ def _build_result_element(
     }
     changed = (Element("override", {"name": name, "value": value, **about}) for name, value in given.items())
     below = [Element("overrides", {}, tuple(changed)), Element("agent-status", status)]
-    sources = (("stdout", done.stdout), ("stderr", stderr))
+    sources = (("stdout", done.stdout), ("stderr", done.stderr))
     if output := tuple(Element("output", {"source": source}, (), text) for source, text in sources if text):
         below.append(Element("command", {"code": str(done.rc)}, output))
     return Element("resource-agent-action", attributes, tuple(below))
