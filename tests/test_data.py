@@ -17,7 +17,10 @@ from hasim.linux.packages.catalog import get_catalog
 ROOTFS = Path(hasim.data.__file__).with_name("rootfs")
 
 
-@pytest.mark.parametrize("file", ["agent_checks", "agents", "options", "pcs", "results", "schema", "texts", "tools", "verbs"])
+@pytest.mark.parametrize(
+    "file",
+    ["agent_checks", "agents", "options", "parameter_help", "pcs", "results", "schema", "texts", "tools", "verbs"],
+)
 def test_split_toml_tables_match_complete_file(file: str) -> None:
     assert {name: tomllib.loads(body) for name, body in split_toml(file).items()} == load_toml(file)
 
@@ -25,6 +28,13 @@ def test_split_toml_tables_match_complete_file(file: str) -> None:
 def test_required_and_unique_parameters_are_declared() -> None:
     for name, table in load_toml("agents").items():
         assert {*table.get("required", ()), *table.get("unique", ())} <= set(table["parameters"]), name
+
+
+def test_every_parameter_of_a_described_agent_has_a_description() -> None:
+    descriptions = load_toml("parameter_help")
+    for name, table in load_toml("agents").items():
+        if described := descriptions.get(name.rpartition(":")[2]):
+            assert set(table["parameters"]) <= set(described), name
 
 
 def test_placeholders_in_packaged_files_are_substituted() -> None:

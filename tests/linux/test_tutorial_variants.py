@@ -77,7 +77,8 @@ def test_postgresql_runs_after_installation_on_debian() -> None:
     steps = """all$ apt install -y postgresql-14; sudo -u postgres psql -t -c 'select pg_is_in_recovery()'
         all$ systemctl disable --now postgresql; ls /etc/postgresql/14/main/pg_hba.conf
         a$ crm configure property stonith-enabled=false
-        a$ crm configure primitive db pgsql params pgdata=/var/lib/postgresql/14/main op monitor interval=10s
+        a$ B=/usr/lib/postgresql/14/bin
+        a$ crm configure primitive db pgsql params pgdata=/var/lib/postgresql/14/main pgctl=$B/pg_ctl
         a$ crm configure location here db inf: a
         runs db a"""
     play(steps, os="ubuntu", scenario="two-servers")

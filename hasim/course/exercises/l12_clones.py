@@ -15,7 +15,7 @@ CREATE_DATA_DIRS: Final = "mkdir -p /var/lib/pgsql/data /var/lib/pgsql/tmp; echo
 LOCK: Final = "/var/lib/pgsql/tmp/PGSQL.lock"
 PGSQL_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
-primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" \
+primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" master_ip=192.168.0.203 \
 op start timeout=120s interval=0 op stop timeout=120s interval=0 \
 op promote timeout=120s interval=0 op demote timeout=120s interval=0 \
 op monitor interval=10s role=Master timeout=60s op monitor interval=11s role=Slave timeout=60s

@@ -8,7 +8,7 @@ from tests.support.clusters import after, commit, fault, kill_daemon, servers, w
 from tests.support.storage import BASE, FS, format_shared_disk
 
 PG = """\
-primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" \\
+primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" master_ip=192.168.0.203 \\
     op monitor interval=10s role=Master op monitor interval=11s role=Slave
 clone c pg meta promotable=true notify=true
 """

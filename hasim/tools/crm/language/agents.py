@@ -17,7 +17,7 @@ from hasim.cluster.agents.script import run_metadata_action
 from hasim.cluster.agents.script_metadata import list_entries, parse_metadata
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
-from hasim.data import split_toml
+from hasim.data import load_toml, split_toml
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
 from hasim.linux.services.unitfile import list_units
@@ -68,6 +68,11 @@ class AgentMetadata:
     def class_(self) -> str:
         """The agent class, such as ocf, stonith, or systemd."""
         return self.name.split(":", 1)[0]
+
+    def describe_parameter(self, name: str) -> str:
+        """Return the description of a parameter, or "" if there is none."""
+        table = "stonith" if self.class_ == "stonith" else self.name.rpartition(":")[2]
+        return str(load_toml("parameter_help").get(table, {}).get(name, ""))
 
     def get_advised(self, action: str, attribute: str, role: str | None = None, depth: str | None = None) -> str | None:
         """Return the recommended value of an action's attribute, or None. `role` and `depth` select among monitors."""

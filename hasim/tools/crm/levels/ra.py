@@ -90,11 +90,9 @@ def _describe_agent(metadata: AgentMetadata) -> str:
     lines = [f"{metadata.name.split(':')[-1]} ({metadata.name})", "", "Parameters (*: required):", ""]
     if is_stub(metadata.name):
         lines[1:1] = ["", describe_stub(metadata.name)]
-    lines += [
-        f"{parameter.name}{'*' if parameter.required else ''}"
-        f"{'  no two resources may have the same' if parameter.unique else ''}"
-        for parameter in metadata.parameters.values()
-    ]
+    for parameter in metadata.parameters.values():
+        title = parameter.name + "*" * parameter.required + " (unique)" * parameter.unique
+        lines.append(": ".join(filter(None, (title, metadata.describe_parameter(parameter.name)))))
     lines += ["", "Operations' defaults (advisory minimum):", ""]
     for action in metadata.actions:
         if action.name not in _NOT_SHOWN:

@@ -93,7 +93,7 @@ def push(run: Invocation, words: list[str]) -> None:
     else:
         _push(run, new, scope)
     run.err("CIB updated")
-    wait_until_idle(run)
+    wait_until_idle(run, quiet=True)
 
 
 def _read(run: Invocation, name: str) -> Cib:
@@ -172,6 +172,6 @@ def edit(run: Invocation, words: list[str]) -> None:
             request = EditRequest(request.title, *saved, error=f"Error: {reason}")
         else:
             run.err("CIB updated")
-            wait_until_idle(run)
+            wait_until_idle(run, quiet=True)
             return
     run.err("CIB not updated, no changes detected")

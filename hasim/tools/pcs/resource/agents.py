@@ -8,8 +8,7 @@ from collections.abc import Sequence
 from hasim.cluster.agents import is_stub
 from hasim.cluster.daemons.cibstore import create_empty_cib
 from hasim.cluster.support.agent_notices import describe_stub
-from hasim.data import load_table
-from hasim.tools.crm.language.agents import AgentParameter, list_agent_names
+from hasim.tools.crm.language.agents import AgentMetadata, AgentParameter, list_agent_names
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -85,7 +84,7 @@ def _describe(run: Invocation, name: AgentName) -> None:
     is_fence = name.standard == "stonith"
     lines = [name.type if is_fence else str(name)]
     options = [
-        _format_parameter(name, parameter)
+        _format_parameter(resolved.agent, parameter)
         for parameter in resolved.agent.parameters.values()
         if "--full" in run.options or not (is_fence and _ADVANCED.fullmatch(parameter.name))
     ]
@@ -100,8 +99,7 @@ def _describe(run: Invocation, name: AgentName) -> None:
         run.err(f"hasim: {describe_stub(resolved.agent.name)}")
 
 
-def _format_parameter(agent: AgentName, parameter: AgentParameter) -> str:
+def _format_parameter(agent: AgentMetadata, parameter: AgentParameter) -> str:
     title = parameter.name + " (required)" * parameter.required + " (unique)" * parameter.unique
-    summaries = load_table("pcs", "parameter help")
-    summary = summaries.get("stonith" if agent.standard == "stonith" else agent.type, {}).get(parameter.name)
+    summary = agent.describe_parameter(parameter.name)
     return f"{title}: {summary}" if summary else title

@@ -69,7 +69,7 @@ def clone_resource(run: Invocation, words: list[str], *, promotable: bool = Fals
     cib = cib.with_section(cib.resources.with_child(clone_element))
     cib = set_values(cib, clone_element, "meta_attributes", sorted(meta.items()))
     run.store(_redirect_constraints(cib, name, clone_element.id))
-    wait_for(run, clone_element.id)
+    wait_for(run, clone_element.id, quiet=True)
 
 
 def format_stonith_clone_message(device: str) -> str:
@@ -185,4 +185,4 @@ def unclone(run: Invocation, words: list[str]) -> None:
         cib = cib.edit(container, None)
     cib = cib.with_section(cib.resources.with_child(resource))
     run.store(cib)
-    wait_for(run, resource.id)
+    wait_for(run, resource.id, quiet=True)

@@ -135,7 +135,7 @@ def list_groups(run: Invocation, words: list[str]) -> None:
 def ungroup(run: Invocation, words: list[str]) -> None:
     """Remove the given resources, or all resources, from a group."""
     run.store(move_out_of_group(run, run.cib, words[0], words[1:]))
-    wait_until_idle(run)
+    wait_until_idle(run, quiet=True)
 
 
 def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) -> Cib:

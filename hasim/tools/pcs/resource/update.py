@@ -55,7 +55,7 @@ def update_resource(run: Invocation, words: list[str]) -> None:
     for operation_words in operations:
         cib = _update_operation(run, cib, id, operation_words)
     run.store(cib)
-    wait_for(run, id)
+    wait_for(run, id, quiet=True)
     return None
 
 
@@ -103,7 +103,7 @@ def _update_clone(run: Invocation, clone: Element, words: list[str]) -> None:
     check_promotable(run, list_members(clone)[0], meta)
     run.exit_if_failed()
     run.store(set_values(run.cib, clone, "meta_attributes", sorted(meta.items())))
-    wait_for(run, clone.id)
+    wait_for(run, clone.id, quiet=True)
 
 
 def _ensure_operations(cib: Cib, id: str) -> Cib:
@@ -315,7 +315,7 @@ def set_meta(run: Invocation, words: list[str]) -> None:
         check_promotable(run, list_members(resource)[0], dict(pairs))
         run.exit_if_failed()
     run.store(set_values(run.cib, resource, "meta_attributes", pairs))
-    wait_for(run, words[0])
+    wait_for(run, words[0], quiet=True)
 
 
 @command("resource utilization", "[<resource id> [<name>=<value>...]]", options="-f")
