@@ -252,8 +252,9 @@ def test_ra_validate_runs_agent() -> None:
     session = Session("two-servers")
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=3").exit == 0
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=x").exit == 1
-    result = session.run("node1", "crm ra validate IPaddr2 ip=10.0.0.1")
-    assert (result.exit, "validate-all of ocf:heartbeat:IPaddr2" in result.stderr) == (3, True)
+    assert session.run("node1", "crm ra validate IPaddr2 ip=10.0.0.1").exit == 1
+    result = session.run("node1", "crm ra validate SAPInstance")
+    assert (result.exit, "validate-all of ocf:heartbeat:SAPInstance" in result.stderr) == (3, True)
     assert session.run("node1", "crm ra validate stonith:fence_apc ip=10.0.0.1").exit == 1
     invalid = session.run("node1", "crm ra validate ocf:pacemaker:Dummy foo").stderr
     assert invalid == "ERROR: ra.validate: dictionary update sequence element #0 has length 1; 2 is required\n"
