@@ -8,6 +8,7 @@ from typing import Any, Final
 
 import networkx as nx
 from matplotlib.axes import Axes
+from matplotlib.figure import Figure
 from matplotlib.patches import FancyBboxPatch, Patch
 from matplotlib.transforms import TransformedPatchPath
 
@@ -66,6 +67,12 @@ def suggest_size(source: ViewSource, *, lang: str | None = None) -> tuple[float,
     return (width + 2 * _MARGIN) * em, (min(height, _MAX_HEIGHT) + _MARGIN + _TITLE_HEIGHT) * em
 
 
+def add_fixed_axes(figure: Figure) -> Axes:
+    """Add an Axes that fills the figure. The plot's layout depends on its size, so no layout engine may change it."""
+    x, y = (get_font_size() / 72 / length for length in figure.get_size_inches())
+    return figure.add_axes((_MARGIN * x, _MARGIN * y, 1 - 2 * _MARGIN * x, 1 - (_MARGIN + _TITLE_HEIGHT) * y))
+
+
 def plot_placement(
     source: ViewSource,
     *,
@@ -78,11 +85,7 @@ def plot_placement(
     view, lang = build_cluster_view(source), lang or get_language(source)
     selections = {Selection.parse(item) for item in highlight}
     if ax is None:
-        # The layout depends on the size of the Axes, so a layout engine must not change it afterwards.
-        size = suggest_size(view, lang=lang)
-        x, y = (get_font_size() / 72 / length for length in size)
-        box = (_MARGIN * x, _MARGIN * y, 1 - 2 * _MARGIN * x, 1 - (_MARGIN + _TITLE_HEIGHT) * y)
-        ax = create_figure(size, layout="none").add_axes(box)
+        ax = add_fixed_axes(create_figure(suggest_size(view, lang=lang), layout="none"))
     check_axes(ax)
     title = translate("placement.title", lang)
     if not view.nodes:

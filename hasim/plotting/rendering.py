@@ -143,6 +143,10 @@ def render_plot(
         # The size of these plots does not depend on text.
         options = {} if kind in ("history", "failcounts") else {"lang": lang}
         figure.set_size_inches(module.suggest_size(*args, **options))
-        figure.set_layout_engine("constrained")
-        getattr(module, f"plot_{kind}")(*args, ax=figure.add_subplot(), lang=lang)
+        if kind == "placement":
+            ax = module.add_fixed_axes(figure)
+        else:
+            figure.set_layout_engine("constrained")
+            ax = figure.add_subplot()
+        getattr(module, f"plot_{kind}")(*args, ax=ax, lang=lang)
         return encode_figure(figure, file_format, pixel_ratio)

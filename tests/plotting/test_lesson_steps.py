@@ -13,6 +13,7 @@ from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES
+from hasim.plotting import rendering
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_overview
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
@@ -74,4 +75,21 @@ def test_each_plot_of_each_step_is_legible_at_default_size(lesson: str) -> None:
             assert isinstance(figure, Figure)
             defects += [(cell, kind, defect) for defect in find_defects(figure)]
             pyplot.close(figure)
+    assert defects == []
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lesson", RECORDED_LESSONS)
+def test_each_plot_of_each_step_is_legible_on_board(lesson: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    defects = []
+
+    def inspect(figure: Figure, *_: object) -> None:
+        figure.set_dpi(CSS_DPI)
+        defects.extend((cell, kind, defect) for defect in find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS))
+
+    monkeypatch.setattr(rendering, "encode_figure", inspect)
+    for cell, session, lang in iter_steps(lesson):  # noqa: B007
+        for kind in PLOT_KINDS:
+            rendering.render_plot(kind, session, lang=lang)
     assert defects == []
