@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.agents.status_page import fetch_page, has_match
@@ -112,7 +113,7 @@ class Apache(ResourceAgent):
             return 0
         file = machine.find_file(find_pid_file(machine, path))
         text = str(file.content).strip() if file else ""
-        return int(text) if text.isdecimal() and machine.find_process(int(text)) is not None else 0
+        return int(text) if is_number(text) and machine.find_process(int(text)) is not None else 0
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the process in the pid file is alive.

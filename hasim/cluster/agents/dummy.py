@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.linux.machine import Machine
@@ -50,7 +51,7 @@ class Dummy(ResourceAgent):
         monitors interpret it as a concurrent action and fail until a stop removes the file.
         """
         text = call.parameters.get("op_sleep", "0")
-        if call.request.operation not in SLEEPING_ACTIONS or not text.isdecimal() or int(text) == 0:
+        if call.request.operation not in SLEEPING_ACTIONS or not is_number(text) or int(text) == 0:
             return super().execute(call)
         asleep = f"{self._path(call)}.serialized"
         if call.phase:
@@ -79,7 +80,7 @@ class Dummy(ResourceAgent):
         level, code = call.parameters.get("OCF_CHECK_LEVEL"), str(file.content).strip()
         if level == "30":
             return ActionResult(ERROR, "hyperdrive quota reached", DURATION_MS)
-        if level == "40" and code.isdecimal():
+        if level == "40" and is_number(code):
             reason = f"CPU ejected. Observed leaving the Kronosnet galaxy at {code} times the speed of light."
             return ActionResult(int(code[:9]) % 256, reason, DURATION_MS)
         return ActionResult(OK, after=DURATION_MS + (30_000 if level == "10" else 0))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
@@ -59,7 +60,7 @@ class Filesystem(ResourceAgent):
         if mount is None:
             return ActionResult(NOT_RUNNING, after=MONITOR_MS)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
-        if level.isdecimal() and level.lstrip("0") not in ("", "10", "20"):
+        if is_number(level) and level.lstrip("0") not in ("", "10", "20"):
             return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", MONITOR_MS)
         if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
             return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR_MS)

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from ipaddress import IPv4Network
 
+from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
@@ -34,7 +35,7 @@ def _select_instance(parameters: Mapping[str, str], resource: str) -> tuple[Mapp
     """
     number = resource.partition(":")[2]
     network, _, host = parameters.get("ip", "").rpartition(".")
-    if number.isdecimal() and host.isdecimal() and is_true(parameters.get("unique_clone_address")):
+    if is_number(number) and is_number(host) and is_true(parameters.get("unique_clone_address")):
         return {**parameters, "ip": f"{network}.{int(host[:4]) + int(number)}"}, ""
     return parameters, number
 

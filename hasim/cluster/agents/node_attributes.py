@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import Cib, Element
+from hasim.cib import Cib, Element, is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.primitive_lookup import list_primitives, read_parameters
 from hasim.core.failcount import FAIL_COUNT_PREFIX
@@ -44,7 +44,7 @@ class PublishedAttribute:
 def find_published_attribute(type_: str, resource: str, parameters: Mapping[str, str]) -> PublishedAttribute | None:
     """Return the attribute that an agent publishes; None if there is none or its value depends on the hardware."""
     name, text = parameters.get("name"), parameters.get("multiplier", "")
-    multiplier = int(text) if text.isdecimal() else 1
+    multiplier = int(text) if is_number(text) else 1
     if type_ in PING_AGENTS:
         return PublishedAttribute(name or "pingd", str(multiplier * len(parameters.get("host_list", "").split())), "0")
     if type_ in _LINK_PARAMETERS:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.daemons import attributes
@@ -66,7 +67,8 @@ class Pgsql(ResourceAgent):
     def _position(self, call: AgentCall, node: str = "") -> int:
         path = f"{self._data(call.parameters)}/{POSITION_FILE}"
         files = call.sim.machines[node or call.node].files
-        return int(files.read(path)) if files.is_file(path) else 1
+        text = files.read(path).strip() if files.is_file(path) else ""
+        return int(text) if is_number(text) else 1
 
     def _advance(self, call: AgentCall, position: int) -> None:
         if self._position(call) != position:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from hasim.cib import is_number
 from hasim.cib.duration import parse_duration
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
@@ -98,7 +99,7 @@ class Ping(ResourceAgent):
             return ActionPending(f"report:{number}", duration)
         score = self._update(call, int(alive))
         least = call.parameters.get("failure_score", "")
-        failed = least.isdecimal() and score < int(least)
+        failed = is_number(least) and score < int(least)
         return ActionResult(ERROR if failed else OK, after=5)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -129,4 +130,4 @@ class Ping(ResourceAgent):
 
 
 def _parse_number(text: str | None, default: int) -> int:
-    return int(text) if text and text.isdecimal() else default
+    return int(text) if text and is_number(text) else default

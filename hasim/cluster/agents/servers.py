@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
@@ -121,7 +122,7 @@ class NginxAgent(PidFileAgent):
         """Check the process. At depth 10 or above, also check that the status page matches ``status10regex``."""
         process = self._find_process(call.machine, call.parameters)
         depth = call.parameters.get("OCF_CHECK_LEVEL") or call.request.meta.get("OCF_CHECK_LEVEL", "")
-        if process is None or not depth.isdecimal() or int(depth[:9]) < 10:
+        if process is None or not is_number(depth) or int(depth[:9]) < 10:
             return super().monitor(call)
         address, port = next(iter(process.data["server"].listen), ("", 80))
         url = call.parameters.get("status10url") or f"http://{address or 'localhost'}:{port}/nginx_status"

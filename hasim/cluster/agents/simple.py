@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_RUNNING, OK
 from hasim.linux.log import syslog
@@ -26,7 +27,7 @@ class AnythingAgent(ResourceAgent):
     def _process(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
         path = parameters.get("pidfile") or f"/run/anything_{resource}.pid"
         text = machine.files.read(path).strip() if machine.files.is_file(path) else ""
-        pid = int(text) if text.isdecimal() else 0
+        pid = int(text) if is_number(text) else 0
         return pid if machine.find_process(pid) is not None else None
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:

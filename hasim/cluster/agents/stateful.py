@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.agents.promotion_score import has_imported_score, set_promotion_score
@@ -89,7 +90,7 @@ class Stateful(ResourceAgent):
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications, after sleeping for `notify_delay` seconds."""
         delay = call.parameters.get("notify_delay", "")
-        if delay.isdecimal() and int(delay) and not call.phase:
+        if is_number(delay) and int(delay) and not call.phase:
             return ActionPending("slept", int(delay) * 1000)
         return ActionResult(OK, after=20)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 
+from hasim.cib import is_number
 from hasim.cluster.agents import AgentCall
 from hasim.linux.network.reachability import ConnectFailure, http_get, resolve
 from hasim.linux.services.httpd import HttpResponse
@@ -16,7 +17,7 @@ def fetch_page(call: AgentCall, url: str) -> HttpResponse | None:
     authority, _, path = (url.partition("://")[2] or url).partition("/")
     host, _, port = authority.partition(":")
     address = resolve(call.sim, call.node, host) or "127.0.0.1"
-    answer = http_get(call.sim, call.node, address, int(port[:9]) if port.isdecimal() else 80, f"/{path}")
+    answer = http_get(call.sim, call.node, address, int(port[:9]) if is_number(port) else 80, f"/{path}")
     return None if isinstance(answer, ConnectFailure) else answer
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.base import FENCE_STUB
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
@@ -59,7 +60,7 @@ class StonithResource(ResourceAgent):
         assert kind is not None, f"no fence agent {call.request.type}"
         effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
         text = call.parameters.get("pcmk_monitor_retries", "")
-        tries = max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
+        tries = max(1, int(text)) if is_number(text) else DEFAULT_RETRIES
         return (
             FenceResult(tries * effect.after + (tries - 1) * RETRY_DELAY_MS, effect.reason) if effect.reason else effect
         )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
@@ -114,7 +115,7 @@ class Exportfs(StateFileAgent):
         """Export the directories, each with a distinct fsid."""
         first = call.parameters["fsid"]
         for number, directory in enumerate(self._directories(call.parameters)):
-            fsid = str(int(first) + number) if first.isdecimal() else first
+            fsid = str(int(first) + number) if is_number(first) else first
             words = [
                 option
                 for option in call.parameters.get("options", "").split(",")
