@@ -67,7 +67,7 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
         yield _create_kill_item(controller, resource, node)
     if session.world.stacks[node].sbd is not None:
         yield MenuItem("freeze-sbd", translate("menu.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
-    view = session.view()
+    view = session.view(node) or session.view()  # Another partition reports the node as offline, even in standby.
     if view is not None and view.nodes.get(node) == "standby":
         yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
     elif view is not None:
