@@ -30,6 +30,14 @@ def test_ineffective_move_changes_nothing(tutorial: Session) -> None:
     assert "cli-prefer" not in run_unchecked(tutorial, "cibadmin -Q -o constraints")[1]
 
 
+def test_move_to_node_where_start_fails_leaves_constraint(tutorial: Session) -> None:
+    run_unchecked(tutorial, "pcs resource defaults update resource-stickiness=100")
+    run_unchecked(tutorial, "echo Nonsense on >> /etc/httpd/conf/httpd.conf", "node2")
+    status, text = run_unchecked(tutorial, "pcs resource move web node2")
+    assert (status, "has been created" in text, "has been removed" in text) == (1, True, False)
+    assert "cli-prefer-web" in run_unchecked(tutorial, "cibadmin -Q -o constraints")[1]
+
+
 def test_move_leaves_no_constraint(tutorial: Session) -> None:
     run_unchecked(tutorial, "pcs resource defaults update resource-stickiness=100")
     status, text = run_unchecked(tutorial, "pcs resource move web node2")

@@ -187,6 +187,7 @@ def _move(run: Invocation, id: str, node: str) -> None:
     run.err(f"Location constraint to move resource '{id}' has been created")
     run.err("Waiting for the cluster to apply configuration changes...")
     run.run_program("crm_resource", "--wait")
+    _check_outcome(run, run.cib, id, node, before)  # If the move has failed, pcs leaves the constraint in place.
     run.store(_dry_run(run, run.cib, "--clear", id, node))
     run.err(f"Location constraint created to move resource '{id}' has been removed")
     run.err("Waiting for the cluster to apply configuration changes...")
