@@ -5,17 +5,23 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.cib import Element
+from hasim.cib.edits.nvpairs import find_pairs, set_pair
+from hasim.cib.score import parse_score
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
-from hasim.cluster.daemons import attributes
+from hasim.cluster.daemons.cibstore import update_configuration
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
 from hasim.linux.services import postgres
 from hasim.linux.services.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, RECOVERY_CONF, SHUT_DOWN, SIGNAL
+from hasim.util.fast_replace import replace
 
 FAILED_PROMOTED = 9
 """The exit status for a failed promoted instance."""
-CHECK_MS, START_MS, STOP_MS, PROMOTE_MS, RECOVERY_MS = 200, 1300, 1200, 1200, 2500
+RECOVERIES = {FAILED_PROMOTED: ("demote", "promote"), ERROR: ("stop", "start")}
+"""The first and last action of a recovery in place, by the monitor result of the crashed server."""
+CHECK_MS, START_MS, STOP_MS, PROMOTE_MS = 200, 1300, 1200, 1200
 INITIAL_SCORE, BEST_SCORE, SCORE_STEP, DISCONNECTED_SCORE = "1", 1000, 10, "-1000"
 """Promotion scores: the initial primary, the best standby, the decrement for each lower rank, a disconnected standby.
 """
@@ -85,7 +91,7 @@ class Pgsqlms(ResourceAgent):
         left = postgres.read_control(call.machine, data)[0]
         return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(left, NOT_RUNNING)
 
-    def monitor(self, call: AgentCall) -> ActionOutcome:
+    def monitor(self, call: AgentCall) -> ActionResult:
         """Report the role. The primary also sets the promotion scores of all other nodes."""
         lacking = self._validate(call)
         if lacking:
@@ -95,17 +101,20 @@ class Pgsqlms(ResourceAgent):
             self._score_standbys(call)
         elif state == OK:
             postgres.follow(call.sim, call.node, self._data(call.parameters))
-        reason = f'Instance "{call.request.resource}" controldata indicates a running primary instance, it has crashed'
-        return ActionResult(state, reason if state == FAILED_PROMOTED else "", CHECK_MS)
+        elif state != NOT_RUNNING:
+            role = "primary" if state == FAILED_PROMOTED else "secondary"
+            found = f"controldata indicates a running {role} instance, the instance has probably crashed"
+            return ActionResult(state, f'Instance "{call.request.resource}" {found}', CHECK_MS)
+        return ActionResult(state, after=CHECK_MS)
 
     def _score_standbys(self, call: AgentCall) -> None:
         """Rank the standbys by name, since all have the same data. Disconnected standbys cannot be promoted."""
-        members = call.sim.stacks[call.node].corosync
-        others = [node for node in (members.members if members else ()) if node != call.node]
+        others = [node for node in _list_members(call) if node != call.node]
         linked = [
             standby
             for standby in others
-            if postgres.follow(call.sim, standby, self._data(call.parameters)) == call.node
+            if self.is_running(call.sim.machines[standby], call.parameters)
+            and postgres.follow(call.sim, standby, self._data(call.parameters)) == call.node
         ]
         for place, node in enumerate(sorted(linked)):
             self._score(call, str(BEST_SCORE - SCORE_STEP * place), node)
@@ -115,12 +124,17 @@ class Pgsqlms(ResourceAgent):
         self._score(call, str(BEST_SCORE + 1))
 
     def _score(self, call: AgentCall, score: str, node: str = "") -> None:
-        attributes.update(call.sim, call.node, node or call.node, f"master-{call.request.resource}", score)
+        """Set a promotion score as a permanent node attribute, which survives a restart of the cluster."""
+        cib, name = call.sim.stacks[call.node].cib, f"master-{call.request.resource}"
+        if cib is not None and (entry := _list_members(call).get(node or call.node)) is not None:
+            cib, _ = set_pair(cib, entry, "instance_attributes", name, score, set_id=f"nodes-{entry.id}")
+            update_configuration(call.sim, call.node, cib, "crm_attribute", "root")
 
     def _has_scores(self, call: AgentCall) -> bool:
-        daemon = call.sim.stacks[call.node].attributes
-        known = daemon.attributes.get(f"master-{call.request.resource}") if daemon else None
-        return known is not None and any(known.values.values())
+        """Return whether a node of the partition has a score that is not negative."""
+        name, entries = f"master-{call.request.resource}", _list_members(call).values()
+        pairs = (pair for entry in entries for pair in find_pairs(entry, "instance_attributes", name))
+        return any((parse_score(pair.value) or 0) >= 0 for pair in pairs)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server as a standby. On the first start, a former primary becomes eligible for promotion."""
@@ -129,9 +143,7 @@ class Pgsqlms(ResourceAgent):
         if lacking or state == OK:
             return lacking or ActionResult(OK, after=CHECK_MS)
         if state != NOT_RUNNING:
-            return ActionResult(
-                ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', CHECK_MS
-            )
+            return _reject_state(call, state)
         data = self._data(call.parameters)
         before = postgres.read_control(call.machine, data)[0]
         name, text = SIGNAL, ""
@@ -151,29 +163,28 @@ class Pgsqlms(ResourceAgent):
         spawn(call.sim, call.node, "postgres", f"{bindir}/postgres -D {self._data(call.parameters)}", user=user)
 
     def _terminate(self, call: AgentCall) -> None:
-        """Shut down the server cleanly, first starting a crashed server so that it recovers."""
-        if self._state(call) in (FAILED_PROMOTED, ERROR):
-            self._launch(call)
+        """Shut down the server cleanly."""
         process = postgres.find_server(call.machine, self._data(call.parameters))
         if process is not None:
             kill(call.sim, call.node, process.pid, TERM)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server. Fails if it does not exit."""
-        lacking = self._validate(call)
-        if lacking or self._state(call) == NOT_RUNNING:
+        """Stop the server. Fails if it has crashed or does not exit."""
+        lacking, state = self._validate(call), self._state(call)
+        if lacking or state == NOT_RUNNING:
             return lacking or ActionResult(OK, after=CHECK_MS)
-        crashed = not self.is_running(call.machine, call.parameters)
+        if state not in (OK, PROMOTED):
+            return _reject_state(call, state)
         self._terminate(call)
         if self.is_running(call.machine, call.parameters):
             return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP_MS)
-        return ActionResult(OK, after=RECOVERY_MS if crashed else STOP_MS)
+        return ActionResult(OK, after=STOP_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
-        """Stop the primary and start it again as a standby."""
-        lacking = self._validate(call)
-        if lacking or self._state(call) == OK:
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        """Stop the primary and start it again as a standby. Fails if it has crashed."""
+        if self._validate(call) or self._state(call) not in (PROMOTED, NOT_RUNNING):
+            result = self.monitor(call)
+            return replace(result, rc=ERROR) if result.rc == FAILED_PROMOTED else result
         self._terminate(call)
         started = self.start(call)
         return (
@@ -190,7 +201,30 @@ class Pgsqlms(ResourceAgent):
         return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
-        """Reconnect a standby that has lost its primary to the new primary."""
-        if self._state(call) == OK:
+        """Reconnect a standby to the new primary, and start a crashed server that is recovered in the same role."""
+        state, meta = self._state(call), call.request.meta
+        if state == OK:
             postgres.follow(call.sim, call.node, self._data(call.parameters))
+        elif state in RECOVERIES and meta.get("CRM_meta_notify_type") == "pre":
+            tasks = RECOVERIES[state]
+            is_recovered = all(call.node in meta.get(f"CRM_meta_notify_{task}_uname", "").split() for task in tasks)
+            if is_recovered and meta.get("CRM_meta_notify_operation") == tasks[0]:
+                self._launch(call)
+                return ActionResult(OK, after=START_MS)
         return ActionResult(OK, after=CHECK_MS)
+
+
+def _list_members(call: AgentCall) -> dict[str, Element]:
+    """Return the CIB entries of the nodes in the caller's partition, by name."""
+    stack = call.sim.stacks[call.node]
+    if stack.cib is None or stack.corosync is None:
+        return {}
+    return {
+        name: entry
+        for entry in stack.cib.nodes.all("node")
+        if (name := entry.get("uname") or "") in stack.corosync.members
+    }
+
+
+def _reject_state(call: AgentCall, state: int) -> ActionResult:
+    return ActionResult(ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', CHECK_MS)
