@@ -33,12 +33,14 @@ class ImportedStatus:
     failures: Mapping[tuple[str, str, str], ImportedFailure] = field(default_factory=dict)
     promotion: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     attributes: Mapping[tuple[str, str], str] = field(default_factory=dict)
+    is_recorded: bool = False
+    """Whether the session resumed from a recorded status."""
 
     def without(self, node: str, resource: str) -> ImportedStatus:
         """Return a copy without the imported state of a resource on a node, as after a cleanup."""
         failures = {key: failure for key, failure in self.failures.items() if key[:2] != (node, resource)}
         scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
-        return ImportedStatus(failures, {**self.promotion, resource: scores}, self.attributes)
+        return ImportedStatus(failures, {**self.promotion, resource: scores}, self.attributes, self.is_recorded)
 
 
 @dataclass(frozen=True, slots=True, repr=False)

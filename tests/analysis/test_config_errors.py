@@ -21,7 +21,7 @@ location home app 100: b
 """
 DRBD = """\
 primitive disk ocf:linbit:drbd params drbd_resource=r0
-ms disks disk
+ms disks disk meta notify=true
 primitive fs Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs
 """
 MOUNT = "primitive fs Filesystem params directory=/srv {}\nclone mounts fs"

@@ -172,7 +172,11 @@ def test_unfenced_partition_can_run_clone_twice(meta: str, twice: bool) -> None:
     assert ("cut:a:b apps=twice" in search.assess().failures) == twice
 
 
-@pytest.mark.parametrize("agent", ["ocf:pacemaker:Stateful", "ocf:linbit:drbd"])
+@pytest.mark.parametrize(
+    "agent",
+    ["ocf:pacemaker:Stateful", "ocf:linbit:drbd params drbd_resource=r0 ignore_missing_notifications=true"],
+    ids=["ocf:pacemaker:Stateful", "ocf:linbit:drbd"],
+)
 def test_promotable_clone_has_no_outage_after_fence_race(agent: str) -> None:
     search = OutageSearch(
         Session.from_config(

@@ -165,7 +165,7 @@ def test_session_round_trip() -> None:
 
 
 def test_agent_packages_are_installed() -> None:
-    drbd = primitive("data", "ocf:linbit:drbd", drbd_resource="r0")
+    drbd = primitive("data", "ocf:linbit:drbd", drbd_resource="r0", ignore_missing_notifications="true")
     session = import_session(promotable(drbd, "ms"), ("a", "b"))
     assert sorted(get_roles(session, "data").values()) == ["Promoted", "Unpromoted"]
     assert "drbd-utils" in session.run("a", "rpm -qa").stdout
@@ -208,3 +208,19 @@ def test_remote_shutdown_causes_failures_depending_on_release(version: str, wait
     session.run("far", "systemctl stop pacemaker_remote")
     session.settle()
     assert (get_failcounts(session) == {}) is waits
+
+
+@pytest.mark.filterwarnings("ignore::UserWarning")
+@pytest.mark.parametrize(
+    ("rest", "reason"),
+    [
+        ("params drbd_resource=r0", "should enable notify"),
+        ("params drbd_resource=r0\nms disks disk", "should enable notify"),
+        ("\nms disks disk meta notify=true", "No resource name specified"),
+    ],
+    ids=["primitive", "no-notify", "no-name"],
+)
+def test_misconfigured_drbd_does_not_start(rest: str, reason: str) -> None:
+    session = Session.from_config(f"primitive disk ocf:linbit:drbd {rest}\nproperty stonith-enabled=false")
+    assert session.running()["disk"] == []
+    assert reason in session.why("disk").cause

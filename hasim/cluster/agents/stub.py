@@ -20,6 +20,7 @@ from hasim.cluster.agents.node_attributes import find_published_attribute
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.cluster.agents.promotion_score import has_imported_score, set_promotion_score
 from hasim.cluster.agents.storage_prerequisites import check_prerequisites, find_dependent_processes
+from hasim.cluster.agents.validation import iter_failed_rules, merge_values
 from hasim.cluster.daemons import attributes
 from hasim.cluster.remote.guest import GUEST_SPEC_KEY, read_container_spec, read_guest_spec
 from hasim.cluster.remote.router_node import find_router_node
@@ -42,6 +43,15 @@ PID_DIRECTORY = "/run/resource-agents"
 def get_pid_file(resource: str) -> str:
     """Return the path of the file with the process ID of a resource."""
     return f"{PID_DIRECTORY}/{resource}.pid"
+
+
+def _check_drbd_settings(call: AgentCall) -> ActionResult | None:
+    """Return the error of DRBD's agent for invalid parameters or meta-attributes, unless the status was recorded."""
+    if call.request.type != "drbd" or call.sim.imported_status.is_recorded:
+        return None
+    values = merge_values("drbd", call.parameters, call.request.meta)
+    rule = next((rule for rule in iter_failed_rules("drbd", "start", values) if not rule.method), None)
+    return ActionResult(rule.rc, rule.reason, CHECK_MS) if rule else None
 
 
 @register_agent("stand-in")
@@ -108,7 +118,7 @@ class StubAgent(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process unpromoted unless it is running. Fails if required storage is unavailable."""
         if self._process(call) is None:
-            if missing := check_prerequisites(call):
+            if missing := _check_drbd_settings(call) or check_prerequisites(call):
                 return missing
             request = call.request
             command = f"{request.type} {request.resource}"

@@ -77,6 +77,7 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     _run_operations(
         sim, "stop", [instance for instance in instances if not instance.is_active]
     )  # This includes services that started at boot.
+    sim.imported_status = ImportedStatus(is_recorded=True)
     active = [instance for instance in instances if instance.is_active]
     _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
     _run_operations(
@@ -92,6 +93,7 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
         dict(_find_persistent_failures(instances)),
         _read_promotion_scores(cluster, instances),
         {(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
+        is_recorded=True,
     )
     _restore_daemon_state(sim, cib, cluster, instances)
     for node in nodes:
