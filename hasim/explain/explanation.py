@@ -136,13 +136,15 @@ class Explanation:
         reason = translate("placement_reason.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
         return replace(self, fields={**self.fields, "reason": reason})
 
-    def with_actual_nodes(self, nodes: Sequence[str]) -> Explanation:
+    def with_actual_nodes(self, nodes: Sequence[str], *, is_unfenced: bool = False) -> Explanation:
         """Return a copy that mentions where the resource actually runs, if the cluster reports otherwise.
 
         Parameters
         ----------
         nodes : sequence of str
             The nodes on which it actually runs.
+        is_unfenced : bool, default False
+            Whether one of them is in another partition while fencing is disabled.
 
         Returns
         -------
@@ -151,6 +153,7 @@ class Explanation:
         if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged"):
             return self
         key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
+        key = "actual_state.unfenced" if is_unfenced else key
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
         return replace(self, actual_state=sentence)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 
@@ -16,7 +16,7 @@ from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain.cause import Cause, merge_causes
-from hasim.explain.causes.membership import diagnose_link, diagnose_node, diagnose_pcsd
+from hasim.explain.causes.membership import diagnose_link, diagnose_node, diagnose_pcsd, diagnose_quorum
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_scheduled_node
@@ -140,8 +140,13 @@ def _explain_from(
     if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
         return unnoticed
     actual = find_running(world).get(explanation.primitive)
-    explanation = explanation.with_actual_nodes(actual) if actual is not None else explanation
-    return _add_history(explanation, world, records) if explanation.situation == "running" else explanation
+    if actual is not None:
+        is_split = any(facts.missing_nodes.get(node) == "network" for node in actual)
+        is_unfenced = is_split and not unpack_cached(cib, now, world.timezone).options.fencing_enabled
+        explanation = explanation.with_actual_nodes(actual, is_unfenced=is_unfenced)
+    if explanation.situation != "running":
+        return explanation
+    return _add_fenced_instances(_add_history(explanation, world, records), world, records, cib, facts.missing_nodes)
 
 
 def explain_problems(
@@ -181,6 +186,7 @@ def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause
         if node not in viewpoint.members and (node in configured or is_absent):
             causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
         causes += diagnose_link(world, viewpoint.node, node)
+        causes += diagnose_quorum(world, node)
     return merge_causes(causes)
 
 
@@ -219,16 +225,41 @@ def _add_history(explanation: Explanation, world: World, records: Sequence[Event
     return explanation.with_history(_format_time(world, transition.completed_ms), earlier)
 
 
+def _add_fenced_instances(
+    explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, missing: Iterable[str]
+) -> Explanation:
+    """Extend the explanation of a clone with the missing nodes that were fenced after its instance failed to stop."""
+    name, lang = explanation.primitive, explanation.lang
+    leaves = unpack_cached(cib, int(world.now), world.timezone).leaves()
+    if not any(leaf.configured_id == name and leaf.in_clone for leaf in leaves):
+        return explanation
+    operations = (record for record in records if isinstance(record, OperationRecord))
+    latest = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
+    sentences = [explanation.actual_state]
+    for node in missing:
+        if node in latest and latest[node].operation == "stop" and latest[node].rc:
+            when, reason = _find_last_fencing(world, records, node, lang)
+            if reason:
+                sentences.append(translate("actual_state.fenced.instance", lang, node=node, when=when, reason=reason))
+    return replace(explanation, actual_state=join_sentences(sentences, lang))
+
+
 def _add_fencing(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Extend an explanation with the time and reason of the node's last fencing."""
+    when, reason = _find_last_fencing(world, records, explanation.subject, explanation.lang)
+    return explanation.with_fencing(when, reason) if when else explanation
+
+
+def _find_last_fencing(world: World, records: Sequence[EventRecord], node: str, lang: str) -> tuple[str, str]:
+    """Return the time of day and the reason of a node's last fencing. Each is "" if it is unknown."""
     when = reason = ""
-    for transition in find_fencing_transitions(records, explanation.subject):
+    for transition in find_fencing_transitions(records, node):
         when = _format_time(world, transition.completed_ms)
         decided, timezone = _to_epoch(world, transition.decided_ms), get_timezone(world.timezone)
-        reason = explain_fencing(transition.cib, decided, explanation.subject, explanation.lang, zone=timezone)
+        reason = explain_fencing(transition.cib, decided, node, lang, zone=timezone)
         if reason:
             break
-    return explanation.with_fencing(when, reason) if when else explanation
+    return when, reason
 
 
 def _to_epoch(world: World, time_ms: int) -> int:

@@ -9,6 +9,8 @@ from hasim.i18n import has_message, translate
 NOT_INSTALLED = 5
 TIMED_OUT = 2
 """The execution status of an operation that timed out."""
+AGENT_MISSING = 7
+"""The execution status of an operation whose agent does not exist."""
 _TIMEOUT_EXIT_STATUS = 124
 
 

@@ -95,3 +95,29 @@ def test_separate_clusters_are_traced_to_node_list() -> None:
     assert "corosync.conf on node1 does not list node2" in session.why("node1").cause
     assert "so the nodes form separate clusters" in session.why("node2").cause
     assert [explanation.subject for explanation in session.diagnose()] == ["node2"]
+
+
+def test_missing_quorum_provider_is_in_first_line() -> None:
+    session = Session("tutorial")
+    run(session, "systemctl stop pacemaker corosync")
+    run(session, f"sed -i '/provider:/d' {CONF}; systemctl start pacemaker")
+    assert "does not set a quorum provider" in session.why("vip").cause
+    assert "provider: corosync_votequorum" in str(session.why("vip", lang="ja"))
+
+
+@pytest.mark.parametrize(("started", "is_blamed"), [("a", False), ("ab", True), ("abc", False)])
+@pytest.mark.exhaustive(sample=1)
+def test_extra_nodelist_entry_is_blamed_only_if_it_costs_quorum(started: str, is_blamed: bool) -> None:
+    session = Session.from_config("primitive app Dummy\nproperty stonith-enabled=false", nodes=["a", "b", "c"])
+    run(session, "systemctl stop pacemaker corosync")
+    text = session.run("a", f"grep -v expected_votes {CONF}").stdout
+    for node in started:
+        session.write(node, CONF, text.replace("nodelist {", "nodelist {\nnode {\nring0_addr: 10.9.9.9\nnodeid: 9\n}"))
+    run(session, "systemctl start pacemaker", *started)
+    assert ("extra entries (10.9.9.9)" in session.why("app").cause) == is_blamed
+
+
+def test_missing_agent_is_named() -> None:
+    session = Session("tutorial")
+    run(session, "pcs resource create job ocf:heartbeat:Dumy --force", "node1")
+    assert "agent ocf:heartbeat:Dumy, which is not installed on node" in session.why("job").cause

@@ -17,7 +17,7 @@ from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import ScoreCause
 from hasim.explain.cause import Cause
-from hasim.explain.reason_text import NOT_INSTALLED, TIMED_OUT, describe_result
+from hasim.explain.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 
@@ -124,6 +124,8 @@ class FailureCauseBuilder:
         result = describe_result(operation.rc, operation.status, operation.exit_reason)
         fixes = self._suggest_repairs(failure, result)
         fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
+        if key == "not-installed" and operation.status == AGENT_MISSING and failure.resource.agent_class == "ocf":
+            key, fields["agent"] = "no-agent", f"ocf:{failure.resource.provider}:{failure.resource.type}"
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)

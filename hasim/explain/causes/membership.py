@@ -8,7 +8,7 @@ from itertools import permutations
 
 from hasim.cluster.corosync.conf import PATH, ConfError, is_loopback
 from hasim.cluster.corosync.startup import StartupError, read_files
-from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_listed
+from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
 from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
@@ -62,6 +62,21 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
         yield from _diagnose_firewall(world, name, target, "Corosync", "udp", COROSYNC_PORT)
     if setting := find_mismatch(own, other):
         yield _blame("mismatch", peer, peer=node, setting=setting)
+
+
+def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
+    """Yield the mistakes in the corosync.conf of a running node that keep it from having quorum."""
+    corosync = world.stacks[node].corosync
+    if corosync is None:
+        return
+    conf, sim = corosync.conf, Simulation(world)
+    if not conf.provider:
+        yield _blame("no-provider", node)
+    elif len(conf.nodes) > len(world.nodes) and not conf.expected:
+        stale = [entry for entry in conf.nodes if not any(is_entry_for(sim, node, entry, n) for n in world.nodes)]
+        # The entries are to blame only if the partition would have a majority without their votes.
+        if corosync.expected - sum(entry.votes for entry in stale) < 2 * corosync.total <= corosync.expected:
+            yield _blame("stale", node, entries=", ".join(entry.name or entry.address for entry in stale))
 
 
 def diagnose_pcsd(world: World) -> Iterator[Cause]:

@@ -67,7 +67,9 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     return translate("restart.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
 
 
-_FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "missing-constraint", "standby-on-fail")
+_FAILURE_BANS = (
+    "failures", "start-failed", "not-installed", "no-agent", "failed", "missing-constraint", "standby-on-fail",
+)  # fmt: skip
 MAX_OTHER_NODES = 32
 """The maximum number of other nodes to examine, which only clusters with many remote nodes exceed."""
 MAX_HEADLINE_CAUSES = 2
