@@ -29,7 +29,8 @@ def apply_first_remedy(session: Session, subject: str) -> None:
     [
         ("2.1", "systemctl start firewalld", "the firewall on node2 blocks Corosync (5405/udp)"),
         ("2.1", "iptables -A OUTPUT -p udp -j DROP", "the firewall on node2 blocks Corosync (5405/udp)"),
-        ("2.1", "ip link set ens33 down", "node2 does not have its cluster address 192.168.0.202"),
+        # Unless it is in standby, the isolated node starts IPaddr2, which brings the interface up again.
+        ("2.1", "crm -w node standby; ip link set ens33 down", "node2 does not have its cluster address 192.168.0.202"),
         ("2.1", f"echo oops >> {CONF}; {RESTART}", "Corosync cannot start on node2 (parser error"),
         (
             "1.1",
