@@ -84,7 +84,11 @@ def test_force_check_uses_legacy_message_in_1_1() -> None:
     assert (result.exit, result.stderr) == (7, "")
 
 
-@pytest.mark.parametrize("line", ["--validate -r httpd", "--show-metadata ocf:heartbeat:apache"])
-def test_unsupported_error_names_the_feature(line: str) -> None:
-    result = Session("tutorial").run("node1", f"crm_resource {line}")
+def test_validate_accepts_correct_parameters() -> None:
+    result = Session("tutorial").run("node1", "crm_resource --validate -r httpd")
+    assert (result.exit, result.stderr) == (0, "")
+
+
+def test_unsupported_error_names_the_feature() -> None:
+    result = Session("tutorial").run("node1", "crm_resource --show-metadata ocf:heartbeat:apache")
     assert (result.exit, "ocf:heartbeat:apache" in result.stderr) == (3, True)
