@@ -2,6 +2,7 @@
 
 import re
 from typing import Any
+from unicodedata import normalize
 
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
@@ -79,7 +80,7 @@ def post_run_cell(result: Any = None) -> None:
 
 def _suggest_on_magic(result: Any) -> None:
     """Suggest ``%%on`` if a cell has failed because it starts with a shell command."""
-    cell = result.info.raw_cell if result.info else ""
+    cell = normalize("NFKC", result.info.raw_cell if result.info else "")  # It may be typed in full-width characters.
     lines = [line.split() for line in cell.splitlines() if line.strip() and not line.lstrip().startswith("#")]
     session, words = kernel.CURRENT.session, lines[0] if lines else [""]
     # Commands such as `crm_mon -1` and `corosync-cfgtool -s` are valid Python with an undefined name.

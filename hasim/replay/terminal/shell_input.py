@@ -20,12 +20,17 @@ def format_prompt(world: World, node: str) -> str:
     return f"[root@{node} {'~' if cwd == '/root' else cwd.rsplit('/', 1)[-1] or '/'}]# "
 
 
+def is_blank_or_comment(line: str) -> bool:
+    """Return whether a line can be skipped. A command that was pasted with root's ``#`` prompt runs to get a hint."""
+    return not line.strip() or (line.lstrip().startswith("#") and not is_commented_command(line))
+
+
 def split_commands(text: str) -> list[str]:
     """Split text into commands, keeping quotes, loops and here-documents together."""
     commands: list[str] = []
     pending: list[str] = []
     for line in text.splitlines():
-        if not pending and (not line.strip() or (line.lstrip().startswith("#") and not is_commented_command(line))):
+        if not pending and is_blank_or_comment(line):
             continue
         pending.append(line)
         if is_complete_command("\n".join(pending)):

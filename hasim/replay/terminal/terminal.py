@@ -29,7 +29,13 @@ from hasim.linux.shell.tty import (
 )
 from hasim.replay.inputs import ECHO_KEY, Action, RunAction, WriteAction
 from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
-from hasim.replay.terminal.shell_input import LineCompletion, complete_line, format_prompt, is_complete_command
+from hasim.replay.terminal.shell_input import (
+    LineCompletion,
+    complete_line,
+    format_prompt,
+    is_blank_or_comment,
+    is_complete_command,
+)
 from hasim.replay.terminal.state import (
     SCROLLBACK_LENGTH,
     ForegroundJob,
@@ -299,7 +305,7 @@ class Terminal:
             if state.job:
                 self._get_recall().extend(filter(str.strip, [line]))
                 self._reply(line if mode.echo else self._mask(state.job, line))
-            elif not command.strip() or (not state.unfinished and command.lstrip().startswith("#")):
+            elif not command.strip() or (not state.unfinished and is_blank_or_comment(command)):
                 self._update(self._state)
             elif is_complete_command(command):
                 self._get_recall().append(command)

@@ -55,6 +55,7 @@ def test_boards_refresh_after_session_changes_in_cell(start: Session) -> None:
 @pytest.mark.parametrize(
     ("cell", "hinted"),
     [
+        ("\uff43\uff52\uff4d\u3000status", True),
         ("# again\ncrm node standby node1\n", True),
         ("crm_mon", True),
         ("crm_mon -Af1", True),

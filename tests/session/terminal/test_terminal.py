@@ -51,6 +51,10 @@ def list_inputs(session: Session) -> list[dict[str, object]]:
     return [step.input.to_json() for step in session.history]
 
 
+def test_command_pasted_with_root_prompt_gets_hint(terminal: Terminal) -> None:
+    assert "remove the leading #" in enter(terminal, "# crm_mon -1")
+
+
 def test_command_is_recorded_and_output_order_is_preserved(session: Session, terminal: Terminal) -> None:
     line = "echo a >&2; echo b; cd /etc"
     assert enter(terminal, f"\n# note\n{line}") == f"{SHELL.prompt}\n{SHELL.prompt}# note\n{SHELL.prompt}{line}\na\nb\n"
