@@ -6,6 +6,7 @@ import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
+from typing import Any
 
 import anywidget
 import traitlets
@@ -72,6 +73,8 @@ class ClusterAnimator:
         self._shown_world: World | None = None
         self._episode: tuple[int, int] | None = None
         """The index of the first captioned step and the number of events since then. Set while the clock runs."""
+        self._steppable: list[dict[str, Any]] = []
+        """The serialized frames of the last animation, which the learner can still step through."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
@@ -121,7 +124,9 @@ class ClusterAnimator:
             return
         self._episode = None
         animation = build_animation(before, new, self.lang) if new else build_still(session.world)
-        self._publish(session, name, before, new, animation, at_rest=not new)
+        # A command that only inspects the cluster, such as crm_mon, must not discard the events of the last step.
+        keep_events = bool(new) and not animation.summary and not any(frame.events for frame in animation.frames)
+        self._publish(session, name, before, new, animation, at_rest=not new or keep_events, keep_events=keep_events)
         self._mark_shown(session, may_continue=bool(new))
 
     def show_present(self, session: Session, name: str) -> None:
@@ -156,13 +161,14 @@ class ClusterAnimator:
         animation: ClusterAnimation,
         *,
         at_rest: bool,
+        keep_events: bool = False,
     ) -> None:
         """Send the complete animation of the `new` steps to the widget."""
         self._number = self._number or next(self._numbers)
         self.animation = animation
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = build_headline(before, new, self.second_language) if new and self.second_language else ""
-        self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also)
+        self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
 
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
@@ -210,17 +216,23 @@ class ClusterAnimator:
         at_rest: bool = False,
         moved: Mapping[str, str] | None = None,
         also: str = "",
+        keep_events: bool = False,
     ) -> None:
         if self._widget is None:
             return
         outage_hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
+        frames = [frame.to_json(self.lang) for frame in animation.frames]
+        if keep_events:
+            frames = [*self._steppable, *frames]
+        elif not more:
+            self._steppable = frames if any(frame.events for frame in animation.frames) else []
         self._widget.view_data = {
             "number": self._number,
             "animation_id": self._key,
             "from_cell": CELL.is_running,
             "session": name,
             "lang": self.lang,
-            "frames": [frame.to_json(self.lang) for frame in animation.frames],
+            "frames": frames,
             "summary": "" if more else animation.summary,
             "skip_animation": at_rest,
             "incomplete": more,

@@ -43,6 +43,25 @@ def test_step_is_animated_and_undo_is_not(board: Board) -> None:
     assert board.view.cluster_widget.view_data["frames"] == shown["frames"]
 
 
+def test_query_keeps_events_of_previous_step_until_it_is_undone(board: Board) -> None:
+    def list_events() -> list[str]:
+        return [event["text"] for frame in board.view.cluster_widget.view_data["frames"] for event in frame["events"]]
+
+    def query() -> None:
+        board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+
+    board.kill("httpd", "node1")
+    events = list_events()
+    for _ in range(2):
+        query()
+        assert list_events() == events != []
+        assert board.view.cluster_widget.view_data["skip_animation"]
+    for _ in range(3):
+        board.undo()
+    query()
+    assert list_events() == []
+
+
 def test_first_frame_is_sent_before_animation_is_complete(board: Board) -> None:
     seen: list[tuple[int, bool, str]] = []
 
