@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from datetime import datetime, tzinfo
 from functools import cached_property
@@ -12,6 +13,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.reason_text import describe_result
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.i18n import translate
 from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crm.language.object_index import CibObject
@@ -116,11 +118,18 @@ def _has_option(element: Element, name: str) -> bool:
     return any(pair.get("name") == name for block in blocks for pair in block.all("nvpair"))
 
 
+def _find_agent_error(journal: str, resource: str, exit_reason: str) -> list[str]:
+    """Return the error that an agent logged just before its exit reason, which is often too vague by itself."""
+    prefix = rf"\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "
+    matches = re.findall(rf"^(?:(.*{prefix}.*)\n)?.*{prefix}{re.escape(exit_reason)}$", journal, re.MULTILINE)
+    return [line for line in matches[-1:] if line and not line.endswith(exit_reason)]
+
+
 class EvidenceFinder:
     """A finder of evidence for the causes in one cluster. It renders the configuration only on demand."""
 
-    def __init__(self, cluster: WorkingSet, zone: tzinfo) -> None:
-        self._cluster, self._zone = cluster, zone
+    def __init__(self, cluster: WorkingSet, zone: tzinfo, facts: RuntimeFacts = NO_FACTS) -> None:
+        self._cluster, self._zone, self._journals = cluster, zone, facts.journals
         self._statements: StatementIndex | None = None
 
     def find_lines(self, causes: Iterable[Cause], lang: str) -> tuple[str, ...]:
@@ -149,6 +158,8 @@ class EvidenceFinder:
                     result=describe_result(operation.rc, operation.status, operation.exit_reason),
                     when=f"{timestamp:%Y-%m-%d %H:%M:%S %Z}",
                 )
+                journal = str(self._journals.get(failure.node.name, ""))
+                yield from _find_agent_error(journal, failure.resource.configured_id, operation.exit_reason)
                 return
         if self._statements is None:
             self._statements = StatementIndex(self._cluster.cib)

@@ -250,7 +250,7 @@ class ResourceExplainer:
 
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
-        evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
+        evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
         if status.situation == "running":
             situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
             reasons = tuple(causes)

@@ -21,6 +21,7 @@ from hasim.cluster.status.cluster_status import read_cib_status
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
 from hasim.cluster.world import Simulation, World
+from hasim.linux.filesystem import FileContent
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +60,8 @@ class RuntimeFacts:
     """Whether the status section comes from a simulated startup rather than from a real cluster."""
     notices: Mapping[str, AgentNotice] = field(default_factory=dict)
     """Notices about simulation limits, keyed by the id of the affected primitive."""
+    journals: Mapping[str, FileContent] = field(default_factory=dict, compare=False, repr=False)
+    """The systemd journal of each node."""
 
 
 NO_FACTS = RuntimeFacts()
@@ -78,7 +81,8 @@ def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
     unknown = find_external_attributes(cib) if has_stubs else frozenset()
     notices = find_agent_notices(sim, node, cib)
     missing = dict(_diagnose_missing_nodes(world, node))
-    return RuntimeFacts(_count_votes(world, node), problems, missing, unknown, notices=notices)
+    journals = {name: machine.journal for name, machine in world.machines.items()}
+    return RuntimeFacts(_count_votes(world, node), problems, missing, unknown, notices=notices, journals=journals)
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:

@@ -90,3 +90,30 @@ def test_misspelled_ping_attribute_is_named() -> None:
         "location net a rule -inf: not_defined pingd"
     )
     assert "pingd is not set (p sets uplink instead)" in str(session.why("a"))
+
+
+@pytest.mark.parametrize(
+    ("setting", "expected"),
+    [("multiplier 100", "can reach 192.168.0.1, but"), ("host_list 192.168.0.99", "cannot reach 192.168.0.99")],
+)
+def test_why_blames_network_only_if_ping_target_is_unreachable(setting: str, expected: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"crm resource param ping set {setting}")
+    session.settle()
+    text = str(session.why("httpd"))
+    assert expected in text
+    assert ("restore the network connection" in text) == expected.startswith("cannot")
+
+
+@pytest.mark.parametrize(
+    ("setting", "logged"),
+    [
+        ("vip set nic eth9", "IPaddr2(vip): ERROR: Invalid interface name [eth9]"),
+        ("httpd set configfile /etc/typo.conf", "apache(httpd): ERROR: Configuration file /etc/typo.conf not found"),
+    ],
+)
+def test_why_quotes_error_that_agent_logged_before_its_exit_reason(setting: str, logged: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"crm resource param {setting}")
+    session.settle()
+    assert logged in str(session.why("httpd"))

@@ -8,7 +8,12 @@ from functools import partial
 
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
-from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES, PING_AGENTS, iter_tested_attributes
+from hasim.cluster.agents.node_attributes import (
+    BUILT_IN_ATTRIBUTES,
+    PING_AGENTS,
+    iter_published_attributes,
+    iter_tested_attributes,
+)
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -44,8 +49,12 @@ def blame_attribute(
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
+    elements = (constraint.id, writer.configured_id)
+    published = iter_published_attributes(cluster.cib)
+    if any(item.name == name and value == item.healthy != item.disconnected for item in published):
+        return Cause("reachable", fields, edit, (node.name,), fixes, elements=elements)
     repairs = (changes.advise("reconnect", {"node": node.name, "hosts": fields["hosts"]}, edit), *fixes)
-    return Cause("unreachable", fields, edit, (node.name,), repairs, elements=(constraint.id, writer.configured_id))
+    return Cause("unreachable", fields, edit, (node.name,), repairs, elements=elements)
 
 
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:

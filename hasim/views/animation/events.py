@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import groupby
+from math import ceil
 from typing import Any, Final
 
 from hasim.cluster import Simulation, World
@@ -76,6 +77,15 @@ def list_messages(captions: Iterable[Caption]) -> Iterator[DrawnMessage]:
             yield from (DrawnMessage("monitor", node, name) for node in caption.nodes for name in caption.resources)
         elif caption.key == "token_lost":
             yield from (DrawnMessage("token", node) for node in caption.nodes)
+
+
+def mention_fence_delay(caption: Caption, view: ClusterView | None) -> Caption:
+    """Add the delay, which decides a fence race, to the caption of a fencing request that has to wait."""
+    for fencing in view.mechanisms.fencing if view and caption.key == "fencing" else ():
+        if (fencing.target,) == caption.nodes and fencing.countdown and fencing.countdown.kind == "delay":
+            values = {**caption.values, "seconds": ceil(fencing.countdown.left / 1000)}
+            return replace(caption, key="fencing.delayed", values=values)
+    return caption
 
 
 def caption_client_records(narrative: Narrative) -> Iterator[Caption]:

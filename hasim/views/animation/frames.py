@@ -22,6 +22,7 @@ from hasim.views.animation.events import (
     caption_client_records,
     find_token_loss,
     list_messages,
+    mention_fence_delay,
     merge_events,
 )
 from hasim.views.animation.headline import compose_headline
@@ -359,7 +360,7 @@ class _Replay:
             world = self._worlds.get((caption.step, caption.event_count))
             if caption is captions[-1]:
                 world = self._steps[-1].world
-            elif world and caption.key == "fenced":  # The DC records the result a moment after it arrives.
+            elif world and caption.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
                 world = advance_world(world, min(MINOR_MERGE_MS, max(0, next_time - world.time - 1)))
             yield caption, self._build_view(world) if world else None
             if world and (loss := find_token_loss(world, self._build_view(world), next_time)):
@@ -377,7 +378,8 @@ def _add_events(
     world, times = narrative.steps[-1].world, [keyframe.time for keyframe in keyframes[:-1]]
     logs, listed = LogIndex(narrative.before, world), defaultdict(list)
     for caption, view in events:
-        clock, text = format_clock(world, caption.time), format_sentence([caption], narrative.context, lang)
+        clock = format_clock(world, caption.time)
+        text = format_sentence([mention_fence_delay(caption, view)], narrative.context, lang)
         event = AnimationEvent(caption.time, clock, text, logs.find_line(caption), view, (*list_messages([caption]),))
         listed[bisect_left(times, caption.time)].append(event)
     return [replace(frame, events=tuple(listed[index])) for index, frame in enumerate(frames)]

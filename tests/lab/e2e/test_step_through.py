@@ -56,7 +56,7 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
         ("The Corosync token did not reach", "token timed out", ["node1 ✕ token lost", "node2 ✕ token lost"]),
         ("A network partition separated", "state is now lost", []),
         ("node1 requested fencing of node2.", "wants to fence", ["node1 request: fence node2"]),
-        ("node2 requested fencing of node1.", "for 15s", ["node1 request: fence node2", "node2 request: fence node1"]),
+        ("node2 requested fencing of node1,", "for 15s", ["node1 request: fence node2", "node2 request: fence node1"]),
         ("node2 was fenced.", "Peer node2 was terminated", []),
     ]
     guide = (ROOT / "docs" / "how-to" / "use-the-board.md").read_text(encoding="utf-8")

@@ -56,6 +56,10 @@ def test_fence_race_lists_lost_token_and_both_requests() -> None:
     requests = [[item["request"] for item in event.to_json("en")["fencing"]] for event in (first, second)]
     assert requests == [["request: fence node2"], ["request: fence node2", "request: fence node1"]]
     assert "Delaying 'reboot' action targeting node1 using switch for 15s" in second.log
+    assert first.text == "node1 requested fencing of node2."
+    assert second.text == "node2 requested fencing of node1, but the request was delayed by 15 s."
+    elected = find_event(events, "node2 was elected DC").to_json("en")
+    assert [node["dc"] for node in elected["nodes"]] == [True, True]
     fenced = find_event(events, "node2 was fenced")
     assert "Peer node2 was terminated" in fenced.log
     assert "UNCLEAN" not in str(fenced.to_json("en"))
