@@ -129,7 +129,7 @@ class EvidenceFinder:
     """A finder of evidence for the causes in one cluster. It renders the configuration only on demand."""
 
     def __init__(self, cluster: WorkingSet, zone: tzinfo, facts: RuntimeFacts = NO_FACTS) -> None:
-        self._cluster, self._zone, self._journals = cluster, zone, facts.journals
+        self._cluster, self._zone, self._facts = cluster, zone, facts
         self._statements: StatementIndex | None = None
 
     def find_lines(self, causes: Iterable[Cause], lang: str) -> tuple[str, ...]:
@@ -158,8 +158,10 @@ class EvidenceFinder:
                     result=describe_result(operation.rc, operation.status, operation.exit_reason),
                     when=f"{timestamp:%Y-%m-%d %H:%M:%S %Z}",
                 )
-                journal = str(self._journals.get(failure.node.name, ""))
-                yield from _find_agent_error(journal, failure.resource.configured_id, operation.exit_reason)
+                name, journal = failure.resource.configured_id, self._facts.journals.get(failure.node.name, "")
+                yield from _find_agent_error(str(journal), name, operation.exit_reason)
+                if error := self._facts.device_errors.get(name):
+                    yield translate("evidence.fence-device", lang, resource=name, error=error)
                 return
         if self._statements is None:
             self._statements = StatementIndex(self._cluster.cib)

@@ -11,6 +11,7 @@ from hasim.cluster.corosync.votequorum import has_tie_breaker
 from hasim.cluster.fencing.devices import (
     FenceDevice,
     can_fence,
+    find_device_problem,
     list_capable_devices,
     list_configured_devices,
     read_devices,
@@ -62,6 +63,8 @@ class RuntimeFacts:
     """Notices about simulation limits, keyed by the id of the affected primitive."""
     journals: Mapping[str, FileContent] = field(default_factory=dict, compare=False, repr=False)
     """The systemd journal of each node."""
+    device_errors: Mapping[str, str] = field(default_factory=dict)
+    """What the agent of each fence device reports when it is run now, or "" if the device responds."""
 
 
 NO_FACTS = RuntimeFacts()
@@ -82,7 +85,9 @@ def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
     notices = find_agent_notices(sim, node, cib)
     missing = dict(_diagnose_missing_nodes(world, node))
     journals = {name: machine.journal for name, machine in world.machines.items()}
-    return RuntimeFacts(_count_votes(world, node), problems, missing, unknown, notices=notices, journals=journals)
+    errors = {device.id: find_device_problem(sim, node, device) for device in read_devices(cib, int(world.now))}
+    votes = _count_votes(world, node)
+    return RuntimeFacts(votes, problems, missing, unknown, notices=notices, journals=journals, device_errors=errors)
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
