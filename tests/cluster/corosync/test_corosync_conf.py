@@ -16,7 +16,8 @@ NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 @pytest.mark.unpublished
 def test_generated_config_matches_recording() -> None:
     recorded = require_shared("real-cluster", "config", "node1-corosync.conf").read_text(encoding="utf-8")
-    assert format_corosync_conf(Dialect.V2_1, NODES) == recorded
+    # The recorded nodes had no system log. The scenarios enable it so that journalctl shows Corosync's messages.
+    assert format_corosync_conf(Dialect.V2_1, NODES) == recorded.replace("to_syslog: no", "to_syslog: yes")
 
 
 def test_defaults_depend_on_dialect() -> None:

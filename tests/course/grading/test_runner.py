@@ -14,12 +14,14 @@ from hasim.course.grading.submissions import find_submissions
 from tests.support.exercise_cases import cases
 
 NAME = "failover/bring-back"
+LONG_LOOP = {"at": "node1", "run": "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"}
 
 
-def grade_files(folder: Path, **texts: str | bytes) -> dict[str, LearnerGrades]:
+def grade_files(folder: Path, seconds: int = 60, /, **texts: str | bytes) -> dict[str, LearnerGrades]:
     for name, text in texts.items():
         (folder / f"{name}.jsonl").write_bytes(text if isinstance(text, bytes) else text.encode())
-    learners = grade_class(find_submissions([str(folder)]), GradingOptions(1, seconds=8), (), lambda done, of: None)
+    options = GradingOptions(1, seconds=seconds)
+    learners = grade_class(find_submissions([str(folder)]), options, (), lambda done, of: None)
     return {learner.name: learner for learner in learners}
 
 
@@ -31,13 +33,12 @@ def dump_session(*inputs: object) -> str:
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no CPU time limits")
 def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
-    loop = "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"
     double = "x=aaaaaaaaaaaaaaaa; for i in $(seq 18); do x=$x$x; done"
     keep = [{"at": "node1", "run": f"x{number}={number}$x"} for number in range(150)]
     learners = grade_files(
         tmp_path,
         hanako=dump_session(*cases()[NAME].right),
-        endless=dump_session(*[{"at": "node1", "run": loop}] * 40),
+        endless=dump_session(*[LONG_LOOP] * 40),
         greedy=dump_session({"at": "node1", "run": double}, *keep),
         latin=dump_session().encode() + b'{"at": "node1", "run": "\xff"}\n',
         nested="[" * 100_000 + "\n",
@@ -45,7 +46,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     )
     assert [grade.points for grade in learners["hanako"].grades] == [100]
     assert {name: learner.remarks for name, learner in learners.items()} == {
-        "endless": ("endless.jsonl: used more than 8 seconds of CPU time",),
+        "endless": ("endless.jsonl: cannot be loaded: line 5: the session is too large to simulate beyond this line",),
         "greedy": learners["greedy"].remarks,
         "hanako": (),
         "latin": ("latin.jsonl: cannot be read: not text in a known encoding; save it as UTF-8",),
@@ -54,6 +55,13 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     }
     assert learners["shape"].remarks
     assert "too large to simulate" in learners["greedy"].remarks[0]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no CPU time limits")
+def test_replay_is_stopped_at_cpu_limit(tmp_path: Path) -> None:
+    learners = grade_files(tmp_path, 2, endless=dump_session(*[LONG_LOOP] * 40))
+    assert learners["endless"].remarks == ("endless.jsonl: used more than 2 seconds of CPU time",)
 
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
