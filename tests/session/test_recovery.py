@@ -97,7 +97,8 @@ def test_wrong_password_fails_on_command_line() -> None:
     session = Session("two-servers")
     session.run("node1", "yum install -y fence-agents")
     result = session.run("node1", "fence_apc -a 192.168.0.250 -l apc -p abc -o status -n 2")
-    assert (result.exit, result.stderr) == (1, "Failed: Unable to connect/login to fencing device\n")
+    assert result.exit == 1
+    assert result.stderr.endswith(" ERROR: Unable to connect/login to fencing device\n\n\n")
 
 
 @pytest.mark.parametrize("password", ["password=abc", ""])

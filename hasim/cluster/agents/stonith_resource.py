@@ -20,8 +20,11 @@ from hasim.cluster.fencing.agents import (
     FenceCall,
     FenceResult,
 )
+from hasim.cluster.fencing.operation import log
 from hasim.cluster.fencing.stubs import find_fence_agent
+from hasim.cluster.fencing.validation import format_errors
 from hasim.linux.machine import Machine
+from hasim.linux.time_formats import to_local_time
 from hasim.util.fast_replace import replace
 
 NOT_EXECUTED = 4
@@ -59,6 +62,10 @@ class StonithResource(ResourceAgent):
         kind = find_fence_agent(call.request.type, call.sim.stub_agents)
         assert kind is not None, f"no fence agent {call.request.type}"
         effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
+        if effect.reason and kind.checks:
+            error = format_errors([effect.reason], to_local_time(call.sim.now, call.sim.timezone)).rstrip()
+            process = f"{call.request.type}[{call.sim.machines[call.node].processes.next_pid}]"
+            log(call.sim, call.node, "log_action", f"{process} stderr: [ {error} ]", "warning")
         text = call.parameters.get("pcmk_monitor_retries", "")
         tries = max(1, int(text)) if is_number(text) else DEFAULT_RETRIES
         return (

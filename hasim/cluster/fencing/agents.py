@@ -14,6 +14,7 @@ from hasim.cib.value_parsing import is_number, is_true
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.controller import get_cluster_option
 from hasim.cluster.fencing import hardware
+from hasim.cluster.fencing.validation import list_parameter_errors
 from hasim.cluster.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initialized_disk, is_majority, send
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
@@ -31,7 +32,7 @@ DEFAULT_RETRIES, RETRY_DELAY_MS = 2, 1000
 """The default number of attempts (see pcmk_ACTION_retries), and the pause in ms between attempts."""
 HANG_MS = 10**9
 """The duration in ms of an action that hangs until Pacemaker's timeout."""
-UNREACHABLE = "Failed: Unable to connect/login to fencing device"
+UNREACHABLE = "Unable to connect/login to fencing device"
 NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
 
 
@@ -69,18 +70,34 @@ class FenceAgent:
     ``lists`` is true if the device can list its targets. ``in_two_steps`` is true if a reboot consists of separate off
     and on actions. ``by_target`` is true if only the target itself can use the device, while the other nodes wait.
     ``needs_unfencing`` is true if only unfencing reverses an off action, so that a reboot has no on phase.
+    ``checks`` names the agent's table in ``data/agent_checks.toml``. ``no_answer`` is its error for a silent device.
     """
 
     lists: ClassVar[bool] = True
     in_two_steps: ClassVar[bool] = True
     by_target: ClassVar[bool] = False
     needs_unfencing: ClassVar[bool] = False
+    checks: ClassVar[str] = ""
+    no_answer: ClassVar[str] = UNREACHABLE
+
+    def find_parameter_error(self, use: FenceCall) -> str:
+        """Return the error with which the agent rejects a device's parameters, or "".
+
+        Parameters are checked only if the scenario defines the hardware. Credentials may be omitted, because shared
+        configurations often lack them.
+        """
+        if not self.checks or use.sim.network.power_switch_login is None:
+            return ""
+        parameters = {"username": "***", "password": "***", **use.parameters}
+        return next(iter(list_parameter_errors(self.checks, "monitor", parameters, use.sim.machines[use.node])), "")
 
     def find_problem(self, use: FenceCall) -> str:
         """Return the reason the device cannot be used from the calling node, or "" if it can."""
+        if error := self.find_parameter_error(use):
+            return error
         address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
         if address not in self.list_addresses(use.sim) or not use.sim.network.is_host_reachable(use.node, address):
-            return UNREACHABLE
+            return self.no_answer
         return ""
 
     def find_victim(self, use: FenceCall) -> str:
@@ -102,12 +119,16 @@ class FenceAgent:
 
     def monitor(self, use: FenceCall) -> FenceResult:
         """Check whether the device responds."""
+        if error := self.find_parameter_error(use):
+            return FenceResult(LOGIN_MS, error)
         wait = use.get_milliseconds("login_timeout", LOGIN_TIMEOUT_SECONDS)
         reason = self.find_problem(use)
         return FenceResult(wait, reason) if reason else FenceResult(LOGIN_MS)
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
         """Plan an off, on or reboot action. :meth:`switch` executes it when the planned time has passed."""
+        if error := self.find_parameter_error(use):
+            return FenceResult(LOGIN_MS, error)
         pause = use.get_milliseconds("delay")
         reason = self.find_problem(use)
         if reason:
@@ -140,6 +161,8 @@ class PowerSwitchAgent(FenceAgent):
 
 class LoginPowerSwitchAgent(PowerSwitchAgent):
     """An agent that logs in to the power switch with a user name and a password."""
+
+    checks = "fence_apc"
 
     def find_problem(self, use: FenceCall) -> str:
         """Also reject wrong credentials. A value that is omitted, masked, or stored by cibsecret is not checked."""
@@ -175,7 +198,7 @@ class BmcAgent(FenceAgent):
     def find_problem(self, use: FenceCall) -> str:
         """Return the reason the BMC cannot be used (it is unreachable or its server has failed), or ""."""
         server = use.sim.machines.get(self.find_victim(use))
-        return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
+        return self.no_answer if server is not None and server.broken else super().find_problem(use)
 
     def find_victim(self, use: FenceCall) -> str:
         """Return the server that the BMC belongs to, or the target if the device is a chassis manager."""
@@ -187,6 +210,13 @@ class BmcAgent(FenceAgent):
     def list_targets(self, use: FenceCall) -> list[str]:
         """Return an empty list, because a BMC has no port names."""
         return []
+
+
+class IpmiLanAgent(BmcAgent):
+    """An agent that runs ipmitool, and cannot distinguish a failed connection from an unknown power state."""
+
+    checks = "fence_ipmilan"
+    no_answer = NO_PLUG
 
 
 class NamedBmcAgent(BmcAgent):
@@ -350,7 +380,7 @@ FENCE_AGENTS: Mapping[str, FenceAgent] = {
     "fence_apc": LoginPowerSwitchAgent(),
     "fence_apc_snmp": PowerSwitchAgent(),
     "fence_virsh": HypervisorAgent(),
-    "fence_ipmilan": BmcAgent(),
+    "fence_ipmilan": IpmiLanAgent(),
     "external/ipmi": NamedBmcAgent(),
     "external/ssh": SshFenceAgent(),
     "ssh": SshFenceAgent(),

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import datetime
 
 from hasim.cib import Element, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
+from hasim.cluster.fencing.agents import FENCE_AGENTS
 from hasim.cluster.fencing.client import FencerClient
 from hasim.cluster.fencing.state import FencePhase
+from hasim.cluster.fencing.validation import format_errors, list_parameter_errors
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.common.options import ParsedArgs
 from hasim.tools.common.tool_spec import load_tool, tool_program
-from hasim.tools.crm.language.agents import list_agent_names
+from hasim.tools.crm.language.agents import get_packaged_agent, list_agent_names
 from hasim.tools.pacemaker.fencing_history import build_fencing_element, format_fencing_event, get_fencing_history
-from hasim.tools.runtime.live_access import require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 TOOL = load_tool("stonith_admin")
 _USAGE, _NOT_CONNECTED, _NO_DEVICE, _TIMED_OUT = 64, 102, 105, 124
@@ -75,12 +78,36 @@ def _show_metadata(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
     agent = parsed.get("agent")
+    if agent in FENCE_AGENTS and FENCE_AGENTS[agent].checks:
+        return _validate_parameters(context, parsed, agent)
     missing = f"Validation of {agent} failed\nAgent {agent} not found\n"
     output = Element("output", {"source": "stderr"}, (), f"Agent {agent} not found")
     command = Element("command", {"code": "-2"}, (output,))
     status = _query_agent(context, parsed, missing, context.out)
     if status == _NO_DEVICE:
         parsed.content.append(Element("validate", {"agent": agent, "valid": "false"}, (command,)))
+    return status
+
+
+def _validate_parameters(context: ProgramContext, parsed: ParsedArgs, agent: str) -> int:
+    """Run the validate-all action of an agent. Pacemaker supplies a plug and withholds its own parameters."""
+    given = dict(option.partition("=")[::2] for option in parsed.get_all("option"))
+    metadata = get_packaged_agent(f"stonith:{agent}")
+    known = {*(metadata.parameters if metadata else given), "provides", "stonith-timeout"}
+    unknown = [name for name in given if name not in known and not name.startswith("pcmk_")]
+    machine = context.machine if isinstance(context, NodeContext) else None
+    errors = list_parameter_errors(FENCE_AGENTS[agent].checks, "validate-all", {"plug": "node", **given}, machine)
+    text = "".join(f"WARNING:root:Parse error: Ignoring unknown option '{name}={given[name]}'\n\n" for name in unknown)
+    for error in errors:
+        # A warning installs a second log handler in the agent, which repeats each error.
+        text += f"ERROR:root:{error}\n\n" if unknown else ""
+        text += format_errors([error], datetime.fromtimestamp(context.now, context.timezone))
+    # Pacemaker reports any failure that mentions a timeout as a timeout.
+    code, status = (0, 0) if not errors else (-62, _TIMED_OUT) if "timeout" in text else (-201, 1)
+    context.out(f"Validation of {agent} {'failed' if errors else 'succeeded'}\n" + (f"{text}\n" if text else ""))
+    output = (Element("output", {"source": "stderr"}, (), text),) if text else ()
+    command = Element("command", {"code": str(code)}, output)
+    parsed.content.append(Element("validate", {"agent": agent, "valid": str(not errors).lower()}, (command,)))
     return status
 
 

@@ -6,13 +6,15 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
-from hasim.cluster.fencing.agents import NO_PLUG, FenceAgent, FenceCall
+from hasim.cluster.fencing.agents import FENCE_AGENTS, NO_PLUG, FenceAgent, FenceCall
 from hasim.cluster.fencing.catalog import FenceDependency, FenceEffect, classify_agent
 from hasim.cluster.fencing.devices import list_configured_devices
 from hasim.cluster.fencing.stubs import StubFenceAgent, find_fence_agent
+from hasim.cluster.fencing.validation import format_errors, list_parameter_errors
 from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.linux.machine import PowerState
 from hasim.linux.shell.state import CommandStreams
+from hasim.linux.time_formats import to_local_time
 from hasim.tools.crm.language.agents import get_packaged_agent
 
 if TYPE_CHECKING:
@@ -43,13 +45,19 @@ _POWERED_OFF = 2
 
 
 def run_fence_agent(host: MachineHost, name: str, arguments: Sequence[str], streams: CommandStreams) -> int:
-    """Run a fence agent's status, list, monitor, on, off or reboot action, and return its exit status."""
+    """Run a fence agent's status, list, monitor, validate-all, on, off or reboot action, and return its exit status."""
     if {"-h", "--help"} & set(arguments):
         options = (f"   -{letter}, --{option.replace('_', '-')}=VALUE\n" for letter, option in _SHORT_OPTIONS.items())
         streams.out(f"Usage:\n\t{name} [options]\nOptions that hasim accepts:\n{''.join(options)}")
         return 0
     agent, parameters = find_fence_agent(name, host.sim.stub_agents), _parse_options(name, arguments)
-    action, plug = parameters.get("action", "reboot"), parameters.get("plug") or parameters.get("port", "")
+    action, plug = parameters.get("action", "reboot").lower(), parameters.get("plug") or parameters.get("port", "")
+    checks = FENCE_AGENTS[name].checks if name in FENCE_AGENTS else ""
+    if checks and action not in ("metadata", "meta-data", "manpage"):
+        errors = list_parameter_errors(checks, action, parameters, host.sim.machines[host.node])
+        if errors or action == "validate-all":
+            streams.err(format_errors(errors, to_local_time(host.sim.now, host.sim.timezone)))
+            return 1 if errors else 0
     dependency, effect = classify_agent(name)
     if agent is None or action not in (*_SUCCESS, "status", "monitor", "list", "list-status"):
         raise Unsupported(f"{name} -o {action}")
@@ -60,7 +68,8 @@ def run_fence_agent(host: MachineHost, name: str, arguments: Sequence[str], stre
     if (check := agent.monitor(call)).reason:
         host.pause(check.after / 1000)
         notice = find_missing_hardware(name, name, call)
-        streams.err(f"{check.reason}\n" + (f"hasim: {notice.describe()}\n" if notice else ""))
+        logged = format_errors([check.reason], to_local_time(host.sim.now, host.sim.timezone))
+        streams.err(f"{logged if checks else check.reason}\n" + (f"hasim: {notice.describe()}\n" if notice else ""))
         return 1
     if action.startswith("list"):
         streams.out(_format_list(host, name, agent, call, with_status=action == "list-status"))
@@ -96,6 +105,8 @@ def _parse_options(name: str, arguments: Sequence[str]) -> dict[str, str]:
             parameters[_SHORT_OPTIONS[word[1]]] = word[2:] or next(words, "")
         elif not word.startswith("-") or word[1:].strip(_SHORT_FLAGS):
             raise Unsupported(f"{name} {word.partition('=')[0]}")
+        elif "x" in word:
+            parameters["ssh"] = "1"
     return parameters
 
 
