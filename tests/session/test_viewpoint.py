@@ -49,6 +49,14 @@ def test_tie_prefers_node_that_is_plugged_in():
     assert session.why("httpd").nodes == ("node2",)
 
 
+def test_tie_prefers_node_whose_interface_is_up():
+    session = Session("tutorial")
+    session.run("node1", "ip link set ens33 down")
+    session.wait(60)
+    assert session.running()["httpd"] == ["node2"]
+    assert session.why("httpd").nodes == ("node2",)
+
+
 def test_seen_from_selects_minority(session):
     cause, note, *_ = str(session.why("app", seen_from="a")).splitlines()
     assert "quorum" in cause
