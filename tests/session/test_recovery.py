@@ -108,3 +108,10 @@ def test_fencing_exercise_requires_correct_password(password: str) -> None:
     session.run("node1", "crm configure property stonith-enabled=true no-quorum-policy=stop")
     session.settle()
     assert not all(goal.predicate(session) for goal in BUILD.goals)
+
+
+def test_pcs_reports_directory_in_place_of_corosync_conf() -> None:
+    session = Session("two-servers")
+    session.run("node1", "rm /etc/corosync/corosync.conf; mkdir /etc/corosync/corosync.conf")
+    result = session.run("node1", "pcs cluster config")
+    assert (result.exit, "Is a directory" in result.stderr) == (1, True)

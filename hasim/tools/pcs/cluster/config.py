@@ -36,14 +36,15 @@ Options = dict[str, str]
 
 
 def read_conf(run: Invocation) -> ConfSection:
-    """Read this node's corosync.conf or the `--corosync_conf` file. Raises PcsError if it does not exist."""
+    """Read this node's corosync.conf or the `--corosync_conf` file. Raises PcsError if it cannot be read."""
     if run.on_file and "--corosync_conf" not in run.options:
         raise PcsError("Specified option '-f' is not supported in this command")
     name = run.options.get("--corosync_conf", PATH)
-    if not run.context.files.exists(run.context.resolve_path(name)):
-        raise PcsError(f"Unable to read Corosync configuration '{name}': No such file or directory: '{name}'")
-    conf = load_corosync_conf(run)
-    assert conf is not None
+    exists = run.context.files.exists(run.context.resolve_path(name))
+    conf = load_corosync_conf(run) if exists else None
+    if conf is None:
+        reason = "Is a directory" if exists else "No such file or directory"
+        raise PcsError(f"Unable to read Corosync configuration '{name}': {reason}: '{name}'")
     return conf
 
 
