@@ -115,3 +115,20 @@ def test_pcs_reports_directory_in_place_of_corosync_conf() -> None:
     session.run("node1", "rm /etc/corosync/corosync.conf; mkdir /etc/corosync/corosync.conf")
     result = session.run("node1", "pcs cluster config")
     assert (result.exit, "Is a directory" in result.stderr) == (1, True)
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "ln -s {unit} {unit}",
+        "ln -s /missing/file {unit}",
+        "mkdir -p {unit}.d/a.conf",
+        "mkdir {unit}.d; ln -s b {unit}.d/a.conf",
+    ],
+)
+def test_node_boots_with_unreadable_unit_file(line: str) -> None:
+    session = Session("two-servers")
+    assert session.run("node1", line.format(unit="/etc/systemd/system/corosync.service")).exit == 0
+    session.power("node1", on=False)
+    session.power("node1", on=True)
+    assert session.run("node1", "hostname").stdout == "node1\n"

@@ -174,7 +174,7 @@ def read_unit(files: FileSystem, name: str) -> UnitFile | None:
         entry = files.find(path, follow=False)
         if entry is None:
             continue
-        if entry.kind is FileType.LINK and files.resolve(path) == "/dev/null":
+        if entry.kind is FileType.LINK and files.exists(path) and files.resolve(path) == "/dev/null":
             return UnitFile(name, "/dev/null", "")
         if not files.is_file(path):
             continue
@@ -190,7 +190,8 @@ def _find_drop_ins(files: FileSystem, name: str) -> Iterator[str]:
     for directory in (VENDOR, LOCAL):
         folder = f"{directory}/{name}.d"
         if files.is_dir(folder):
-            yield from (f"{folder}/{entry}" for entry in files.listdir(folder) if entry.endswith(".conf"))
+            paths = (f"{folder}/{entry}" for entry in files.listdir(folder) if entry.endswith(".conf"))
+            yield from filter(files.is_file, paths)
 
 
 def _iter_install_dependencies(files: FileSystem, name: str) -> Iterator[str]:
