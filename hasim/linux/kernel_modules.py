@@ -40,4 +40,7 @@ def list_boot_modules(files: FileSystem) -> frozenset[str]:
 
 def has_watchdog(machine: Machine, path: str = WATCHDOG) -> bool:
     """Return whether the path is a watchdog device or a link to that device."""
-    return bool(machine.modules & WATCHDOGS.keys()) and machine.files.resolve(path) == WATCHDOG
+    try:
+        return bool(machine.modules & WATCHDOGS.keys()) and machine.files.resolve(path) == WATCHDOG
+    except OSError:  # The directory is missing, or the links form a loop.
+        return False

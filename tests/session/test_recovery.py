@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.exercises.l10_fencing import ADD_FENCE_DEVICE, BUILD
+from hasim.linux.kernel_modules import has_watchdog
 
 SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
 
@@ -132,3 +133,12 @@ def test_node_boots_with_unreadable_unit_file(line: str) -> None:
     session.power("node1", on=False)
     session.power("node1", on=True)
     assert session.run("node1", "hostname").stdout == "node1\n"
+
+
+def test_unresolvable_path_is_not_a_watchdog() -> None:
+    session = Session("two-servers")
+    session.run("node1", "modprobe softdog; ln -s /root/loop /root/loop")
+    machine = session.world.machines["node1"]
+    assert has_watchdog(machine)
+    assert not has_watchdog(machine, "/missing/watchdog")
+    assert not has_watchdog(machine, "/root/loop")
