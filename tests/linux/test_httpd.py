@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.cluster import Simulation
+from hasim.cluster.status.http_client import request_page
 from hasim.linux.process import find_pids
 from tests.support.machines import create_simulation, run_shell
 
@@ -44,6 +45,25 @@ def test_server_returns_document_or_error_status() -> None:
 def test_status_page_is_restricted_to_localhost(node: str, address: str, status: int) -> None:
     result = run_shell(start_apache(), f"curl -s -o /dev/null -w '%{{http_code}}' http://{address}/server-status", node)
     assert str(status) == result.stdout
+
+
+@pytest.mark.parametrize(
+    ("rules", "module", "code"),
+    [
+        (r"Order deny,allow\nDeny from all", "access_compat", "AH01797"),
+        ("Require ip 10.0.0.1", "authz_core", "AH01630"),
+        (r"Require ip 10.0.0.1\nOrder deny,allow\nDeny from all", "access_compat", "AH01797"),
+    ],
+)
+def test_denied_request_is_logged(rules: str, module: str, code: str) -> None:
+    """The modules and codes were observed with Apache 2.4."""
+    sim = create_simulation()
+    run_shell(sim, rf"printf '<Location />\n{rules}\n</Location>\n' > /etc/httpd/conf.d/a.conf; systemctl start httpd")
+    run_shell(sim, "curl http://127.0.0.1/page")
+    request_page(sim, "192.168.0.201")  # Measuring availability must not change the machine.
+    (line,) = run_shell(sim, "grep denied /var/log/httpd/error_log").stdout.splitlines()
+    assert f"[{module}:error] [client 127.0.0.1] {code}: " in line
+    assert line.endswith("/var/www/html/page")
 
 
 def test_status_page_is_404_without_handler() -> None:

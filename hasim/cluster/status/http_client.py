@@ -18,7 +18,7 @@ from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import EventRecord, ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
-from hasim.linux.services.servers.config import HttpRequest
+from hasim.linux.services.httpd import HttpRequest
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ def request_page(sim: Simulation, address: str) -> ClientResponse:
         return ClientResponse(address, TIMEOUT)
     if sim.machines[servers[0]].is_blocking(f"{PORT}/tcp", source=ADDRESS):
         return ClientResponse(address, TIMEOUT, servers)
-    connection = accept_connection(sim, servers[0], (address, PORT), ADDRESS, HttpRequest(PATH))
+    connection = accept_connection(sim, servers[0], (address, PORT), ADDRESS, HttpRequest(PATH, is_logged=False))
     response = connection.response if connection is not None else None
     if response is None:
         return ClientResponse(address, REFUSED, servers)

@@ -15,8 +15,8 @@ from hasim.cib import Unsupported
 from hasim.linux.network.packet_filter import Packet
 from hasim.linux.process import Process, find_pids
 from hasim.linux.services import httpd
-from hasim.linux.services.httpd import HttpResponse
-from hasim.linux.services.servers.config import Endpoint, Forward, HttpRequest, ServerConfig
+from hasim.linux.services.httpd import HttpRequest, HttpResponse
+from hasim.linux.services.servers.config import Endpoint, Forward, ServerConfig
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -241,9 +241,7 @@ def accept_connection(
         return None
     config = process.data["server"]
     if not isinstance(config, ServerConfig):
-        return ServerConnection(
-            node, process, httpd.request(sim, node, *socket, request.path, source) if request else None
-        )
+        return ServerConnection(node, process, httpd.request(sim, node, *socket, request, source) if request else None)
     outcome = HttpResponse(0) if process.stopped else config.route(machine, socket, request)
     if not isinstance(outcome, Forward):
         return ServerConnection(node, process, outcome)

@@ -266,14 +266,16 @@ def _split_words(line: str) -> tuple[str, ...]:
     return tuple((double or single).replace('\\"', '"') or bare for double, single, bare in matches)
 
 
-def is_allowed(sections: Sequence[ApacheSection], source: str) -> bool:
-    """Return whether all sections grant access to a client address."""
+def find_denying_module(sections: Sequence[ApacheSection], source: str) -> str:
+    """Return the name of the first module that denies access to a client address, or "" if access is granted."""
+    if not all(_passes_access_compat(section, source) for section in sections if section.order):
+        return "access_compat"
     is_granted = True
     for section in sections:
         requires = [value for kind, value in section.rules if kind == "require"]
         if requires:
             is_granted = any(_meets_requirement(value, source) for value in requires)
-    return is_granted and all(_passes_access_compat(section, source) for section in sections if section.order)
+    return "" if is_granted else "authz_core"
 
 
 def _meets_requirement(value: str, source: str) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.cib import is_number
 from hasim.engine import on
@@ -16,7 +16,7 @@ from hasim.linux.filesystem import normalize_path
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish, spawn
-from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, is_allowed, parse
+from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module, parse
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.linux.time_formats import DAYS, MONTHS, to_local_time
 from hasim.util.fast_replace import replace
@@ -157,11 +157,11 @@ def _add_worker(sim: MutableWorld, node: str, parent: int) -> None:
         spawn(sim, node, name, command, parent=parent, user=user, data=parent_process.data)
 
 
-def _log(sim: MutableWorld, node: str, configuration: ApacheConfig, text: str) -> None:
+def _log(sim: MutableWorld, node: str, configuration: ApacheConfig, text: str, tag: str = "core:notice") -> None:
     timestamp = to_local_time(sim.now, sim.timezone)
     day = f"{DAYS[timestamp.weekday()]} {MONTHS[timestamp.month - 1]} {timestamp.day:02d}"
     clock = f"{timestamp:%H:%M:%S}.{sim.time % 1000:03d}000 {timestamp.year}"
-    append_log(sim, node, configuration.error_log, f"[{day} {clock}] [core:notice] {text}")
+    append_log(sim, node, configuration.error_log, f"[{day} {clock}] [{tag}] {text}")
 
 
 @daemon("/usr/sbin/httpd", "/usr/sbin/apache2")
@@ -258,6 +258,14 @@ def _respawn(sim: MutableWorld, event: ScheduledEvent[HttpdRespawnDue]) -> None:
     _add_worker(sim, event.node, event.data.pid)
 
 
+class HttpRequest(NamedTuple):
+    """The path and the Host header of a GET request, and whether the server may log it."""
+
+    path: str = "/"
+    host: str = ""
+    is_logged: bool = True
+
+
 @dataclass(frozen=True, slots=True)
 class HttpResponse:
     """An HTTP response. Status 0 means that the connection is accepted, but never answered."""
@@ -270,9 +278,12 @@ class HttpResponse:
 
 
 _REASONS = {200: "OK", 403: "Forbidden", 404: "Not Found"}
+_DENIAL_CODES = {"access_compat": "AH01797", "authz_core": "AH01630"}
 
 
-def request(sim: MutableWorld, node: str, address: str, port: int, path: str, source: str) -> HttpResponse | None:
+def request(
+    sim: MutableWorld, node: str, address: str, port: int, message: HttpRequest, source: str
+) -> HttpResponse | None:
     """Return the response to a request from the address `source`, or None if no server is listening."""
     machine = sim.machines[node]
     listeners = find_listeners(machine, address, port)
@@ -281,18 +292,23 @@ def request(sim: MutableWorld, node: str, address: str, port: int, path: str, so
     workers = [process for process in listeners if is_worker(machine, process) and not process.stopped]
     if not workers:
         return HttpResponse(0)
-    return _handle_request(sim, machine, workers[0].data["server"], path, source)
+    return _handle_request(sim, machine, workers[0].data["server"], message, source)
 
 
-def _handle_request(sim: MutableWorld, machine: Machine, server: ApacheConfig, path: str, source: str) -> HttpResponse:
-    path, _, query = path.partition("?")
+def _handle_request(
+    sim: MutableWorld, machine: Machine, server: ApacheConfig, message: HttpRequest, source: str
+) -> HttpResponse:
+    path, _, query = message.path.partition("?")
     locations = [section for section in server.sections if section.kind == "location" and _is_under(section.path, path)]
     file = (server.site_root or server.document_root).rstrip("/") + path
     folders = sorted(
         (section for section in server.sections if section.kind == "directory" and _is_under(section.path, file)),
         key=lambda section: len(section.path),
     )
-    if not is_allowed([*folders, *locations], source):
+    if module := find_denying_module([*folders, *locations], source):
+        if message.is_logged:
+            text = f"[client {source}] {_DENIAL_CODES[module]}: client denied by server configuration: {file}"
+            _log(sim, machine.name, server, text, f"{module}:error")
         return _build_error(403, path)
     handlers = [section.handler for section in locations if section.handler]
     if handlers and handlers[-1] == "server-status" and "status" in server.modules:

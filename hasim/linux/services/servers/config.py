@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import pairwise
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from hasim.cib import is_number
 from hasim.linux.filesystem import FileSystem
@@ -13,7 +13,7 @@ from hasim.linux.shell.globbing import expand_pathnames, is_pattern
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
-    from hasim.linux.services.httpd import HttpResponse
+    from hasim.linux.services.httpd import HttpRequest, HttpResponse
 
 Endpoint = tuple[str, int]
 """A host and a TCP port. A listening socket with an empty host accepts all addresses."""
@@ -24,13 +24,6 @@ MAX_CONFIG_FILES = 256
 
 class ServerError(Exception):
     """Raised when a server cannot start. The message is the error that the server prints."""
-
-
-class HttpRequest(NamedTuple):
-    """The path and the Host header of a GET request."""
-
-    path: str = "/"
-    host: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,11 +11,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from hasim.linux.machine import Machine
-from hasim.linux.services.httpd import HttpResponse
+from hasim.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.linux.services.servers.config import (
     Endpoint,
     Forward,
-    HttpRequest,
     ServerConfig,
     ServerError,
     find_option,
@@ -106,7 +105,7 @@ class HaproxyConfig(ServerConfig):
 
 def _is_match(frontend: HaproxySection, condition: tuple[str, ...], request: HttpRequest | None) -> bool:
     """Evaluate ``if ACL...`` or ``unless ACL...``."""
-    path, host = request or HttpRequest()
+    path, host, _ = request or HttpRequest()
     tests: dict[str, Callable[[str], bool]] = dict(
         zip(_CRITERIA, (path.startswith, path.endswith, host.__eq__), strict=True)
     )

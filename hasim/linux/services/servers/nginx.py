@@ -12,13 +12,12 @@ from dataclasses import dataclass, replace
 
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.machine import Machine
-from hasim.linux.services.httpd import HttpResponse
+from hasim.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.linux.services.servers.config import (
     MAX_CONFIG_FILES,
     MAX_INCLUDE_DEPTH,
     Endpoint,
     Forward,
-    HttpRequest,
     ServerConfig,
     ServerError,
     find_option,
