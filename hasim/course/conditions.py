@@ -18,6 +18,7 @@ from hasim.cib.duration import read_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import add, format_score, parse_score
 from hasim.cib.value_parsing import parse_boolean
+from hasim.cluster.status import http_client
 from hasim.cluster.status.records import FenceSuccessRecord, OperationStartRecord
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
@@ -314,7 +315,7 @@ class ConditionChecker:
         yield _choose(findings, self._report(False, "missing", resource=name))
 
     def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> Finding:
-        # Only a monitor must be configured. Other operations also run with nothing but the defaults.
+        # Only monitors require explicit configuration. Other operations fall back to the defaults.
         intervals = [ms for name, ms in leaf.operation_by_key if name == task and ms] if task == "monitor" else [0]
         options = (read_op_options(leaf, task, interval) for interval in intervals)
         enabled = (values for values in options if parse_boolean(values.get("enabled")) is not False)
@@ -465,6 +466,12 @@ class ConditionChecker:
             met = name in self._session.world.machines[node].packages
             yield self._report(met, "installed" if met else "not_installed", name=name, node=node)
 
+    def check_blocked(self, ports: list[str], on: Nodes = "all") -> Iterator[Finding]:
+        """Check that the firewall rejects ports, such as ``80/tcp``, from a client on the local network."""
+        for node, port in product(self._list_nodes(on), ports):
+            met = self._session.world.machines[node].is_blocking(port, http_client.ADDRESS)
+            yield self._report(met, "blocked" if met else "not_blocked", port=port, node=node)
+
     def check_probe(self, run: str, on: Nodes = "all", status: Any = 0, output: str = "") -> Iterator[Finding]:
         """Check the exit status and the output of a command, which runs on a copy of each node."""
         for node in self._list_nodes(on):
@@ -534,7 +541,7 @@ class ConditionChecker:
             yield self._report(met, "rebooted" if met else "not_rebooted", node=node)
 
     def check_duplicated(self, resource: str) -> Iterator[Finding]:
-        """Check that a primitive has run on several nodes after some input."""
+        """Check that a primitive was active on several nodes at once after any input."""
         met = predicates.was_multiple_active(self._session, resource)
         yield self._report(met, "duplicated" if met else "not_duplicated", resource=resource)
 

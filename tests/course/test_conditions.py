@@ -70,6 +70,7 @@ CASES = [
     ("web", 'node = {name="node2", attributes.rack=7}', 'node.state = "standby"', "node1 is online"),
     ("web", "quorum.total_votes = 2", "quorum.quorate = false", "node1 has quorum"),
     ("web", 'unit = "pacemaker"', 'unit = {name="httpd", enabled=true}', "does not start at boot"),
+    ("web", 'not.blocked = ["80/tcp"]', 'blocked = ["25/tcp"]', "node1 does not block 25/tcp"),
     ("web", 'package = "pacemaker"', 'package = "nginx"', "not installed on node1"),
     ("web", 'probe = {run="hostname", output="^node"}', 'probe = "hostname | grep 1"', "On node2"),
     ("web", 'served.by = "node1"', 'served = "192.168.0.77"', "does not get the page"),

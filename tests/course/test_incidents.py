@@ -27,6 +27,8 @@ GENERIC_ATTEMPTS: dict[str, Solution] = {
 }
 REAL_FIXES: dict[str, set[str]] = {}
 """The generic attempts that remove the cause of an incident."""
+SINGLE_REPAIR = {"strangers-after-reboot"}
+"""The incidents whose repair is the same on every node and does not involve a name or a value."""
 
 open_incident = lru_cache(maxsize=2)(load_incident)
 
@@ -64,6 +66,23 @@ def test_alternatives_pass_and_partial_repairs_fail(name: str) -> None:
         result = incident.exercise.evaluate(session)
         assert not result, key
         assert result.hint
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("name", IDS)
+def test_memorized_solution_fails_in_another_variant(name: str) -> None:
+    """Run the same commands on the nodes in the same positions, so that node names alone cannot cause the failure."""
+    original = load_incident(name)
+
+    def is_solved(other: Incident) -> bool:
+        nodes = dict(zip(original.session.nodes, other.session.nodes, strict=True))
+        inputs = [
+            item | {"at": nodes[item["at"]]} if "at" in item else item for item in original.exercise.get_solution()
+        ]
+        return meets_goals(other, simulate(other.session, *inputs, settle=False))
+
+    assert all(is_solved(load_incident(name, seed)) for seed in (1, 2)) == (name in SINGLE_REPAIR)
 
 
 def test_library_covers_every_level_and_topic() -> None:

@@ -103,7 +103,10 @@ def _choose_option(options: Any, seed: int, key: str) -> Any:
 
 def _fill_placeholders(item: Any, values: Mapping[str, str]) -> Any:
     if isinstance(item, Mapping):
-        return {_fill_placeholders(key, values): _fill_placeholders(value, values) for key, value in item.items()}
+        table = {_fill_placeholders(key, values): _fill_placeholders(value, values) for key, value in item.items()}
+        if list(table) == ["wait"] and isinstance(table["wait"], str):  # TOML allows a placeholder only in a string.
+            return {"wait": float(table["wait"])}
+        return table
     if isinstance(item, list):
         return [_fill_placeholders(value, values) for value in item]
     try:
