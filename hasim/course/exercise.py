@@ -513,7 +513,7 @@ class TaskExercise:
 
 
 def _explain_goals(unmet: list[TaskGoal], session: Session, lang: str) -> str:
-    """Return the first explanation of an unmet goal, or else state that goal and where the resources run."""
+    """Return the first available hint, falling back to the first unmet goal and the resource placement."""
     for goal in unmet:
         with suppress(*_LEARNER_ERRORS):
             if goal.explain and (hint := goal.explain(session, lang)):

@@ -180,7 +180,7 @@ class Walker:
             self.attempt(session, "wait", (30,), allowed=())
 
     def generate_inputs(self, session: Session, script: list[Data]) -> Iterator[Data]:
-        """Yield the inputs of a script, which are mixed with disturbances from a random position on."""
+        """Yield the script's inputs, inserting disturbances after a randomly chosen position."""
         calm = self.random.randrange(len(script) + 1)
         for position, data in enumerate([*script, *[{"settle": True}] * 12]):
             yield data

@@ -210,7 +210,7 @@ def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> Action
         return agent.execute(AgentCall(sim, node, request, flight.phase, flight.started_at, progress=flight.progress))
     except OSError as error:
         return ActionResult(ERROR, stderr=f"{error.filename}: {error.strerror}\n")
-    except Unsupported as error:  # No command is running that could report it, and time must go on.
+    except Unsupported as error:  # No active command can report the error, so fail the operation.
         return ActionResult(ERROR, str(error))
 
 

@@ -252,7 +252,7 @@ def format_rpm(package: Package) -> str:
 
 
 def install(machine: Machine, catalog: Sequence[Package], names: Sequence[str], now: float = 0.0) -> Machine:
-    """Install packages by name with all that they require, as ``yum -y install`` does.
+    """Install the named packages and their dependencies, as ``yum -y install`` does.
 
     Raises PackageNotFoundError or MissingDependencyError.
     """

@@ -42,7 +42,7 @@ class CommandUsageError(Exception):
 
 
 def command(*names: str) -> Callable[[UnixProgram], UnixProgram]:
-    """Register a function as a program of the simulated machines, under these names.
+    """Register a function as a simulated program under the given names.
 
     If it raises a CommandUsageError or an OSError, the message is printed to standard error.
     """
