@@ -7,6 +7,7 @@ from ipywidgets.widgets import widget
 
 from hasim.lab import Board
 from hasim.lab.magics import shell
+from hasim.lab.widgets.html_fragments import render_log
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_restrictions
 
@@ -141,6 +142,17 @@ def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
     assert (board.view.toolbar._node.options, board.controller.selected) == (("a", "b"), "app")
     assert board.view.panels.open("logs")._node.options == ("a", "b")
     assert old_panel.widget.comm is None
+
+
+def test_unsettled_cluster_is_a_warning() -> None:
+    slow = "primitive app ocf:pacemaker:Dummy params op_sleep=700 op monitor interval=0 timeout=900"
+    board = Board(Session("two-servers", configure="property stonith-enabled=false"))
+    board.session.run("node1", f"crm configure {slow}")
+    board.standby("node2")
+    outcome = board.controller.outcome
+    assert outcome.error == ""
+    assert "has not settled" in render_log("en", outcome)
+    assert "has not settled" not in render_log("en", outcome, hidden=True)
 
 
 def test_action_without_cluster_raises() -> None:

@@ -393,4 +393,4 @@ class BoardController(ObservableBoardState):
 
     def _settle(self) -> None:
         if not self.session.settle():
-            self.outcome.error = translate("board.unsettled", self.lang, count=600)
+            self.outcome.warning = translate("board.unsettled", self.lang, count=600)

@@ -55,3 +55,5 @@ class StepOutcome:
     error: str = ""
     failed: bool = False
     """Whether the last command was rejected, in which case `printed` holds the reason."""
+    warning: str = ""
+    """A short remark about the cluster after a step that did not raise an error."""

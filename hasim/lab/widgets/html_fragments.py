@@ -28,7 +28,9 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
     """Render the commands of a step, their output unless it is hidden, and any error."""
     error = render_alert(outcome.error) if outcome.error else ""
     printed = "" if hidden else escape(outcome.printed.rstrip("\n"))
-    text = "\n".join(filter(None, (*map(escape, outcome.lines), printed and f"<samp>{printed}</samp>")))
+    # A warning shares the log's line so that it does not cover the plots. It comes first so that it is never truncated.
+    warning = f'<strong role="alert">{escape(outcome.warning)}</strong>' if outcome.warning and not hidden else ""
+    text = "\n".join(filter(None, (warning, *map(escape, outcome.lines), printed and f"<samp>{printed}</samp>")))
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
     return (f'<pre class="{classes}" lang="{lang}" tabindex="0">{text}</pre>' if text else "") + error
 
