@@ -24,6 +24,7 @@ from hasim.cluster.status.records import FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.explain.causes.unnoticed_failure import describe_enabled_unit
 from hasim.explain.checks.dependencies import check_storage
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_subject
@@ -218,7 +219,9 @@ class TraceDiagnoser:
                 return translate(
                     "check.cause.multiple-active.already", lang, nodes=format_list(list(outcome.nodes), lang)
                 )
-            return _explain_multiple_active(outcome, world, lang)
+            return _explain_start_at_boot(outcome, initial, world, lang) or _explain_multiple_active(
+                outcome, world, lang
+            )
         if self._fenced_repeatedly:
             return translate("check.cause.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))
         if self._unmonitored_resource:
@@ -376,6 +379,17 @@ def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str
         return explanation.hidden_cause
     key = "check.cause.unreachable" if unplugged else "check.cause.undetected"
     return translate(key, lang, resource=resource, nodes=format_list(unplugged or list(explanation.nodes), lang))
+
+
+def _explain_start_at_boot(outcome: ServiceOutcome, before: World, world: World, lang: str) -> str:
+    """Explain a second instance that systemd started on a rebooted node, or return ""."""
+    has_rebooted = any(
+        world.machines[node].booted > before.machines[node].booted for node in outcome.nodes if node in before.machines
+    )
+    if not has_rebooted or (cib := get_current_cib(world)) is None:
+        return ""
+    leaves = (leaf for leaf in unpack_cluster(cib, int(world.now)).leaves() if leaf.top.id == outcome.service)
+    return next(filter(None, (describe_enabled_unit(world, leaf, lang) for leaf in leaves)), "")
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:
