@@ -22,7 +22,7 @@ def run(name, text):
     shell.reset()
     errors, cells = [], [cell for cell in json.loads(text)["cells"] if cell["cell_type"] == "code"]
     for cell in cells:
-        result = shell.run_cell("".join(cell["source"]))
+        result = shell.run_cell("".join(cell["source"]), store_history=True)  # As the kernel does.
         if not result.success:
             errors.append([cell["id"], str(result.error_in_exec or result.error_before_exec)])
     return json.dumps({"name": name, "cells": len(cells), "errors": errors})
