@@ -219,9 +219,8 @@ class TraceDiagnoser:
                 return translate(
                     "check.cause.multiple-active.already", lang, nodes=format_list(list(outcome.nodes), lang)
                 )
-            return _explain_start_at_boot(outcome, initial, world, lang) or _explain_multiple_active(
-                outcome, world, lang
-            )
+            cause = _explain_start_at_boot(outcome, initial, world, lang)
+            return cause or _explain_multiple_active(outcome, world, lang)
         if self._fenced_repeatedly:
             return translate("check.cause.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))
         if self._unmonitored_resource:
