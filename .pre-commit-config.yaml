@@ -14,18 +14,24 @@ repos:
         language: system
         types_or: [python, markdown]
         require_serial: true
-      - id: biome
-        name: biome
-        entry: npx --yes @biomejs/biome@2.6.11 lint --error-on-warnings
+      # These need `npm ci --prefix frontend`. pre-commit fails if the build changes the committed files.
+      - id: frontend-lint
+        name: front end (Biome)
+        entry: npm --prefix frontend run --silent lint
         language: system
-        files: \.m?js$
-        exclude: \.bundle\.js$
-        require_serial: true
-      - id: esbuild
-        name: esbuild
-        entry: npm run --silent build # pre-commit fails if this changes the committed bundle
+        files: \.(ts|m?js)$
+        pass_filenames: false
+      - id: frontend-build
+        name: front end (types and build)
+        entry: npm --prefix frontend run --silent build
         language: system
-        files: ^(hasim/views/static/.*\.js|package\.json)$
+        files: ^(frontend|hasim/lab/(static|labextensions))/
+        pass_filenames: false
+      - id: frontend-test
+        name: front end (unit tests)
+        entry: npm --prefix frontend run --silent test
+        language: system
+        files: ^frontend/
         pass_filenames: false
       - id: import-linter
         name: import-linter

@@ -5,6 +5,7 @@ Tests use the fixture `lab_page` of `tests/lab/conftest.py`: it shares the serve
 
 import json
 import os
+import re
 import secrets
 import shutil
 import socket
@@ -23,11 +24,11 @@ from typing import Any
 
 from hasim.cli import _nodelay, lab
 
-EXTEND_LOAD_TIMEOUT = """{
-  const timeout = AbortSignal.timeout.bind(AbortSignal);
-  AbortSignal.timeout = (ms) => timeout(Math.max(ms, 60000));
-}"""
-"""JavaScript that extends anywidget's two-second load timeout, which is too short on a busy machine."""
+WIDGET_FAILURE = re.compile(
+    r"hasim view failed|anywidget|Could not (create|instantiate|process)|Error setting state|Exception opening new comm"
+    r"|(Type|Reference|Range)Error(?!: (Failed to fetch|NetworkError))"
+)
+"""Matches the errors that ipywidgets, Lumino and hasim catch and only log."""
 CHROMIUM_FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -96,17 +97,18 @@ def find_free_port() -> int:
 
 @dataclass(frozen=True, slots=True)
 class NotebookServer:
-    """A running server: its root folder, URL and token."""
+    """A running server: its root folder, URL, token and process."""
 
     folder: Path
     address: str
     token: str = ""
+    process: "subprocess.Popen[bytes] | None" = None
 
 
 @contextmanager
-def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
+def serve_lab(folder: Path, settings: Path, *, port: int = 0, base_url: str = "") -> Iterator[NotebookServer]:
     """Serve a folder with JupyterLab and Notebook 7 on loopback, with only the settings of ``hasim lab``."""
-    port, token = find_free_port(), secrets.token_hex(16)
+    port, token = port or find_free_port(), secrets.token_hex(16)
     apputils = settings / "lab" / "@jupyterlab" / "apputils-extension"
     apputils.mkdir(parents=True)
     news = {"fetchNews": "false", "checkForUpdates": False}
@@ -123,9 +125,10 @@ def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
     options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
-    address = f"http://127.0.0.1:{port}"
-    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}"):
-        yield NotebookServer(folder, address, token)
+    options += [f"--ServerApp.base_url={base_url}/"]
+    address = f"http://127.0.0.1:{port}{base_url}"
+    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}") as process:
+        yield NotebookServer(folder, address, token, process)
 
 
 @contextmanager
@@ -139,7 +142,7 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 
 
 @contextmanager
-def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None]:
+def _run_server(command: list[str], settings: Path, probe: str) -> Iterator["subprocess.Popen[bytes]"]:
     """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
@@ -150,7 +153,7 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator[None
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:
             wait_for_server(probe, server, settings / "server.log")
-            yield
+            yield server
         finally:
             server.terminate()
             server.wait(30)
@@ -197,9 +200,19 @@ def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[
             viewport={"width": width, "height": height},
         )
         context.set_default_timeout(60_000)
-        context.add_init_script(EXTEND_LOAD_TIMEOUT)
         yield context.pages[0] if context.pages else context.new_page()
         context.close()
+
+
+def collect_errors(page: Any, errors: list[str]) -> None:
+    """Append every uncaught error and every failure of a widget in the page to `errors`."""
+
+    def check(message: Any) -> None:
+        if message.type == "error" and WIDGET_FAILURE.search(message.text):
+            errors.append(message.text)
+
+    page.on("pageerror", lambda error: errors.append(error.stack or str(error)))
+    page.on("console", check)
 
 
 def shut_down_kernels(server: NotebookServer) -> None:

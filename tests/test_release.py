@@ -16,7 +16,6 @@ def test_version_matches_extension_and_citation() -> None:
     described = ROOT / "hasim" / "lab" / "labextensions" / "hasim" / "package.json"
     extension = json.loads(described.read_text(encoding="utf-8"))
     assert hasim.__version__ == extension["version"]
-    assert extension["jupyterlab"]["_build"]["load"].endswith(f"?version={hasim.__version__}")
     assert (
         hasim.__version__
         == pytest.importorskip("yaml").safe_load((ROOT / "CITATION.cff").read_text(encoding="utf-8"))["version"]

@@ -41,6 +41,11 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # JupyterLab's extension builder needs a newer Node.js than Debian 12 has.
+      - uses: actions/setup-node@v4
+        if: matrix.step == 'lint'
+        with:
+          node-version: 22
       # A complete run starts with an empty cache, and so replaces it for the following day.
       - name: Restore the output of the real programs
         if: matrix.step == 'differential' && env.ALL != 'true'

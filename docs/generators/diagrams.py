@@ -22,8 +22,7 @@ from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
 from hasim.lab.magics import shell
 from hasim.lab.notebook import CELL
-from hasim.views.palette import PALETTE_CSS
-from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT
+from hasim.lab.widgets.frontend_widget import STATIC
 from scripts import ROOT, browser
 
 SIZE = 640, 420
@@ -45,9 +44,9 @@ RENDER_VIEW = """async ([source, traits]) => {
   const widget = await import(URL.createObjectURL(new Blob([source], { type: "text/javascript" })));
   Object.assign(window, { traits, listeners: {} });
   const model = { get: (name) => window.traits[name], on(event, call) { window.listeners[event] = call; }, off() {} };
-  widget.default.render({ model, el: document.body });
+  await widget.default.render({ model, el: document.body });
 }"""
-"""JavaScript that loads the cluster view's module and renders it with a stub of the anywidget model."""
+"""JavaScript that loads the standalone bundle and renders a view with a stub of the anywidget model."""
 
 Traits = dict[str, Any]
 
@@ -110,7 +109,7 @@ def read_traits(matches: Callable[[dict[str, Any]], bool] = lambda _: True) -> T
     frame = [frame for frame in frames if matches(frame)][-1]
     if frame is not frames[-1]:
         data = data | {"frames": [frame], "summary": "", "moved": {}}
-    return {"board": "docs", "view_data": data, "scores": widget.scores if frame is frames[-1] else {}}
+    return {"board": "docs", "view_data": data, "scores": widget.scores if frame is frames[-1] else None}
 
 
 def run_lesson(moment: Moment, lang: str = "en") -> Traits:
@@ -149,9 +148,10 @@ def collect_scenes(lang: str) -> Iterator[tuple[str, Traits]]:
 
 def show_scene(page: Any, traits: Traits, size: tuple[int, int] = SIZE) -> None:
     """Render a cluster view that fills a page of the given size."""
+    script, css = ((STATIC / name).read_text(encoding="utf-8") for name in ("widgets.js", "widgets.css"))
     page.set_viewport_size({"width": size[0], "height": size[1]})
-    page.set_content(f'<style>{PALETTE_CSS}{CLUSTER_VIEW_CSS}</style><body style="margin: 0; height: 100vh"></body>')
-    page.evaluate(RENDER_VIEW, [CLUSTER_VIEW_SCRIPT, traits])
+    page.set_content(f'<style>{css}</style><body style="margin: 0; height: 100vh"></body>')
+    page.evaluate(RENDER_VIEW, [script, traits | {"_hasim_view": "cluster_view"}])
 
 
 def take_screenshot(page: Any) -> Image.Image:

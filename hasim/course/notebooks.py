@@ -58,6 +58,17 @@ def find_lesson(name: str, lang: str) -> str | None:
     return None
 
 
+def is_installed_lesson(path: str, sources: list[str]) -> bool:
+    """Return whether a notebook has the folder name, the file name and the code cells of an installed lesson."""
+    edition, name = Path(path).parent.name, Path(path).name
+    lang, separator, tools = edition.partition("-")
+    lesson = find_lessons_folder() / f"{resolve_lesson_language(lang)}{separator}{tools}" / name
+    if lang not in LANGUAGES or not lesson.is_file():
+        return False
+    cells = json.loads(lesson.read_bytes())["cells"]
+    return sources == ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+
+
 def get_learner_folder() -> Path:
     """Return the folder for the learner's copy: HASIM_LESSONS, or ~/hasim-lessons."""
     return Path(os.environ.get("HASIM_LESSONS") or Path.home() / "hasim-lessons").expanduser().resolve()

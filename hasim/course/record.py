@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Any, Final
+from typing import Any, Final, TypedDict
 
 METADATA_KEY: Final = "hasim_record"
 """The key of the record in the notebook's metadata."""
@@ -12,6 +12,15 @@ MIME_TYPE: Final = "application/vnd.hasim.record+json"
 RECORD_SUFFIX: Final = ".record.json"
 """The suffix of the copy of a record in the autosave folder."""
 RECORD_VERSION: Final = 1
+
+
+class RecordData(TypedDict):
+    """A `NotebookRecord` as JSON data."""
+
+    version: int
+    sessions: dict[str, str]
+    attempts: dict[str, str]
+    answers: dict[str, Any]
 
 
 @dataclass(slots=True)
@@ -60,7 +69,7 @@ class NotebookRecord:
             record.add_missing(cls.from_json(part))
         return record
 
-    def to_json(self) -> dict[str, Any]:
+    def to_json(self) -> RecordData:
         """Return the record as JSON data."""
         return {
             "version": RECORD_VERSION,

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
-from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE
+from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE, BoardPlaceholder
 from hasim.lab.magics.shell import register_magics
 from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
@@ -223,6 +223,6 @@ class Board:
         DOCK.add(view)
         text = translate("board.side_panel", self.lang)
         model = {"version_major": 2, "version_minor": 0, "model_id": view.widget.model_id}
-        placeholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
+        placeholder: BoardPlaceholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
         static = translate("board.static", self.lang)
         display_output({PLACEHOLDER_MIME_TYPE: placeholder, WIDGET_MIME_TYPE: model, "text/plain": static})

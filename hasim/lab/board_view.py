@@ -166,7 +166,7 @@ class BoardView:
         if controller.branches.name == translate("exercise.trial_branch", lang):
             note = {lang: translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))}
         update_traits(self._note, value=render_lecture_note(note))
-        previous = self.cluster_widget.view_data.get("number")
+        previous = self.cluster_widget.number
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
@@ -179,7 +179,7 @@ class BoardView:
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
-        if self.cluster_widget.view_data.get("number") != previous and not controller.is_ticking:
+        if self.cluster_widget.number != previous and not controller.is_ticking:
             wait_for_delivery()  # This step had no separate first frame.
         update_traits(self._log, value=render_log(lang, controller.outcome, hidden=controller.hidden))
 
@@ -187,7 +187,7 @@ class BoardView:
         """Show the scores of the chosen resource, unless they would reveal a hidden result."""
         controller, resource = self.controller, self._score_subject.resource
         if not resource:
-            self.cluster_widget.scores = {}
+            self.cluster_widget.scores = None
             self.plots.show_scores("")
         elif not controller.has_hidden_steps:
             from hasim.views.score_overlay import build_score_overlay  # not needed for the first view

@@ -1,25 +1,53 @@
 """Communication with the JupyterLab extension, which docks this kernel's Boards beside the notebook.
 
-The extension in `hasim/lab/labextensions` reconnects to the comm after a page reload. Front ends without it
-reject the comm and show each Board in the output of its cell.
+Front ends without the extension reject the messages, and show each Board in the output of its cell.
 """
 
 from __future__ import annotations
 
-from typing import Any
+from typing import NotRequired, TypedDict
 from weakref import WeakValueDictionary
 
-from comm import create_comm
 from IPython.core.getipython import get_ipython
 
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
+from hasim.lab.notebook import PAGE, send_to_page
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
 PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
 """The MIME type of the output that stands in for a docked Board in its cell."""
+
+
+class DockedBoard(TypedDict):
+    """A tab of the dock. `model` is the ID of the Board's widget, and `cell` that of the cell that created it."""
+
+    key: str
+    title: str
+    model: str
+    lang: str
+    cell: str
+    terminal: bool
+
+
+class DockState(TypedDict):
+    """The docked Boards. `front` and `focus` are keys of Boards."""
+
+    boards: list[DockedBoard]
+    front: str
+    large: bool
+    focus: NotRequired[str]
+
+
+class BoardPlaceholder(TypedDict):
+    """The output that stands in for a docked Board in its cell."""
+
+    key: str
+    cell: str
+    lang: str
+    text: str
 
 
 class BoardDock:
@@ -28,7 +56,6 @@ class BoardDock:
     def __init__(self) -> None:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
-        self._comm: Any = None
         self.resuming = False
         """Whether new Boards resume the saved session of their cell."""
 
@@ -57,16 +84,16 @@ class BoardDock:
 
     def focus_terminal(self, view: BoardView) -> None:
         """Ask the page to focus a Board's terminal. The page does so only if the Board's cell was run alone."""
-        if self._comm is not None and not self.resuming:
-            self._comm.send({**self.get_state(), "focus": view.name})
+        if PAGE.has_extension and not self.resuming:
+            send_to_page(COMM_TARGET, DockState({**self.get_state(), "focus": view.name}))
 
     def _bring_to_front(self, view: BoardView) -> None:
         if self._front != view.name:
             self._front = view.name
             self.send_state()
 
-    def get_state(self) -> dict[str, Any]:
-        boards = [
+    def get_state(self) -> DockState:
+        boards: list[DockedBoard] = [
             {
                 "key": key,
                 "title": self._get_tab_title(view),
@@ -88,25 +115,8 @@ class BoardDock:
 
     def send_state(self) -> None:
         """Send the list of Boards to the page. Does nothing outside a notebook."""
-        if not hasattr(get_ipython(), "kernel"):
-            return
-        if self._comm is None:
-            self._comm = create_comm(target_name=COMM_TARGET, data=self.get_state())
-            self._comm.on_msg(self._on_message)
-            self._comm.on_close(self._on_close)
-        else:
-            self._comm.send(self.get_state())
-
-    def _on_message(self, message: dict[str, Any]) -> None:
-        """Activate the Board whose tab was clicked, or send the state to a page that has just loaded."""
-        view = self._views.get(message["content"]["data"].get("chosen", ""))
-        if view is not None:
-            self.activate(view)
-        else:
-            self.send_state()
-
-    def _on_close(self, _: object) -> None:
-        self._comm = None
+        if hasattr(get_ipython(), "kernel"):
+            send_to_page(COMM_TARGET, self.get_state())
 
 
 DOCK = BoardDock()

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
+from comm import create_comm
 from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
@@ -22,7 +23,15 @@ class CellState:
     impersonated_id: str = ""
 
 
+@dataclass(slots=True)
+class PageState:
+    """Whether the JupyterLab extension has connected to this kernel."""
+
+    has_extension: bool = False
+
+
 CELL = CellState()
+PAGE = PageState()
 
 
 def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
@@ -30,6 +39,11 @@ def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
     if "display_id" in options:  # Jupyter does not save the ID, which the extension needs after a page reload.
         options["metadata"] = {**options.get("metadata", {}), "hasim_display_id": options["display_id"]}
     _ipython.display(bundle, raw=True, **options)
+
+
+def send_to_page(target: str, data: Mapping[str, object]) -> None:
+    """Send a message to the extension. A new comm for each message also reaches a page that has been reloaded."""
+    create_comm(target_name=target, data=data).close()
 
 
 def get_parent_message() -> Mapping[str, Any]:

@@ -1,6 +1,6 @@
 """Keep the learner's work in the notebook that the browser saves.
 
-``labextensions/hasim/page/record.js`` stores each change in the notebook's metadata, and passes the stored record to
+``frontend/src/extension/record.ts`` stores each change in the notebook's metadata, and passes the stored record to
 every new kernel. Front ends without the extension save it in invisible outputs instead.
 """
 
@@ -12,13 +12,12 @@ from pathlib import Path
 from typing import Any, Final
 from uuid import uuid4
 
-from comm import create_comm
 from IPython.core.getipython import get_ipython
 
 from hasim.course.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import read_text, write_text
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, list_orphaned_files
-from hasim.lab.notebook import display_output
+from hasim.lab.notebook import display_output, send_to_page
 
 COMM_TARGET: Final = "hasim.record"
 MAX_SESSION_CHARACTERS: Final = 2_000_000
@@ -115,8 +114,7 @@ class RecordKeeper:
                 self._display(prefixes, update=True)
 
     def _send(self, change: NotebookRecord) -> None:
-        # A new comm for each change also reaches a page that has been reloaded.
-        create_comm(target_name=COMM_TARGET, data=change.to_json()).close()
+        send_to_page(COMM_TARGET, change.to_json())
 
     def _display(self, prefixes: tuple[str, ...], *, update: bool) -> None:
         bundle = {MIME_TYPE: self._record.select(*prefixes).to_json(), "text/plain": ""}

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from html import escape
 from importlib import import_module
 from threading import RLock
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypedDict
 
 from hasim.views.palette import LIGHT, Palette
 
@@ -29,6 +29,17 @@ CELL_WIDTH_PIXELS: Final = 520
 _MAX_PIXELS: Final = 4000
 
 
+class TimeAxis(TypedDict):
+    """The range and position of a time axis; see `RenderedPlot`."""
+
+    start: float
+    end: float
+    left: float
+    right: float
+    top: float
+    bottom: float
+
+
 class RenderedPlot(NamedTuple):
     """An encoded image with its alternative text and its size in CSS pixels.
 
@@ -41,7 +52,7 @@ class RenderedPlot(NamedTuple):
     alt_text: str
     width: int
     height: int
-    time_axis: dict[str, float] | None = None
+    time_axis: TimeAxis | None = None
 
     def to_base64(self) -> str:
         """Return the image data as Base64."""
@@ -99,20 +110,19 @@ def encode_figure(
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height, _locate_time_axis(figure))
 
 
-def _locate_time_axis(figure: Figure) -> dict[str, float] | None:
+def _locate_time_axis(figure: Figure) -> TimeAxis | None:
     axes = [ax for ax in figure.axes if ax.get_gid() == "time"]
     if not axes:
         return None
     (start, end), upper, lower = axes[0].get_xlim(), axes[0].get_position(), axes[-1].get_position()
-    edges = {
-        "start": start,
-        "end": end,
-        "left": upper.x0,
-        "right": upper.x1,
-        "top": 1 - upper.y1,
-        "bottom": 1 - lower.y0,
+    return {
+        "start": float(start),
+        "end": float(end),
+        "left": float(upper.x0),
+        "right": float(upper.x1),
+        "top": float(1 - upper.y1),
+        "bottom": float(1 - lower.y0),
     }
-    return {name: float(value) for name, value in edges.items()}
 
 
 def render_overview(

@@ -1,23 +1,31 @@
-"""Serialize the quorum, link, fencing, storage, and timer state of a `ClusterView` as JSON for ``diagram.js``."""
+"""Serialize the quorum, link, fencing, storage, and timer state of a `ClusterView` as JSON for the diagram."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import ceil
 from textwrap import shorten
-from typing import Any, Final, TypeAlias
+from typing import Final
 
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import MEMBER_STATES, ClusterView, HostView, NodeView, Selection
 from hasim.views.connectivity import find_broken_links, find_partitions
+from hasim.views.diagram_data import (
+    BrokenLinkData,
+    CountdownData,
+    DeviceData,
+    FactData,
+    MechanismsData,
+    PartitionData,
+    VotesData,
+)
 from hasim.views.mechanisms import Countdown, DiskView, FencingView, VoteCount
 
-_Json: TypeAlias = dict[str, Any]
 _MAX_LISTED_LINKS: Final = 4
 _MAX_REASON_LENGTH: Final = 110
 
 
-def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
+def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     """Serialize the parts of a frame that explain the placement. Mechanisms that the cluster does not use are empty."""
     mechanisms = view.mechanisms
     groups = _group_nodes(view)
@@ -36,8 +44,15 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
         "facts": {node.name: facts for node in view.nodes if (facts := list(_list_facts(view, node, lang)))},
         "devices": devices,
         "fencing": [
-            {"origin": item.origin, "target": item.target, "phase": item.phase, "via": _find_address(view, item)}
-            | {"request": translate("diagram.message.fence", lang, node=item.target) if item.phase == "pending" else ""}
+            {
+                "origin": item.origin,
+                "target": item.target,
+                "phase": item.phase,
+                "via": _find_address(view, item),
+                "request": translate("diagram.message.fence", lang, node=item.target)
+                if item.phase == "pending"
+                else "",
+            }
             for item in mechanisms.fencing
         ],
         "warning": translate("diagram.fencing.disabled", lang)
@@ -51,7 +66,7 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
     }
 
 
-def serialize_countdown(countdown: Countdown | None, lang: str) -> _Json | None:
+def serialize_countdown(countdown: Countdown | None, lang: str) -> CountdownData | None:
     """Return the label of a timer and the fraction of it that remains."""
     if countdown is None:
         return None
@@ -72,7 +87,7 @@ def _group_nodes(view: ClusterView) -> list[list[str]]:
     return groups
 
 
-def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> _Json:
+def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> PartitionData:
     mechanisms = view.mechanisms
     votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
     timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
@@ -85,7 +100,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     }
 
 
-def _serialize_votes(votes: VoteCount, lang: str) -> _Json:
+def _serialize_votes(votes: VoteCount, lang: str) -> VotesData:
     verdict = translate("diagram.quorum" if votes.quorate else "caption.node.no_quorum", lang)
     notes = [votes.rule, f"no-quorum-policy={votes.policy}" if votes.policy else ""]
     return {
@@ -100,10 +115,10 @@ def _serialize_votes(votes: VoteCount, lang: str) -> _Json:
     }
 
 
-def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], lang: str) -> list[_Json]:
+def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], lang: str) -> list[BrokenLinkData]:
     """Return the cut links that do not split a partition."""
     links = view.mechanisms.links
-    broken = [
+    broken: list[BrokenLinkData] = [
         {
             "text": f"{a} ✂ {b}" + (f" ({translate('diagram.link', lang, number=number)})" if len(links) > 1 else ""),
             "selection": str(Selection("link", (a, b))),
@@ -116,11 +131,11 @@ def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], 
     return broken[:_MAX_LISTED_LINKS]
 
 
-def _create_fact(icon: str, tone: str, text: str, countdown: _Json | None = None) -> _Json:
+def _create_fact(icon: str, tone: str, text: str, countdown: CountdownData | None = None) -> FactData:
     return {"icon": icon, "tone": tone, "text": text, "countdown": countdown}
 
 
-def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]:
+def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
     """Yield the lines at the bottom of a node's card."""
     mechanisms, name = view.mechanisms, node.name
     for failure in mechanisms.failures:
@@ -160,7 +175,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
         yield _create_fact("fence", "error", text, serialize_countdown(item.countdown, lang))
 
 
-def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[_Json]:
+def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[FactData]:
     mechanisms = view.mechanisms
     for replica in mechanisms.replicas:
         if replica.node == node:
@@ -188,8 +203,7 @@ def _list_running(view: ClusterView) -> list[str]:
     return [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")]
 
 
-def _serialize_host(view: ClusterView, host: HostView, lang: str) -> _Json:
-    """Serialize a host. In the result, `wires` holds the state of the host's connection to each node."""
+def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
@@ -211,7 +225,7 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> _Json:
     }
 
 
-def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> _Json:
+def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
     running = _list_running(view)
     mounts = [mount for mount in view.mechanisms.mounts if disk.path in mount.disks]
     wires = dict.fromkeys(running, "") | {mount.node: "conflict" if mount.unsafe else "mounted" for mount in mounts}

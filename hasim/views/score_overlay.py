@@ -1,4 +1,4 @@
-"""The scores and constraints of one resource, as the localized JSON that ``diagram.js`` draws."""
+"""The scores and constraints of one resource, as the localized JSON that the diagram draws."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from hasim.linux.time_formats import get_timezone
 from hasim.views.cluster import Selection
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.constraints import iter_constraints
+from hasim.views.diagram_data import ConstraintData, ScoreData, ScoreOverlayData
 from hasim.views.mechanism_labels import serialize_countdown
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
@@ -26,19 +27,19 @@ MAX_CONSTRAINTS: Final = 4
 _RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = deque(maxlen=1)
 
 
-def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
-    """Run the scheduler and describe a resource's placement, or return {} if the cluster has no such resource.
+def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData | None:
+    """Run the scheduler and describe a resource's placement, or return None if the cluster has no such resource.
 
     A group is represented by its first member, and a promotable clone by its promotion scores.
     """
     current = find_scheduler_input(world)
     if current is None:
-        return {}
+        return None
     decision = _schedule_with_causes(current)
     matches = [item for top in decision.cluster.resources for item in top.walk() if item.configured_id == name]
     leaves = [leaf for item in matches for leaf in item.leaves()]
     if not leaves:
-        return {}
+        return None
     top, members = leaves[0].top, list(dict.fromkeys(leaf.configured_id for leaf in leaves))
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
     records = _find_promotion_scores(decision, top) if top.promotable else _find_scores(decision, instances)
@@ -93,7 +94,7 @@ def _format_signed(score: int, plus: str = "") -> str:
     return ("−" if score < 0 else plus if score else "") + ("INF" if abs(score) >= INFINITY else str(abs(score)))
 
 
-def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> dict[str, Any]:
+def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
     causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban.
         causes = sorted((cause for cause in causes if cause.score <= -INFINITY), key=_is_group_colocation)[:1]
@@ -126,7 +127,7 @@ def _describe_term(cause: ScoreCause, lang: str) -> str:
     return describe_score_cause(cause, lang)
 
 
-def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[dict[str, Any]]:
+def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[ConstraintData]:
     """Yield the colocations and orders that involve a resource. Locations appear as terms of the scores."""
     for first, second, options in iter_constraints(cib, decision.cluster):
         if (

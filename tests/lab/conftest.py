@@ -100,7 +100,7 @@ def _open_page(profile: Path) -> Iterator[Any]:
 def _open_lab_page(request: pytest.FixtureRequest, page: Any, name: str) -> Iterator[LabPage]:
     servers: dict[str, browser.NotebookServer] = {}
     made = LabPage(page, lambda kind: servers.setdefault(kind, request.getfixturevalue(kind)), name)
-    page.on("pageerror", lambda error: made.errors.append(str(error)))
+    browser.collect_errors(page, made.errors)
     yield made
     errors = list(made.errors)
     if "voila" in servers:
@@ -115,13 +115,17 @@ def _open_lab_page(request: pytest.FixtureRequest, page: Any, name: str) -> Iter
 def page(profile: Path) -> Iterator[Any]:
     """A new page in this worker's Chromium, with reduced motion enabled. It requires the `browser` marker."""
     with _open_page(profile) as opened:
+        errors: list[str] = []
+        browser.collect_errors(opened, errors)
         yield opened
+        unexpected = list(errors)
+    assert unexpected == []
 
 
 @pytest.fixture
-def lab_page(request: pytest.FixtureRequest, page: Any) -> Iterator[LabPage]:
+def lab_page(request: pytest.FixtureRequest, profile: Path) -> Iterator[LabPage]:
     """A page that opens notebooks. Its kernels are shut down afterwards, and JavaScript errors fail the test."""
-    with _open_lab_page(request, page, request.node.originalname) as made:
+    with _open_page(profile) as opened, _open_lab_page(request, opened, request.node.originalname) as made:
         yield made
 
 

@@ -16,10 +16,7 @@ READ_SCREEN = """(pane) => {
 }"""
 """JavaScript that returns the text of the screen and its scrollback, with wrapped lines joined."""
 
-READ_EDITOR = """async (pane) => {
-  const { EditorView } = await window._JUPYTERLAB.hasim.loadShared('@codemirror/view');
-  return EditorView.findFromDOM(pane.querySelector('.cm-editor')).state.doc.toString();
-}"""
+READ_EDITOR = "(pane) => pane.querySelector('.cm-editor').codeMirror.state.doc.toString()"
 
 
 @dataclass(frozen=True, slots=True)

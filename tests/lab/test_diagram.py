@@ -43,3 +43,20 @@ def test_diagram_fits_and_shows_expected_labels(page: Any, tmp_path: Path, monke
             violations = Axe().run(page, context=".hasim-cluster-view").response["violations"]
             serious = (item for item in violations if item["impact"] in ("serious", "critical"))
             assert [(item["id"], node["html"]) for item in serious for node in item["nodes"]] == []
+
+
+def test_diagram_renders_from_traits_in_any_order(page: Any) -> None:
+    def send(name: str, value: object) -> None:
+        page.evaluate("([name, value]) => { traits[name] = value; listeners['change:' + name]?.(); }", [name, value])
+
+    data = run_large_cluster(2, 1)["view_data"]
+    show_scene(page, {"board": "", "view_data": None, "present": None, "scores": None})
+    send("view_data", data | {"frames": data["frames"][:1], "incomplete": True})
+    assert page.locator(".hasim-node").count() == 2
+    send("view_data", data)
+    page.wait_for_selector("[data-hasim-playing=false]")
+    later = data | {"number": data["number"] + 1, "skip_animation": True}
+    send("present", {"number": later["number"], "frame": data["frames"][-1] | {"time": 10**6, "clock": "later"}})
+    send("view_data", later)
+    assert page.locator(".hasim-clock").text_content() == "later"
+    assert page.evaluate("traits.view_data") == later

@@ -185,7 +185,7 @@ def test_overlay_shows_scores_and_constraints() -> None:
     }
     assert {item["text"] for item in overlay["constraints"]} == {"app runs with db (INF)", "first db, then app"}
     assert build_score_overlay(world, "app", "en")["nodes"]["node1"]["total"] == "−INF"
-    assert build_score_overlay(world, "unknown", "en") == {}
+    assert build_score_overlay(world, "unknown", "en") is None
 
 
 def test_group_member_has_negative_score_only_where_it_cannot_run() -> None:

@@ -1,16 +1,21 @@
 """Tests that all renderers take their colors from the palette."""
 
 import re
-from pathlib import Path
 
-import hasim
 from hasim.views.palette import PALETTE_CSS
+from tests.support import ROOT
 
 
 def test_renderers_use_only_palette_colors() -> None:
-    root = Path(hasim.__file__).parent
-    for package in ("lab", "export", "plotting", "views/static"):
-        paths = [path for path in (root / package).rglob("*") if path.suffix in (".py", ".css", ".js", ".html")]
+    generated = (ROOT / "hasim/lab/static", ROOT / "hasim/lab/labextensions", ROOT / "frontend/style/palette.css")
+    for folders in (("hasim/lab", "frontend/src", "frontend/style"), ("hasim/export",), ("hasim/plotting",)):
+        paths = [
+            path
+            for folder in folders
+            for path in (ROOT / folder).rglob("*")
+            if path.suffix in (".py", ".css", ".js", ".ts", ".html") and not any(map(path.is_relative_to, generated))
+        ]
+        assert paths
         sources = {path: path.read_text(encoding="utf-8") for path in paths}
         defined = set(re.findall(r"(--[\w-]+):", PALETTE_CSS + "".join(sources.values())))
         for path, source in sources.items():

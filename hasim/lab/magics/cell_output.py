@@ -1,6 +1,6 @@
 """The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook.
 
-``caption.js`` hides a caption while the live diagram shows the same headline, and ``dock.js`` hides a figure that
+``caption.ts`` hides a caption while the live diagram shows the same headline, and ``dock.css`` hides a figure that
 the docked Board showed when the cell ran.
 """
 
@@ -86,7 +86,7 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
     if change.animation.summary:
         return True
     before, after = (serialize_view(build_cluster_view(world), "en") for world in (change.before, session.world))
-    return any(before[key] != after[key] for key in ("nodes", "inactive"))
+    return before["nodes"] != after["nodes"] or before["inactive"] != after["inactive"]
 
 
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:

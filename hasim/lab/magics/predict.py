@@ -1,6 +1,6 @@
 """The ``%%predict`` cell magic, which asks for a prediction before it runs the cell.
 
-The browser side is in ``labextensions/hasim/page/predict_cells.js``, with a fallback widget for pages without the
+The browser side is in ``frontend/src/extension/predict_cells.ts``, with a fallback widget for pages without the
 extension.
 """
 
@@ -9,11 +9,9 @@ from __future__ import annotations
 import os
 import re
 from html import escape
-from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
-import anywidget
 import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
@@ -28,6 +26,7 @@ from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.errors import UnknownNameError, check_name
 from hasim.session import Session
@@ -160,10 +159,10 @@ def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
         raise UsageError(translate("predict.not_primitive", session.lang, resource=resource, names=names))
 
 
-class AdvanceCellWidget(anywidget.AnyWidget):
+class AdvanceCellWidget(FrontendWidget):
     """A hidden widget that makes Shift+Enter advance to the next cell after an answer."""
 
-    _esm = Path(__file__).parents[1] / "static" / "advance_cell.js"
+    view = "advance_cell"
 
     def __init__(self) -> None:
         super().__init__(layout={"display": "none"})
@@ -249,7 +248,8 @@ class PredictionPrompt:
             question = format_question(self._question, self._lang)
             RECORD.keep_answer(self._key, {"question": question, "answer": answer, "correct": edge == RIGHT})
         style = f'style="border-left:4px solid {edge};padding:4px 10px;line-height:1.45"'
-        animation = self._view.cluster_widget.view_data.get("animation_id", "")
+        shown = self._view.cluster_widget.view_data
+        animation = shown["animation_id"] if shown else ""
         attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
         verdict = f"<div {attributes} {style}>{escape(text)}{self._render_first_answer()}</div>"
         update_traits(self._verdict, value=verdict + SHOW_EXPLANATION)

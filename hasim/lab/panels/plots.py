@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final, TypedDict
 
-import anywidget
 import ipywidgets as widgets
 import traitlets
 
@@ -15,9 +14,10 @@ from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import CELL
-from hasim.lab.widgets.base import STATIC, ObservingView, create_button, set_disabled, set_options, update_traits
+from hasim.lab.widgets.base import ObservingView, create_button, set_disabled, set_options, update_traits
+from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.rendering import RENDER_LOCK, RenderedPlot, render_overview, render_plot
+from hasim.plotting.rendering import RENDER_LOCK, RenderedPlot, TimeAxis, render_overview, render_plot
 from hasim.views.palette import DARK, LIGHT, Palette
 
 if TYPE_CHECKING:
@@ -31,10 +31,33 @@ SAVED_SIZE_PIXELS: Final = (800, 320)
 _LATEST_TRANSITION: Final = -1  # A dropdown whose value is None shows no label.
 
 
-class PlotWidget(anywidget.AnyWidget):
+class PlotRequest(TypedDict):
+    """The page's request for an image. The size is in CSS pixels, and `ratio` is the device pixel ratio."""
+
+    revision: int
+    width: float
+    height: float
+    ratio: float
+    dark: bool
+
+
+class PlotReply(TypedDict, total=False):
+    """The answer to the request `plot` (`retry`, a `status` or an image), or a file to save as `download`."""
+
+    plot: PlotRequest
+    retry: bool
+    status: str
+    src: str
+    alt: str
+    axis: TimeAxis | None
+    width: int | None
+    download: str
+
+
+class PlotWidget(FrontendWidget):
     """A widget that, while visible, requests an image matching its size and theme whenever `revision` changes."""
 
-    _esm = STATIC / "plot_panel.js"
+    view = "plot_panel"
     revision = traitlets.Int().tag(sync=True)
 
 
@@ -99,9 +122,9 @@ class PlotsPanel(ObservingView):
         call_when_loaded(self._invalidate)
         self.plot.revision += 1
 
-    def _send_plot(self, request: dict[str, Any]) -> None:
+    def _send_plot(self, request: PlotRequest) -> None:
         """Reply with the image, the reason it is unavailable, or a request to retry."""
-        reply: dict[str, object]
+        reply: PlotReply
         with RENDER_LOCK:
             if CELL.is_running or request["revision"] != self.plot.revision:
                 reply = {"retry": True}
@@ -109,9 +132,9 @@ class PlotsPanel(ObservingView):
                 reply = {"status": status}
             else:
                 reply = self._create_reply(request)
-        self.plot.send({"plot": request, **reply})
+        self.plot.send(PlotReply(plot=request) | reply)
 
-    def _create_reply(self, request: dict[str, Any]) -> dict[str, object]:
+    def _create_reply(self, request: PlotRequest) -> PlotReply:
         size = (request["width"], request["height"])
         try:
             plot = self._render(size, DARK if request["dark"] else LIGHT, "png", request["ratio"])
@@ -144,7 +167,7 @@ class PlotsPanel(ObservingView):
 
     def _save(self, file_format: str) -> None:
         name = f"hasim-{self._kind.value}-{self._session.time:.0f}s.{file_format}"
-        self.plot.send({"download": name, "src": self._render(SAVED_SIZE_PIXELS, LIGHT, file_format, 2).to_uri()})
+        self.plot.send(PlotReply(download=name, src=self._render(SAVED_SIZE_PIXELS, LIGHT, file_format, 2).to_uri()))
 
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int], ...]:

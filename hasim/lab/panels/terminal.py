@@ -1,58 +1,55 @@
 """The terminal, which has a tab for each node."""
 
+from collections import deque
 from dataclasses import asdict
-from typing import Any
 from uuid import uuid4
 
-import anywidget
 import ipywidgets as widgets
 import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import STATIC, load_css, update_traits
+from hasim.lab.panels.terminal_messages import (
+    TerminalLabels,
+    TerminalLine,
+    TerminalMessage,
+    TerminalReply,
+    TerminalRequest,
+    TerminalState,
+)
+from hasim.lab.widgets.base import update_traits
+from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.replay.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
 MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}
-LABELS = (
-    "node",
-    "keys",
-    "running_keys",
-    "close",
-    "save",
-    "cancel",
-    "editor_keys",
-    "editor_normal",
-    "editor_insert",
-    "editor_command",
-    "editor_unsaved",
-    "editor_unknown",
-)
+MAX_REMEMBERED_REPLIES = 100
+"""Each page repeats only its last request, but several pages can show the same pane."""
 
 
-class TerminalPane(anywidget.AnyWidget):
+class TerminalPane(FrontendWidget):
     """A pane that shows the selected node's `Terminal`. The browser edits the line and sends one request at a time."""
 
-    _esm = STATIC / "terminal.js"
-    _css = load_css("terminal")
+    view = "terminal"
+    pane_id = traitlets.Unicode().tag(sync=True)
+    """The key under which the views of this pane share the line being typed."""
     nodes = traitlets.List(traitlets.Unicode()).tag(sync=True)
-    labels = traitlets.Dict().tag(sync=True)
+    labels: TerminalLabels | None = create_json_trait()
     text = traitlets.Unicode().tag(sync=True)
-    state = traitlets.Dict().tag(sync=True)
-    """The state sent to the browser: the node, the command history, and the terminal mode's name and fields."""
-    reply = traitlets.Dict().tag(sync=True)
+    state: TerminalState | None = create_json_trait()
+    reply: TerminalReply | None = create_json_trait()
     """The answer to the last request. Unlike a custom message, a trait arrives together with the new screen."""
     wants_focus = traitlets.Bool().tag(sync=True)
     """Whether the pane requests the focus. The browser resets this once the pane is visible and focused."""
 
     def __init__(self, controller: BoardController, node: str, lang: str) -> None:
-        labels = {name: translate(f"panel.terminal.{name}", lang) for name in LABELS}
-        super().__init__(nodes=list(controller.session.nodes), labels=labels)
+        labels = {name: translate(f"panel.terminal.{name}", lang) for name in TerminalLabels.__annotations__}
+        super().__init__(pane_id=uuid4().hex, nodes=list(controller.session.nodes), labels=labels)
         self._controller, self._node, self._lang = controller, node, lang
         self._terminals: dict[str, Terminal] = {}
         self._editor_keys: dict[str, str] = {}
         """The key of the open editor on each node. An editor's unsaved text exists only in the browser."""
+        self._replies: deque[TerminalReply] = deque(maxlen=MAX_REMEMBERED_REPLIES)
         self.on_msg(lambda _, content, __: self.handle_request(content))
         self.refresh()
 
@@ -82,21 +79,28 @@ class TerminalPane(anywidget.AnyWidget):
         with self.hold_sync():
             update_traits(self, text=terminal.text, state=state)
 
-    def handle_request(self, request: dict[str, Any]) -> None:
-        """Handle a request from the browser, which waits for the reply even if the request fails."""
-        reply = {"id": request.get("id")}
+    def handle_request(self, message: TerminalMessage) -> None:
+        """Handle a request from the browser once. The browser waits for the reply even if the request fails."""
+        if earlier := next((reply for reply in self._replies if reply["id"] == message["id"]), None):
+            with self.hold_sync():
+                self.reply = earlier
+                self.send_state(["text", "state", "reply"])  # The first update may have been lost.
+            return
+        reply: TerminalReply = {"id": message["id"]}
+        self._replies.append(reply)
         with self.hold_sync():
             try:
-                reply |= self._dispatch(request)
+                if completion := self._dispatch(message["request"]):
+                    reply["completion"] = completion
                 self.refresh()
             finally:
                 self.reply = reply
 
-    def _dispatch(self, request: dict[str, Any]) -> dict[str, Any]:
+    def _dispatch(self, request: TerminalRequest) -> TerminalLine | None:
         terminal, run = self.terminal, self._controller.run_in_terminal
         terminal.sync(self._controller.session)
         match request:
-            case {"type": "select", "node": node} if node in self.nodes:
+            case {"type": "select", "node": str(node)} if node in self.nodes:
                 self._node = node
             case {"type": "complete", "line": str(line), "cursor": int(cursor)}:
                 return self._complete(line, cursor)
@@ -116,9 +120,9 @@ class TerminalPane(anywidget.AnyWidget):
             case {"type": "cancel"}:
                 run(terminal.cancel)
                 self._forget_closed_editor()
-        return {}
+        return None
 
-    def _complete(self, line: str, cursor: int) -> dict[str, Any]:
+    def _complete(self, line: str, cursor: int) -> TerminalLine:
         """Complete a line. The browser counts the cursor position in UTF-16 code units."""
         before = line.encode("utf-16-le", "replace")[: 2 * cursor].decode("utf-16-le", "ignore")
         completion = self.terminal.complete(line, len(before))

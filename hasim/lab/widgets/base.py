@@ -4,20 +4,18 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from contextlib import ExitStack
 from html import escape
-from pathlib import Path
 from typing import Any
 
-import anywidget
 import ipywidgets as widgets
 import traitlets
 from traitlets import HasTraits
 
 from hasim.lab.model.controller import BoardController
-from hasim.views.palette import PALETTE_CSS, THEME
+from hasim.lab.widgets.frontend_widget import FrontendWidget
+from hasim.views.palette import THEME
 
 ClickHandler = Callable[[], None]
 
-STATIC = Path(__file__).parents[1] / "static"
 COMPACT_LAYOUT = {"width": "auto", "margin": "2px"}
 PANEL_STYLE = f"background:{THEME.background};color:{THEME.text};padding:4px 6px;font-size:13px;line-height:1.45"
 ALERT_STYLE = (
@@ -111,15 +109,10 @@ def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
     return widget
 
 
-def load_css(*names: str) -> str:
-    """Concatenate the palette's custom properties and the named files in ``static``."""
-    return PALETTE_CSS + "".join((STATIC / f"{name}.css").read_text(encoding="utf-8") for name in names)
-
-
-class ClickableHtml(anywidget.AnyWidget):
+class ClickableHtml(FrontendWidget):
     """An HTML widget that calls `picked` with the ``data-value`` attribute of a clicked element."""
 
-    _esm = STATIC / "clickable_html.js"
+    view = "clickable_html"
     html = traitlets.Unicode().tag(sync=True)
 
     def __init__(self, picked: Callable[[str], None] | None = None) -> None:

@@ -3,48 +3,42 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
-from typing import Any
 
-import anywidget
 import traitlets
 
 from hasim.cluster import World
 from hasim.lab.notebook import CELL, wait_for_delivery
-from hasim.lab.widgets.base import load_css
+from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.linux.time_formats import to_local_time
 from hasim.replay.steps import Step, find_last_group
 from hasim.session import Session
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
 from hasim.views.animation.frames import build_first_frame
-from hasim.views.animation.serialize import describe_outage, serialize_view
+from hasim.views.animation.serialize import describe_outage, serialize_view, translate_labels
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
+from hasim.views.diagram_data import AnimationData, FrameData, PresentData, ScoreOverlayData
 
 
-class ClusterWidget(anywidget.AnyWidget):
-    """A widget that plays animations of the cluster. Its script needs no network access.
+class ClusterWidget(FrontendWidget):
+    """A widget that plays animations of the cluster."""
 
-    `view_data` holds the serialized `frames`, their `summary`, and the summary's `translation` into a second language.
-    `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
-    is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
-    keys to their previous node.
-    """
-
-    _esm = CLUSTER_VIEW_SCRIPT
-    _css = CLUSTER_VIEW_CSS + load_css("large_mode")
+    view = "cluster_view"
     board = traitlets.Unicode().tag(sync=True)
-    view_data = traitlets.Dict().tag(sync=True)
-    present = traitlets.Dict().tag(sync=True)
-    """A `frame` that replaces the last frame of animation `number` while the clock runs without events."""
-    scores = traitlets.Dict().tag(sync=True)
+    view_data: AnimationData | None = create_json_trait()
+    present: PresentData | None = create_json_trait()
+    scores: ScoreOverlayData | None = create_json_trait()
     """The result of `build_score_overlay`. The page clears it when the user hides the scores."""
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
+
+    @property
+    def number(self) -> int:
+        """The number of the current animation, or 0 before the first one."""
+        return self.view_data["number"] if self.view_data else 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +67,7 @@ class ClusterAnimator:
         self._shown_world: World | None = None
         self._episode: tuple[int, int] | None = None
         """The index of the first captioned step and the number of events since then. Set while the clock runs."""
-        self._steppable: list[dict[str, Any]] = []
+        self._steppable: list[FrameData] = []
         """The serialized frames of the last animation, which the learner can still step through."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
@@ -89,29 +83,41 @@ class ClusterAnimator:
             return new[0].world, new[1:]
         return (shown[-1].world if shown else session.initial_world), new
 
+    def _continues_shown_state(self, session: Session) -> bool:
+        """Return whether the session has only moved forward. A tick replaces the previous tick with a longer one."""
+        origin, shown = self._next
+        if origin is not session.initial_world or len(session.history) < len(shown):
+            return False
+        return all(
+            old is new or (old.input.is_tick and new.input.is_tick and old.world.time <= new.world.time)
+            for old, new in zip(shown, session.history, strict=False)
+        )
+
     def forget(self) -> None:
         """Show the next state without an animation, even if it continues the one that is shown."""
-        self._origin = None
+        self._origin = self._episode = None
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)
         if new and not self._number and self._widget is not None:
-            self._number = next(self._numbers)
+            self._number, self._shown_world = next(self._numbers), None
             self._send(session, name, ClusterAnimation((build_first_frame(before, new, self.lang),)), more=True)
             sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
             wait_for_delivery()
 
     def show_question(self, question: str) -> None:
         """Freeze the diagram under a question. Steps taken meanwhile become part of the next animation."""
-        if self._widget is not None:
-            cleared = {"animation_id": "", "summary": "", "translation": "", "moved": {}}
-            fields = {**cleared, "number": next(self._numbers), "question": question}
-            last = self._widget.view_data["frames"][-1:]
+        if self._widget is not None and (shown := self._widget.view_data):
             self._widget.view_data = {
-                **self._widget.view_data,
-                **fields,
-                "frames": last,
+                **shown,
+                "number": next(self._numbers),
+                "animation_id": "",
+                "summary": "",
+                "translation": "",
+                "moved": {},
+                "question": question,
+                "frames": shown["frames"][-1:],
                 "skip_animation": True,
                 "incomplete": False,
             }
@@ -140,6 +146,8 @@ class ClusterAnimator:
                 self._publish(session, name, before, new, animation, at_rest=True)
                 self._mark_shown(session, may_continue=True)
                 return
+        if not self._continues_shown_state(session):
+            self._episode = None
         start, shown_events = self._episode or (find_last_group(history), -1)
         steps = history[start:]
         self._episode = start, _count_events(steps)
@@ -149,7 +157,7 @@ class ClusterAnimator:
             self._unfinished = None
         elif self._widget is not None:
             frame = serialize_view(build_cluster_view(session.world), self.lang)
-            self._widget.present = {"number": self._widget.view_data["number"], "frame": frame}
+            self._widget.present = {"number": self._widget.number, "frame": frame}
         self._mark_shown(session, may_continue=False)
 
     def _publish(
@@ -214,7 +222,7 @@ class ClusterAnimator:
         veil: str = "",
         more: bool = False,
         at_rest: bool = False,
-        moved: Mapping[str, str] | None = None,
+        moved: dict[str, str] | None = None,
         also: str = "",
         keep_events: bool = False,
     ) -> None:
@@ -226,6 +234,7 @@ class ClusterAnimator:
             frames = [*self._steppable, *frames]
         elif not more:
             self._steppable = frames if any(frame.events for frame in animation.frames) else []
+        self._widget.present = None
         self._widget.view_data = {
             "number": self._number,
             "animation_id": self._key,
@@ -240,7 +249,7 @@ class ClusterAnimator:
             "question": "",
             "moved": moved or {},
             "translation": also,
-            "labels": get_labels(self.lang) | ({"hint": outage_hint} if outage_hint else {}),
+            "labels": translate_labels(self.lang, outage_hint),
         }
 
 

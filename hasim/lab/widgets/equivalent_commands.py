@@ -3,11 +3,9 @@
 import json
 from collections.abc import Iterable
 from html import escape
-from typing import Any
+from typing import Any, TypedDict
 
-import anywidget
 import ipywidgets as widgets
-import traitlets
 
 from hasim.cib import Cib, Dialect
 from hasim.cluster import World
@@ -15,7 +13,8 @@ from hasim.cluster.status.cluster_status import get_node_cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name
-from hasim.lab.widgets.base import STATIC, create_label, load_css, update_traits
+from hasim.lab.widgets.base import create_label, update_traits
+from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.linux.shell.quoting import quote_command
 from hasim.replay.inputs import FaultAction, RunAction, WriteAction
 from hasim.session import Session, Step
@@ -62,16 +61,29 @@ def _flatten(by_language: Iterable[tuple[CommandLanguage, list[ShellCommand]]]) 
     return tuple((TOOLS[language], command.line) for language, commands in by_language for command in commands)
 
 
-class CommandList(anywidget.AnyWidget):
+class CommandRow(TypedDict):
+    """A command line and the name of its tool family."""
+
+    tool: str
+    text: str
+
+
+class CommandLabels(TypedDict):
+    """The labels of the copy button."""
+
+    copy: str
+    copied: str
+
+
+class CommandList(FrontendWidget):
     """A widget that lists equivalent command lines for each tool family (``crm``, ``pcs``, ``low``)."""
 
-    _esm = STATIC / "command_list.js"
-    _css = load_css("command_list")
-    lines = traitlets.List(traitlets.Dict()).tag(sync=True)
-    labels = traitlets.Dict().tag(sync=True)
+    view = "command_list"
+    lines: list[CommandRow] | None = create_json_trait()
+    labels: CommandLabels | None = create_json_trait()
 
     def __init__(self, lang: str, **traits: Any) -> None:
-        labels = {"copy": translate("command.copy", lang), "copied": translate("command.copied", lang)}
+        labels: CommandLabels = {"copy": translate("command.copy", lang), "copied": translate("command.copied", lang)}
         super().__init__(labels=labels, **traits)
         self._lang = lang
 
@@ -82,7 +94,9 @@ class CommandList(anywidget.AnyWidget):
         such characters are therefore replaced by an equivalent printable line.
         """
         plain = [(tool, line if line.isprintable() else quote_command("eval", line)) for tool, line in lines]
-        rows = [{"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain]
+        rows: list[CommandRow] = [
+            {"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain
+        ]
         update_traits(self, lines=rows)
 
 

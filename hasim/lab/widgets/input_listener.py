@@ -1,20 +1,27 @@
 """An invisible widget that reports clicks on the diagram, key presses and the Board's visibility."""
 
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, TypedDict
 
-import anywidget
 import traitlets
 
 from hasim.lab.model.context_menu import MenuItem
-from hasim.lab.widgets.base import STATIC, load_css
+from hasim.lab.widgets.frontend_widget import FrontendWidget
 
 
-class InputListener(anywidget.AnyWidget):
+class MenuMessage(TypedDict):
+    """A menu to open. Each item consists of the `MenuItem` fields key, label, disabled_reason and checked."""
+
+    selection: str
+    title: str
+    items: list[tuple[str, str, str, bool | None]]
+    lang: str
+
+
+class InputListener(FrontendWidget):
     """An event listener for the Board named `board`. `visible` is True while the Board is on or near the screen."""
 
-    _esm = STATIC / "input_listener.js"
-    _css = load_css("board")
+    view = "input_listener"
     board = traitlets.Unicode().tag(sync=True)
     known_keys = traitlets.List(traitlets.Unicode()).tag(sync=True)
     large = traitlets.Bool(False).tag(sync=True)
@@ -32,5 +39,5 @@ class InputListener(anywidget.AnyWidget):
 
     def show_menu(self, selection: str, title: str, items: Sequence[MenuItem], lang: str) -> None:
         """Open a menu next to a selection."""
-        rows = [[item.key, item.label, item.disabled_reason, item.checked] for item in items]
-        self.send({"menu": {"selection": selection, "title": title, "items": rows, "lang": lang}})
+        rows = [(item.key, item.label, item.disabled_reason, item.checked) for item in items]
+        self.send({"menu": MenuMessage(selection=selection, title=title, items=rows, lang=lang)})

@@ -1,14 +1,13 @@
 """The handle that resizes the diagram and the tabs."""
 
-import anywidget
 import traitlets
 
-from hasim.lab.widgets.base import STATIC
+from hasim.lab.widgets.frontend_widget import FrontendWidget
 
 
-class Splitter(anywidget.AnyWidget):
+class Splitter(FrontendWidget):
     """A handle that is moved by dragging or with the arrow keys. `share` is the diagram's percentage of the space."""
 
-    _esm = STATIC / "splitter.js"
+    view = "splitter"
     label = traitlets.Unicode().tag(sync=True)
     share = traitlets.Int(58).tag(sync=True)

@@ -1,6 +1,7 @@
 """Plain HTML that stands in for a widget where no kernel is running, as in an exported notebook."""
 
 from uuid import uuid4
+from weakref import WeakSet
 
 import ipywidgets as widgets
 
@@ -13,6 +14,8 @@ HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):no
 {_DISCONNECTED} {{ display: none; }}
 {_DISCONNECTED} + .jp-OutputArea-child {{ display: flex; }}
 {_DISCONNECTED} + * .hasim-static-copy {{ display: block; }}"""
+LIVE_WIDGETS: WeakSet[widgets.Widget] = WeakSet()
+"""The widgets that have been displayed in cells."""
 
 
 class StaticCopy:
@@ -26,6 +29,7 @@ class StaticCopy:
         """Display `widget` without its repr, followed by the copy."""
         style = f"<style>.{self._name}, .jp-OutputArea-child:has(> * > .{self._name}) {{ display: none; }}</style>"
         box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
+        LIVE_WIDGETS.add(widget)
         model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}
         display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})
         self._is_displayed = True

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 from math import ceil
-from typing import Any, Final
+from typing import Final
 
 from hasim.cluster import Simulation, World
 from hasim.cluster.status.records import ClientRecord
@@ -15,6 +15,7 @@ from hasim.views.animation.captions import HINT, START_KEYS, STEP, Caption
 from hasim.views.animation.narrative import Narrative
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster import ClusterView, InstanceView
+from hasim.views.diagram_data import EventData, MessageData, SceneEventData
 
 SAME_EVENT_MS: Final = 1000
 """The simulated time within which consecutive similar captions form one event."""
@@ -28,8 +29,8 @@ class DrawnMessage:
     node: str
     resource: str = ""
 
-    def to_json(self, lang: str) -> dict[str, str]:
-        """Serialize the message for ``diagram.js``, with its label in `lang`."""
+    def to_json(self, lang: str) -> MessageData:
+        """Serialize the message for the diagram, with its label in `lang`."""
         text = translate(f"diagram.message.{self.kind}", lang)
         return {"kind": self.kind, "node": self.node, "resource": self.resource, "text": text}
 
@@ -63,11 +64,18 @@ class AnimationEvent:
     messages: tuple[DrawnMessage, ...] = ()
     stopped: tuple[InstanceView, ...] = ()
 
-    def to_json(self, lang: str) -> dict[str, Any]:
+    def to_json(self, lang: str) -> EventData | SceneEventData:
         """Serialize the event as the fields that differ from its frame, with labels in `lang`."""
-        state = serialize_view(self.view, lang, self.stopped) if self.view else {}
-        caption = {"time": self.time, "clock": self.clock, "text": self.text, "log": self.log}
-        return state | caption | {"messages": [message.to_json(lang) for message in self.messages]}
+        event: EventData = {
+            "time": self.time,
+            "clock": self.clock,
+            "text": self.text,
+            "log": self.log,
+            "messages": [message.to_json(lang) for message in self.messages],
+        }
+        if self.view is None:
+            return event
+        return SceneEventData({**serialize_view(self.view, lang, self.stopped), **event})
 
 
 def list_messages(captions: Iterable[Caption]) -> Iterator[DrawnMessage]:

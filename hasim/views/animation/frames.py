@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from typing import Any, Final
+from typing import Final
 
 from hasim.cluster import World
 from hasim.i18n import translate
@@ -32,6 +32,7 @@ from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_s
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram_data import FrameData
 
 MAX_KEYFRAMES: Final = 8
 MINOR_MERGE_MS: Final = 300
@@ -213,11 +214,15 @@ class AnimationFrame:
     events: tuple[AnimationEvent, ...] = ()
     messages: tuple[DrawnMessage, ...] = ()
 
-    def to_json(self, lang: str) -> dict[str, Any]:
-        """Serialize the frame for ``cluster_view.js``, with labels in `lang`."""
-        events, messages = ([item.to_json(lang) for item in items] for items in (self.events, self.messages))
-        caption = {"text": self.text, "duration": self.duration, "events": events, "messages": messages}
-        return serialize_view(self.view, lang, self.stopped) | caption
+    def to_json(self, lang: str) -> FrameData:
+        """Serialize the frame for the cluster view, with labels in `lang`."""
+        return {
+            **serialize_view(self.view, lang, self.stopped),
+            "text": self.text,
+            "duration": self.duration,
+            "events": [event.to_json(lang) for event in self.events],
+            "messages": [message.to_json(lang) for message in self.messages],
+        }
 
 
 @dataclass(frozen=True, slots=True)

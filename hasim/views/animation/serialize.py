@@ -1,13 +1,22 @@
-"""Convert a `ClusterView` to the JSON that ``cluster_view.js`` draws, including the description of an outage."""
+"""Convert a `ClusterView` to the JSON that the front end draws, including the description of an outage."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Final
+from typing import Final
 
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
+from hasim.views.diagram_data import (
+    ClientData,
+    DiagramLabels,
+    InactiveData,
+    InstanceData,
+    NodeData,
+    RestrictionData,
+    SceneData,
+)
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
 from hasim.views.mechanism_labels import serialize_mechanisms
 
@@ -71,14 +80,11 @@ _CSS_CLASSES: Final = {
 }
 
 
-def serialize_view(
-    view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()
-) -> dict[str, Any]:
+def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:
     """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
-    timestamp = {"time": view.time, "clock": view.clock}
-    if not (view.nodes or view.has_status):
-        return timestamp
-    return timestamp | {
+    return {
+        "time": view.time,
+        "clock": view.clock,
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
         **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
@@ -88,15 +94,14 @@ def serialize_view(
 
 def _serialize_node(
     view: cluster.ClusterView, node: cluster.NodeView, stopped: Sequence[cluster.InstanceView], lang: str
-) -> dict[str, Any]:
-    resources = [_serialize_instance(instance, lang) for instance in view.instances if instance.node is node]
+) -> NodeData:
+    positions = {item.id: position for position, item in enumerate(view.resources)}
+    resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
     resources += [
-        _serialize_instance(instance, lang) | {"css_class": "stopped", "note": ""}
+        {**_serialize_instance(instance, positions, lang), "css_class": "stopped", "note": ""}
         for instance in stopped
         if instance.node.name == node.name
     ]
-    positions = {item.id: position for position, item in enumerate(view.resources)}
-    resources = [item | {"position": positions.get(item["id"], 0)} for item in resources]
     return {
         "name": node.name,
         "state": node.display_state,
@@ -113,7 +118,7 @@ def _serialize_node(
     }
 
 
-def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[dict[str, Any]]:
+def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
     """Serialize a node's rows for failures and bans. A move constraint always has a row, from which it is cleared."""
     allowed = {
         item.id
@@ -139,7 +144,7 @@ def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> 
     ]
 
 
-def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, Any]:
+def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int], lang: str) -> InstanceData:
     return {
         "id": instance.resource.id,
         "key": instance.key,
@@ -151,10 +156,11 @@ def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, 
         "untracked": instance.state == "untracked",
         "note": label_instance(instance, lang),
         "selection": str(cluster.Selection("resource", (instance.resource.id, instance.node.name))),
+        "position": positions.get(instance.resource.id, 0),
     }
 
 
-def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> dict[str, Any]:
+def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> InactiveData:
     return {
         "id": resource.id,
         "kind": resource.kind,
@@ -163,11 +169,38 @@ def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceVie
     }
 
 
-def _serialize_client(client: cluster.ClientView, lang: str) -> dict[str, Any]:
+def _serialize_client(client: cluster.ClientView, lang: str) -> ClientData:
     return {
         "address": client.address,
         "served": client.served,
         "result": client.result,
         "label": label_client(client, lang),
         "servers": list(client.servers),
+    }
+
+
+def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
+    """Return the labels of the cluster view. `hint` replaces the default caption."""
+    return {
+        "region": translate("diagram.region", lang),
+        "network": translate("diagram.network", lang),
+        "hint": hint or translate("diagram.hint", lang),
+        "client": translate("diagram.client", lang),
+        "inactive": translate("diagram.inactive", lang),
+        "replay": translate("diagram.replay", lang),
+        "group": translate("diagram.group", lang),
+        "clone": translate("diagram.clone", lang),
+        "cut": translate("diagram.cut", lang),
+        "up": translate("diagram.up", lang),
+        "dc": translate("diagram.dc", lang),
+        "back": translate("diagram.step.back", lang),
+        "next": translate("diagram.step.next", lang),
+        "start": translate("diagram.step.start", lang),
+        "events": translate("diagram.step.events", lang),
+        "now": translate("diagram.step.now", lang),
+        "link": translate("diagram.link", lang, number="#"),
+        "clear": translate("diagram.clear", lang),
+        "unmove": translate("board.unmove", lang),
+        "score_rule": translate("diagram.scores.rule", lang),
+        "hide_scores": translate("diagram.scores.hide", lang),
     }

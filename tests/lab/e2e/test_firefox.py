@@ -99,7 +99,6 @@ def firefox(tmp_path: Path) -> Iterator[FirefoxTab]:
 
 def test_board_and_terminal_work_in_firefox(firefox: FirefoxTab, jupyter: browser.NotebookServer) -> None:
     browser.write_notebook(jupyter.folder / "firefox.ipynb", browser.BOARD)
-    firefox.send("script.addPreloadScript", functionDeclaration=f"() => {browser.EXTEND_LOAD_TIMEOUT}")
     firefox.send("browsingContext.setViewport", context=firefox.context, viewport={"width": 1366, "height": 680})
     address = f"{jupyter.address}/lab/workspaces/firefox/tree/firefox.ipynb?token={jupyter.token}"
     firefox.send("browsingContext.navigate", context=firefox.context, url=address, wait="complete")

@@ -7,7 +7,7 @@ import pytest
 from scripts import browser
 from tests.lab.e2e.test_layout import find_violations
 from tests.lab.lab_page import LabPage
-from tests.lab.terminal_pane import PaneDriver
+from tests.lab.terminal_pane import READ_EDITOR, PaneDriver
 from tests.session.terminal import article
 
 pytestmark = pytest.mark.browser
@@ -23,6 +23,7 @@ HOLD_REQUESTS = """() => {
   };
 }"""
 """JavaScript that queues all messages to the kernel. `releaseRequests` sends the messages and returns their text."""
+RENDER_AGAIN = "() => document.dispatchEvent(new Event('hasim-reconnected'))"
 BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
   .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
 
@@ -30,6 +31,26 @@ BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen'
 def press(page: Any, *keys: str) -> None:
     for key in keys:
         page.keyboard.press(key)
+
+
+def check_typing_while_loading(lab_page: LabPage, pane: PaneDriver) -> None:
+    """Open the terminal, and use it before xterm.js has loaded and while its view is replaced."""
+    page, held = lab_page.page, []
+    page.route("**/static/lab/*.js*", lambda route: held.append(route))
+    lab_page.open_tab("terminal")
+    pane.root.locator("input:focus").wait_for()
+    page.evaluate(HOLD_REQUESTS)
+    page.keyboard.type("hostname\necho ear")
+    page.evaluate(RENDER_AGAIN)
+    page.evaluate("releaseRequests()")
+    pane.wait_for_text("hostname node1")
+    pane.focus()
+    for route in held:
+        route.continue_()
+    page.unroute("**/static/lab/*.js*")
+    pane.root.locator(".xterm :focus").wait_for(state="attached")
+    page.keyboard.type("ly\n")
+    pane.wait_for_screen(f"{PROMPT} hostname\nnode1\n{PROMPT} echo early\nearly\n{PROMPT}")
 
 
 def check_line_editing(page: Any, pane: PaneDriver) -> None:
@@ -81,7 +102,9 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     pane.type_editor_command(":q")
     pane.root.locator(".hasim-editor-hint", has_text="未保存").wait_for()
     page.keyboard.type("a unsaved")
-    pane.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
+    page.evaluate(RENDER_AGAIN)
+    pane.wait_for_mode("editor")
+    assert "nonsense unsaved" in pane.root.evaluate(READ_EDITOR)
 
 
 def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
@@ -89,8 +112,8 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page.set_viewport_size({"width": 3000, "height": 720})  # wide enough for two panes
     lab_page.open_lab(lang="ja")
     lab_page.wait_for_board()
-    lab_page.open_tab("terminal")
     left, right = PaneDriver(page, 0), PaneDriver(page, 1)
+    check_typing_while_loading(lab_page, left)
     check_line_editing(page, left)
     check_typing_ahead(page, left)
     assert page.locator(".jp-Cell").count() == 1

@@ -33,8 +33,8 @@ def open_step(lesson: LessonKernel, cell_id: str) -> tuple[StepPanel, str]:
 
 def type_commands(board: Board, node: str, *lines: str) -> None:
     pane = TerminalPane(board.controller, node, "en")
-    for line in lines:
-        pane.handle_request({"type": "submit", "text": line})
+    for number, line in enumerate(lines):
+        pane.handle_request({"id": str(number), "request": {"type": "submit", "text": line}})
 
 
 OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {

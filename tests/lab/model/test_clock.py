@@ -10,6 +10,7 @@ from hasim.lab import Board
 from hasim.lab.model import clock
 from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.notebook import CELL
+from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.session import Session
 
 Wait = Callable[[Board, float], None]
@@ -51,7 +52,7 @@ def test_diagram_shows_current_time_and_latest_headline(board: Board, wait: Wait
     for _ in range(40):
         wait(board, 0.5)
         data, present = board.view.cluster_widget.view_data, board.view.cluster_widget.present
-        frame = present["frame"] if present.get("number") == data["number"] else data["frames"][-1]
+        frame = present["frame"] if present and present["number"] == data["number"] else data["frames"][-1]
         assert frame["time"] == board.session.world.time
         assert data["skip_animation"]
         assert not data["incomplete"]
@@ -60,6 +61,36 @@ def test_diagram_shows_current_time_and_latest_headline(board: Board, wait: Wait
     assert headlines[0] != headlines[-1]
     board.controller.toggle_clock()
     assert board.view.cluster_widget.view_data["summary"] == headlines[-1]
+
+
+@pytest.mark.parametrize("is_replaced", [False, True])
+def test_diagram_follows_a_rewind_while_the_clock_runs(start: Session, is_replaced: bool) -> None:
+    session, widget = start.fork(), ClusterWidget("board")
+    animator = ClusterAnimator(widget, "en")
+    session.wait(1)
+    checkpoint = session.fork()
+    session.wait(1)
+    session.tick(0.5)
+    animator.show_present(session, "session")
+    session.tick(0.5)
+    animator.show_present(session, "session")
+    assert widget.present["frame"]["time"] == session.world.time
+    if is_replaced:
+        session = checkpoint
+    while session.time > checkpoint.time:
+        session.undo()
+    animator.show_present(session, "session")
+    assert widget.view_data["frames"][-1]["time"] == session.world.time
+    assert widget.present is None
+
+
+def test_diagram_shows_a_checkpoint_restored_while_the_clock_runs(board: Board, wait: Wait) -> None:
+    checkpoint = board.session.fork()
+    board.controller.toggle_clock()
+    wait(board, 2)
+    board.controller.restore(checkpoint)
+    assert board.view.cluster_widget.view_data["frames"][-1]["time"] == board.session.world.time
+    assert board.view.cluster_widget.present is None
 
 
 def test_idle_ticks_do_not_refresh_or_save(start: Session, wait: Wait, tmp_path: Path) -> None:

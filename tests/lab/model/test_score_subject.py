@@ -5,7 +5,7 @@ from hasim.lab import Board
 
 
 def get_title(board: Board) -> str:
-    return str(board.view.cluster_widget.scores.get("title", ""))
+    return str((board.view.cluster_widget.scores or {}).get("title", ""))
 
 
 def test_scores_follow_selection_until_hidden() -> None:
@@ -18,7 +18,7 @@ def test_scores_follow_selection_until_hidden() -> None:
     assert board.controller.selected == "vip"
     board.controller.selected = "web"
     assert get_title(board) == "Score of web"
-    board.view.cluster_widget.scores = {}  # Simulate the front end hiding the scores.
+    board.view.cluster_widget.scores = None  # Simulate the front end hiding the scores.
     board.kill("httpd")
     assert get_title(board) == ""
 

@@ -1,11 +1,14 @@
 """Tests for the kernel side of the terminal panes."""
 
-from typing import Any
+from typing import Any, get_type_hints
+from unittest.mock import patch
+from uuid import uuid4
 
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.panels.terminal import TerminalPane, TerminalPanel
+from hasim.lab.panels.terminal import MODE_NAMES, TerminalPane, TerminalPanel
+from hasim.lab.panels.terminal_messages import TerminalState
 from hasim.lab.widgets.base import dispose
 
 
@@ -15,14 +18,14 @@ def panel(board: Board) -> TerminalPanel:
     return found
 
 
-def send(pane: TerminalPane, kind: str, **fields: Any) -> dict[str, Any]:
-    pane.handle_request({"type": kind, "id": "request", **fields})
+def send(pane: TerminalPane, kind: str, request_id: str = "", **fields: Any) -> dict[str, Any]:
+    pane.handle_request({"id": request_id or uuid4().hex, "request": {"type": kind, **fields}})
     return dict(pane.reply)
 
 
 def test_terminal_scrollback_is_preserved_per_node(panel: TerminalPanel) -> None:
     left, right = panel.panes
-    assert send(left, "submit", text="cd /etc; hostname") == {"id": "request"}
+    assert send(left, "submit", "request", text="cd /etc; hostname") == {"id": "request"}
     assert left.text.endswith("[root@node1 ~]# cd /etc; hostname\nnode1\n")
     assert (left.state["prompt"], right.state["prompt"]) == ("[root@node1 etc]# ", "[root@node2 ~]# ")
     send(left, "select", node="node2")
@@ -63,7 +66,7 @@ def test_empty_line_does_not_settle(board: Board, panel: TerminalPanel) -> None:
 
 
 def test_completion_counts_utf16_code_units(panel: TerminalPanel) -> None:
-    reply = send(panel.panes[0], "complete", line="echo 𠮷; crm_mo -1", cursor=15)
+    reply = send(panel.panes[0], "complete", line="echo 𠮷; crm_mo -1", cursor=15)["completion"]
     assert (reply["line"], reply["cursor"]) == ("echo 𠮷; crm_mon -1", 17)
 
 
@@ -71,8 +74,24 @@ def test_request_gets_reply_even_if_handler_raises(panel: TerminalPanel, monkeyp
     pane = panel.panes[0]
     monkeypatch.setattr(pane.terminal, "clear", lambda: 1 / 0)
     with pytest.raises(ZeroDivisionError):
-        send(pane, "clear")
+        send(pane, "clear", "request")
     assert pane.reply == {"id": "request"}
+
+
+def test_repeated_request_is_answered_again_but_runs_once(panel: TerminalPanel) -> None:
+    pane = panel.panes[0]
+    send(pane, "submit", "first", text="hostname")
+    send(pane, "submit", "from another page", text="true")
+    for _ in range(2):
+        with patch.object(pane, "send_state") as send_state:
+            assert send(pane, "submit", "first", text="hostname") == {"id": "first"}
+        send_state.assert_any_call(["text", "state", "reply"])
+    assert pane.text.count("hostname") == 1
+
+
+def test_state_type_declares_fields_of_every_mode() -> None:
+    for mode in MODE_NAMES:
+        assert get_type_hints(mode).items() <= get_type_hints(TerminalState).items()
 
 
 def test_editor_key_is_stable_until_editor_closes(board: Board, panel: TerminalPanel) -> None:

@@ -150,3 +150,12 @@ assert "httpd on node1: 0" in render_report(board.session)
 
 def test_board_works_without_plotting_libraries() -> None:
     subprocess.run([sys.executable, "-c", WITHOUT_LIBRARIES], check=True, cwd=ROOT)
+
+
+def test_first_frame_of_a_reverted_step_is_replaced(board: Board) -> None:
+    animator, interrupted = board.view.animator, board.session.fork()
+    interrupted.fault("power-off", node="node1")
+    animator.show_first_frame(interrupted, "session")
+    assert board.view.cluster_widget.view_data["incomplete"]
+    animator.show(board.session, "session")
+    assert not board.view.cluster_widget.view_data["incomplete"]

@@ -1,0 +1,42 @@
+// Runs the set-up cell of an installed lesson when it opens, so that the cluster appears without a key press.
+// Enabled by the page option `hasimAutorun`, which `hasim lab`, Binder and the JupyterLite site set.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import { PageConfig } from "@jupyterlab/coreutils";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { Connection } from "./connection";
+import { isCodeCell, isRunning, listOutputs } from "./notebooks";
+import { RECORD_KEY } from "./record";
+
+const VISIBILITY_POLL_MS = 200;
+
+/** After `ready`, ask the kernel whether the notebook is an unmodified lesson, and if so, run its first code cell. */
+export async function attachAutorun(
+  app: JupyterFrontEnd,
+  panel: NotebookPanel,
+  connection: Connection,
+  ready: Promise<void>,
+): Promise<void> {
+  if (PageConfig.getOption("hasimAutorun") !== "true") return;
+  const { content: notebook, context } = panel;
+  const listSources = () => [...context.model.cells].filter(isCodeCell).map((cell) => cell.sharedModel.getSource());
+  const isUntouched = () =>
+    !panel.isDisposed &&
+    !listOutputs(context.model).length &&
+    !context.model.getMetadata(RECORD_KEY) &&
+    !notebook.widgets.some(isRunning);
+  const approval = new Promise((resolve) => connection.subscribe("hasim.autorun", resolve));
+  await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);
+  if (!isUntouched()) return;
+  const sources = listSources();
+  connection.call("check_autorun", context.path, sources);
+  await approval;
+  // The command applies to the notebook in front, which changes while Jupyter restores a workspace.
+  await app.restored;
+  while (isUntouched() && app.shell.currentWidget !== panel)
+    await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
+  if (!isUntouched() || listSources()[0] !== sources[0]) return;
+  notebook.deselectAll();
+  notebook.activeCellIndex = [...context.model.cells].findIndex(isCodeCell);
+  await app.commands.execute("notebook:run-cell-and-select-next");
+}

@@ -1,0 +1,205 @@
+// Keeps a copy of the learner's notebook in the browser, and continues from it or from a downloaded file on a new server.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import { Dialog, showDialog, ToolbarButton } from "@jupyterlab/apputils";
+import { PageConfig, PathExt } from "@jupyterlab/coreutils";
+import type { INotebookContent } from "@jupyterlab/nbformat";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { Contents } from "@jupyterlab/services";
+import { Widget } from "@lumino/widgets";
+import { createBox, createElement } from "../dom";
+import { hasWork, isCopyOf, listExtraCells, parseNotebook } from "./backup_content";
+import { MESSAGES } from "./backup_messages";
+import { attachOfflineNotice } from "./backup_offline";
+import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
+import type { Connection } from "./connection";
+import { getLanguage } from "./notebooks";
+
+const COPY_DELAY_MS = 2000;
+const OPEN_COMMAND = "hasim:continue-from-file";
+const DELETE_COMMAND = "hasim:delete-browser-copies";
+
+const backups = new WeakMap<Widget, Backup>();
+let isCopyingEnabled = true;
+
+/** Return the JupyterHub account. It is empty on a server without a login, such as Binder's. */
+const getUser = () => PageConfig.getOption("hubUser");
+
+class Backup {
+  private timer: number | undefined;
+  private kernelId = "";
+
+  constructor(
+    private readonly app: JupyterFrontEnd,
+    private readonly panel: NotebookPanel,
+    private readonly restore: () => Promise<void>,
+  ) {}
+
+  get messages() {
+    return MESSAGES[getLanguage(this.panel)];
+  }
+
+  private get model() {
+    return this.panel.context.model;
+  }
+
+  /** Copy the notebook soon after each change, and at once when the page is hidden. */
+  copyOnChange(): void {
+    const flush = () => {
+      if (this.timer === undefined) return;
+      window.clearTimeout(this.timer);
+      this.timer = undefined;
+      if (!isCopyingEnabled || this.panel.isDisposed || !hasWork(this.model)) return;
+      // Without storage, the download still works.
+      writeCopy(getUser(), this.panel.context.path, this.kernelId, this.model.toString()).catch(console.warn);
+    };
+    const schedule = () => {
+      this.kernelId ||= this.panel.sessionContext.session?.kernel?.id ?? "";
+      this.timer ??= window.setTimeout(flush, COPY_DELAY_MS);
+    };
+    this.model.contentChanged.connect(schedule, this.panel);
+    this.model.metadataChanged.connect(schedule, this.panel);
+    document.addEventListener("visibilitychange", flush);
+    this.panel.disposed.connect(() => document.removeEventListener("visibilitychange", flush));
+  }
+
+  /** Show "Continue from file" in the toolbar until the learner starts working. The File menu always has it. */
+  addToolbarButton(): void {
+    if (hasWork(this.model)) return;
+    const { openFile: label, openFileTip: tooltip } = this.messages;
+    const button = new ToolbarButton({ label, tooltip, onClick: () => this.chooseFile() });
+    button.addClass("hasim-backup-open");
+    const { toolbar } = this.panel;
+    if (!toolbar.insertAfter("cellType", OPEN_COMMAND, button)) toolbar.addItem(OPEN_COMMAND, button);
+    this.model.metadataChanged.connect(() => button.setHidden(hasWork(this.model)), button);
+  }
+
+  /** Ask whether to continue from a copy, if the server has none of the learner's work. */
+  async offerCopies(): Promise<void> {
+    const { panel, messages } = this;
+    const copies = await listCopies(getUser(), panel.context.path).catch((): CopyKey[] => []);
+    if (!copies.length || panel.isDisposed || hasWork(this.model)) return;
+    await panel.sessionContext.ready;
+    // After a reload, the kernel still has the work, even if the notebook was not saved.
+    if (panel.isDisposed || copies.some(([, , id]) => id === panel.sessionContext.session?.kernel?.id)) return;
+
+    const format = new Intl.DateTimeFormat(getLanguage(panel), { dateStyle: "full", timeStyle: "short" });
+    const select = createElement("select", "");
+    select.append(...copies.map(([, , , savedAt]) => new Option(format.format(savedAt))));
+    const label = createElement("label", "", `${messages.savedAt} `);
+    label.append(copies.length > 1 ? select : select.value);
+    const name = createElement("strong", "", PathExt.basename(panel.context.path));
+    const { button } = await showDialog({
+      title: messages.offerTitle,
+      body: new Widget({ node: createBox("hasim-backup-offer", createElement("p", "", messages.offer), name, label) }),
+      buttons: [
+        Dialog.cancelButton({ label: messages.deleteCopy, actions: ["delete"], className: "hasim-backup-delete" }),
+        Dialog.cancelButton({ label: messages.decline, className: "hasim-backup-decline" }),
+        Dialog.okButton({ label: messages.continue, className: "hasim-backup-continue" }),
+      ],
+      hasClose: false,
+    });
+    const copy = copies[select.selectedIndex];
+    if (button.actions.includes("delete")) {
+      await deleteCopies([copy]);
+      await this.offerCopies();
+    } else if (button.accept) {
+      const notebook = parseNotebook(await readCopy(copy));
+      if (!notebook) return this.showError(messages.damagedCopy);
+      await this.continueFrom(notebook, panel.context.path);
+    }
+  }
+
+  chooseFile(): void {
+    const input = Object.assign(document.createElement("input"), { type: "file", accept: ".ipynb" });
+    input.onchange = () => input.files?.[0] && this.openFile(input.files[0]).catch(this.reportFailure);
+    input.click();
+  }
+
+  private async openFile(file: File): Promise<void> {
+    const notebook = parseNotebook(await file.text());
+    if (!notebook) return this.showError(this.messages.wrongFile(file.name));
+    await this.continueFrom(notebook, file.name);
+  }
+
+  /** Load earlier work into this panel. If the panel has other work or another lesson, open a new one instead. */
+  private async continueFrom(notebook: INotebookContent, name: string): Promise<void> {
+    const { content, context, sessionContext } = this.panel;
+    await sessionContext.ready;
+    const current = this.model.sharedModel.toJSON();
+    if (hasWork(current) || !hasWork(notebook) || !isCopyOf(notebook, current)) {
+      await this.app.commands.execute("docmanager:open", { path: await this.saveBeside(notebook, name) });
+      return;
+    }
+    if (listExtraCells(current, notebook).length) await this.saveBeside(current, context.path, "-original");
+    this.model.fromJSON(notebook);
+    // Opening a file must not run its code. After a restart, the Board offers to restore the session.
+    const hasOwnCode = listExtraCells(notebook, current).some((cell) => cell.cell_type === "code");
+    await (hasOwnCode ? sessionContext.restartKernel() : this.restore());
+    content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
+    this.panel.activate();
+    content.scrollToItem(content.activeCellIndex, "center").catch(() => {}); // rejected if another scroll replaces it
+  }
+
+  /** Save a notebook under an unused name in this notebook's folder, and return its path. */
+  private async saveBeside(content: INotebookContent, name: string, suffix = ""): Promise<string> {
+    const { contents } = this.app.serviceManager;
+    const folder = PathExt.dirname(this.panel.context.path);
+    const files: Contents.IModel[] = (await contents.get(folder)).content;
+    const names = new Set(files.map((file) => file.name.toLowerCase()));
+    const stem = PathExt.basename(name, PathExt.extname(name)) + suffix;
+    let unused = `${stem}.ipynb`;
+    for (let number = 2; names.has(unused.toLowerCase()); number++) unused = `${stem}-${number}.ipynb`;
+    const path = PathExt.join(folder, unused);
+    await contents.save(path, { type: "notebook", format: "json", content });
+    return path;
+  }
+
+  async deleteAllCopies(): Promise<void> {
+    const { messages } = this;
+    const buttons = [Dialog.cancelButton({ label: messages.cancel }), Dialog.warnButton({ label: messages.delete })];
+    const { button } = await showDialog({ title: messages.deleteTitle, body: messages.deleteBody, buttons });
+    if (!button.accept) return;
+    isCopyingEnabled = false;
+    await listCopies(getUser()).then(deleteCopies).catch(this.reportFailure);
+  }
+
+  readonly reportFailure = (error: unknown) => this.showError(this.messages.failed(String(error)));
+
+  private async showError(body: string): Promise<void> {
+    const { errorTitle: title, close: label } = this.messages;
+    await showDialog({ title, body, buttons: [Dialog.okButton({ label })] });
+  }
+}
+
+/** Add the commands that the extension's schema places in the File menu. */
+function addCommands({ commands, shell }: JupyterFrontEnd): void {
+  const getCurrent = () => (shell.currentWidget ? backups.get(shell.currentWidget) : undefined);
+  const isVisible = () => getCurrent() !== undefined;
+  commands.addCommand(OPEN_COMMAND, {
+    label: () => getCurrent()?.messages.openFileMenu ?? "",
+    execute: () => getCurrent()?.chooseFile(),
+    isVisible,
+  });
+  commands.addCommand(DELETE_COMMAND, {
+    label: () => getCurrent()?.messages.deleteMenu ?? "",
+    execute: () => getCurrent()?.deleteAllCopies(),
+    isVisible,
+  });
+}
+
+/** Protect the work in a loaded notebook. Resolves when there is no copy to offer, or the learner has answered. */
+export async function attachBackup(
+  app: JupyterFrontEnd,
+  panel: NotebookPanel,
+  connection: Connection,
+  restore: () => Promise<void>,
+): Promise<void> {
+  const backup = new Backup(app, panel, restore);
+  backups.set(panel, backup);
+  if (!app.commands.hasCommand(OPEN_COMMAND)) addCommands(app);
+  attachOfflineNotice(app, panel, connection);
+  backup.copyOnChange();
+  backup.addToolbarButton();
+  await backup.offerCopies().catch(backup.reportFailure);
+}

@@ -1,0 +1,62 @@
+// Checks the content of a notebook that comes from a file or from the browser's storage.
+
+import type { ICell, INotebookContent } from "@jupyterlab/nbformat";
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const isText = (value: unknown) => [value].flat().every((line) => typeof line === "string");
+
+function isOutput(output: unknown): boolean {
+  if (!isObject(output)) return false;
+  if (output.output_type === "stream") return isText(output.text);
+  return output.output_type === "error" ? Array.isArray(output.traceback) : isObject(output.data);
+}
+
+function isCell(cell: unknown): boolean {
+  if (!isObject(cell) || !isObject(cell.metadata) || !isText(cell.source)) return false;
+  if (cell.cell_type === "code") return Array.isArray(cell.outputs) && cell.outputs.every(isOutput);
+  return cell.cell_type === "markdown" || cell.cell_type === "raw";
+}
+
+function isNotebook(data: unknown): data is INotebookContent {
+  if (!isObject(data) || data.nbformat !== 4 || typeof data.nbformat_minor !== "number") return false;
+  return isObject(data.metadata) && Array.isArray(data.cells) && data.cells.every(isCell);
+}
+
+/** On disk, text is split into lines. JupyterLab expects the server to have joined them. */
+function joinLines(key: string, value: unknown): unknown {
+  const isMultiline = /^(source|text|(text|image|application)\/.*)$/.test(key) && !key.endsWith("json");
+  return isMultiline && Array.isArray(value) && isText(value) ? value.join("") : value;
+}
+
+/** Parse a notebook and mark its outputs as untrusted. Return null if the text is not a notebook. */
+export function parseNotebook(text: string): INotebookContent | null {
+  try {
+    const data: unknown = JSON.parse(text, joinLines);
+    if (!isNotebook(data)) return null;
+    for (const cell of data.cells) delete cell.metadata.trusted;
+    return data;
+  } catch {
+    return null;
+  }
+}
+
+/** Whether a notebook has a record, which it gets with the first input to a cluster or the first answer. */
+export const hasWork = (notebook: Pick<INotebookContent, "metadata">): boolean =>
+  isObject(notebook.metadata.hasim_record);
+
+const getSource = (cell: ICell) => [cell.source].flat().join("");
+
+/** List the cells of a notebook that are neither empty nor in another notebook. */
+export function listExtraCells(notebook: INotebookContent, other: INotebookContent): ICell[] {
+  const describe = (cell: ICell) => `${cell.cell_type} ${getSource(cell)}`;
+  const known = new Set(other.cells.map(describe));
+  return notebook.cells.filter((cell) => getSource(cell) && !known.has(describe(cell)));
+}
+
+/** Whether a notebook has most cells of a lesson, including its set-up cell. The learner may have edited some. */
+export function isCopyOf(notebook: INotebookContent, lesson: INotebookContent): boolean {
+  const missing = listExtraCells(lesson, notebook);
+  const setup = lesson.cells.find((cell) => cell.cell_type === "code");
+  return missing.length < lesson.cells.length / 3 && missing.every((cell) => cell !== setup);
+}

@@ -1,0 +1,61 @@
+// The text of the backup feature.
+
+const en = {
+  offline: "The connection to the server was lost.",
+  advice:
+    "Download your work before you close this page. If the connection does not return, open the lesson again as you did at first, and click “Continue from file”.",
+  download: "Download my work",
+  openFile: "Continue from file",
+  openFileMenu: "Continue from File…",
+  openFileTip: "Continue from a notebook that you downloaded earlier",
+  offerTitle: "Continue where you left off?",
+  offer: "This browser has a copy of earlier work on this notebook. On a shared computer, it may be someone else's.",
+  savedAt: "Saved on",
+  continue: "Continue",
+  decline: "Start from the beginning",
+  deleteCopy: "Delete this copy",
+  deleteMenu: "Delete Work Saved in This Browser…",
+  deleteTitle: "Delete the work saved in this browser?",
+  deleteBody:
+    "The copies of all lessons will be deleted, and this page will make no more until you reload it. Downloaded files and files on the server are not affected.",
+  delete: "Delete",
+  cancel: "Cancel",
+  close: "Close",
+  errorTitle: "The operation could not be completed",
+  wrongFile: (name: string) =>
+    `${name} is damaged or is not a notebook. Choose the .ipynb file that you downloaded from the lesson.`,
+  damagedCopy: "The copy in this browser cannot be read. If you downloaded your work, click “Continue from file”.",
+  failed: (reason: string) => `Reason: ${reason}`,
+};
+
+const ja: typeof en = {
+  offline: "サーバとの接続が切れました。",
+  advice:
+    "このページを閉じる前に、作業内容をダウンロードしてください。接続が戻らない場合は、最初と同じ方法でレッスンを開き直し、「ファイルから再開」をクリックします。",
+  download: "作業内容をダウンロード",
+  openFile: "ファイルから再開",
+  openFileMenu: "ファイルから再開…",
+  openFileTip: "以前にダウンロードしたノートブックから再開します",
+  offerTitle: "前回の続きから再開しますか？",
+  offer:
+    "このノートブックの作業内容のコピーがブラウザに残っています。共用のコンピュータでは、ほかの人のものである可能性があります。",
+  savedAt: "保存日時",
+  continue: "再開",
+  decline: "最初から始める",
+  deleteCopy: "このコピーを削除",
+  deleteMenu: "ブラウザに保存した作業内容を削除…",
+  deleteTitle: "ブラウザに保存した作業内容を削除しますか？",
+  deleteBody:
+    "すべてのレッスンのコピーを削除します。このページでは、再読み込みするまで新しいコピーを作成しません。ダウンロードしたファイルとサーバ上のファイルには影響しません。",
+  delete: "削除",
+  cancel: "キャンセル",
+  close: "閉じる",
+  errorTitle: "操作を完了できませんでした",
+  wrongFile: (name) =>
+    `${name} は破損しているか、ノートブックではありません。レッスンからダウンロードした .ipynb ファイルを選んでください。`,
+  damagedCopy:
+    "ブラウザ内のコピーを読み込めません。作業内容をダウンロードしてある場合は、「ファイルから再開」をクリックしてください。",
+  failed: (reason) => `理由: ${reason}`,
+};
+
+export const MESSAGES = { en, ja };

@@ -1,0 +1,71 @@
+// Tells the learner that the server is gone, and offers the notebook as a download.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import { Dialog } from "@jupyterlab/apputils";
+import { PathExt } from "@jupyterlab/coreutils";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import { createButton, createElement, createNotice } from "../dom";
+import { MESSAGES } from "./backup_messages";
+import type { Connection } from "./connection";
+import { getLanguage } from "./notebooks";
+
+const PROBE_INTERVAL_MS = 5000;
+const DOWNLOAD_TIMEOUT_MS = 60_000;
+
+function downloadNotebook({ context }: NotebookPanel): void {
+  const href = URL.createObjectURL(new Blob([context.model.toString()], { type: "application/x-ipynb+json" }));
+  Object.assign(document.createElement("a"), { href, download: PathExt.basename(context.path) }).click();
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_TIMEOUT_MS);
+}
+
+/** Whether a dialog only reports a symptom of the lost server. JupyterHub's dialog is not one: it can restart the server. */
+function isConnectionError(dialog: Dialog<unknown>, { context }: NotebookPanel): boolean {
+  const bundle = Dialog.translator.load("jupyterlab");
+  const title = dialog.node.querySelector(".jp-Dialog-header")?.textContent;
+  return ["Server Connection Error", "Directory not found", "File Save Error for %1"].some(
+    (text) => title === bundle.__(text, PathExt.basename(context.path)),
+  );
+}
+
+export function attachOfflineNotice(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
+  const messages = MESSAGES[getLanguage(panel)];
+  const button = createButton("hasim-backup-download", messages.download, () => downloadNotebook(panel));
+  const notice = createNotice(messages.advice, button);
+  notice.prepend(createElement("strong", "", messages.offline));
+  notice.classList.add("hasim-backup-offline");
+  notice.setAttribute("role", "alert");
+  notice.lang = getLanguage(panel);
+  let timer: number | undefined;
+
+  const dismiss = (dialog: Dialog<unknown>) => {
+    if (notice.isConnected && panel.isVisible && isConnectionError(dialog, panel)) dialog.reject();
+  };
+  // The title is rendered some time after the dialog has been created.
+  const onDialogAdded = (_: unknown, dialog: Dialog<unknown>) =>
+    new MutationObserver(() => dismiss(dialog)).observe(dialog.node, { childList: true, subtree: true });
+
+  const probeServer = () =>
+    app.serviceManager.contents.get("", { content: false }).then(
+      () => true,
+      () => false,
+    );
+
+  const update = async () => {
+    const { status } = connection;
+    // Binder may stop an idle kernel before it stops the server.
+    const isGone = status === "offline" || (status === "stopped" && !(await probeServer()));
+    if (panel.isDisposed || status !== connection.status) return;
+    window.clearTimeout(timer);
+    if (isGone) timer = window.setTimeout(update, PROBE_INTERVAL_MS);
+    panel.toggleClass("hasim-server-gone", isGone);
+    if (!isGone) return notice.remove();
+    if (!notice.isConnected) panel.node.append(notice);
+    Dialog.tracker.forEach(dismiss);
+  };
+
+  // Disposing of the panel disconnects these.
+  Dialog.tracker.widgetAdded.connect(onDialogAdded, panel);
+  connection.statusChanged.connect(update, panel);
+  app.serviceManager.connectionFailure.connect(update, panel);
+  void update();
+}

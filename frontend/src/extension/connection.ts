@@ -1,0 +1,170 @@
+// The link between a notebook and hasim in its kernel. The same handshake, `hasim.lab.page.connect`, follows every kernel
+// start, page load and interruption, and the kernel answers it with its complete state.
+
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { Contents, Kernel } from "@jupyterlab/services";
+import { Signal } from "@lumino/signaling";
+import { RECONNECTED_EVENT } from "../widgets/host";
+import { RECORD_KEY } from "./record";
+
+/** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
+export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
+
+const PROBE_INTERVAL_MS = 2000;
+const KERNEL_POLL_MS = 100;
+const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
+
+/**
+ * Return the code that calls a function of `hasim.lab.page` without importing anything from the notebook's folder.
+ * A JSON string is also a Python string literal, so the arguments cannot inject code.
+ */
+function formatCall(name: string, args: unknown[]): string {
+  return `def _hasim_call():
+    import sys
+    path = sys.path
+    sys.path = [entry for entry in path if entry not in ("", ".")]
+    try:
+        import json, hasim.lab.page
+        hasim.lab.page.${name}(*json.loads(${JSON.stringify(JSON.stringify(args))}))
+    except ImportError:
+        pass
+    finally:
+        sys.path = path
+globals().pop("_hasim_call")()`;
+}
+
+export class Connection {
+  status: ConnectionStatus = "connecting";
+  readonly statusChanged = new Signal<this, ConnectionStatus>(this);
+  /** Emitted when the kernel's process ends, and with it every simulation. */
+  readonly kernelEnded = new Signal<this, void>(this);
+  private readonly commTargets = new Map<string, (data: never) => void>();
+  private processId = "";
+  private isInterrupted = false;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly panel: NotebookPanel,
+    private readonly contents: Contents.IManager,
+  ) {}
+
+  get kernel(): Kernel.IKernelConnection | null {
+    const kernel = this.panel.isDisposed ? null : this.panel.sessionContext.session?.kernel;
+    return kernel && !kernel.isDisposed && kernel.status !== "dead" ? kernel : null;
+  }
+
+  /** Receive the messages that the kernel sends with `hasim.lab.notebook.send_to_page`. Call this before `open`. */
+  subscribe<Data>(target: string, receive: (data: Data) => void): void {
+    this.commTargets.set(target, receive);
+  }
+
+  /** Connect to the notebook's current and future kernels. */
+  open(): void {
+    const { sessionContext } = this.panel;
+    sessionContext.kernelChanged.connect((_, { oldValue }) => {
+      if (oldValue) this.endKernel();
+      this.attachKernel();
+    }, this);
+    sessionContext.statusChanged.connect((_, status) => {
+      if (!ENDED_STATUSES.has(status)) return;
+      this.endKernel();
+      this.updateStatus();
+      // Jupyter is about to clear its queue. The handshake must still precede the learner's next cell.
+      if (status.endsWith("restarting")) setTimeout(() => this.sendHandshake());
+    }, this);
+    sessionContext.connectionStatusChanged.connect(this.updateStatus, this);
+    sessionContext.iopubMessage.connect((_, { header }) => {
+      if (header.msg_type === "status") return; // the server sends some of these itself
+      if (this.processId && this.processId !== header.session) {
+        this.endKernel(); // another page has restarted the kernel
+        this.sendHandshake();
+      }
+      if (header.msg_type === "comm_open") this.processId = header.session;
+    }, this);
+    this.panel.disposed.connect(() => {
+      clearTimeout(this.timer);
+      Signal.clearData(this);
+    });
+    this.attachKernel();
+  }
+
+  /** Wait for a shutdown or a restart to finish, and start a kernel if there is none. */
+  async ensureKernel(): Promise<void> {
+    const { sessionContext, context } = this.panel;
+    while (sessionContext.isTerminating || sessionContext.isRestarting)
+      await new Promise((resolve) => setTimeout(resolve, KERNEL_POLL_MS));
+    if (!this.kernel) await sessionContext.changeKernel({ name: context.model.defaultKernelName || undefined });
+  }
+
+  /** Call a function of `hasim.lab.page`, in order with the notebook's cells. */
+  call(
+    name: "connect" | "choose_board" | "set_resuming" | "resend_widgets" | "check_autorun",
+    ...args: unknown[]
+  ): void {
+    const request = { code: formatCall(name, args), silent: true, store_history: false, stop_on_error: false };
+    this.kernel?.requestExecute(request).done.catch(() => {}); // the kernel may end before it answers
+  }
+
+  /** Pass the notebook's record to the kernel, and request its state. */
+  sendHandshake(): void {
+    if (this.kernel) this.call("connect", JSON.stringify(this.panel.context.model.getMetadata(RECORD_KEY) ?? null));
+  }
+
+  private attachKernel(): void {
+    const { kernel } = this;
+    // In a subshell, a click would change the session in another thread while a cell is using it.
+    if (kernel) Object.assign(kernel, { commsOverSubshells: "disabled" });
+    for (const [target, receive] of this.commTargets)
+      kernel?.registerCommTarget(target, (_, { content }) => {
+        if (!this.panel.isDisposed) receive(content.data as never);
+      });
+    this.sendHandshake();
+    this.updateStatus();
+  }
+
+  private endKernel(): void {
+    this.processId = "";
+    this.isInterrupted = false;
+    this.kernelEnded.emit();
+  }
+
+  private updateStatus(): void {
+    if (this.kernel?.connectionStatus !== "connected") {
+      this.isInterrupted = this.processId !== "";
+      if (this.status === "connected") this.setStatus("connecting");
+      this.timer ??= setTimeout(() => void this.probeServer(), PROBE_INTERVAL_MS);
+      return;
+    }
+    this.setStatus("connected");
+    if (!this.isInterrupted) return;
+    this.isInterrupted = false;
+    this.sendHandshake();
+    this.call("resend_widgets");
+    document.dispatchEvent(new Event(RECONNECTED_EVENT));
+  }
+
+  /** Find out why there is no connection, and keep reconnecting after Jupyter has given up. */
+  private async probeServer(): Promise<void> {
+    const isConnected = () => this.kernel?.connectionStatus === "connected";
+    if (this.isInterrupted) this.setStatus("offline"); // without a network, the request may take minutes to fail
+    const isReachable =
+      isConnected() ||
+      (await this.contents.get("", { content: false }).then(
+        () => true,
+        () => false,
+      ));
+    this.timer = undefined;
+    if (this.panel.isDisposed || isConnected()) return;
+    if (!isReachable) this.setStatus("offline");
+    else if (!this.kernel)
+      return this.setStatus("stopped"); // further requests would keep an idle server from being culled
+    else if (this.status === "offline") await this.kernel.reconnect().catch(() => {});
+    this.updateStatus();
+  }
+
+  private setStatus(status: ConnectionStatus): void {
+    if (status === this.status) return;
+    this.status = status;
+    this.statusChanged.emit(status);
+  }
+}

@@ -1,0 +1,201 @@
+// Shows the Boards of a notebook's kernel beside its text. `hasim.lab.dock` sends the list of Boards.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { KernelMessage } from "@jupyterlab/services";
+import { Widget } from "@lumino/widgets";
+import { createButton, createElement, createNotice } from "../dom";
+import type { DockState } from "../generated/messages";
+import { chooseLanguage, TEXTS } from "../texts";
+import { BoardFrame } from "./board_frame";
+import type { Connection } from "./connection";
+import type { DockPanel } from "./dock_panel";
+import { createCloseSignal, getLanguage } from "./notebooks";
+import { listPlaceholders } from "./placeholder";
+
+export const DOCK_TARGET = "hasim.dock";
+
+export class Dock {
+  private state: DockState = { boards: [], front: "", large: false };
+  /** Whether the kernel that had the Boards has ended. Their last view stays on the screen. */
+  private hasEnded = false;
+  private isRestoring = false;
+  private hasState = false;
+  private readonly frames = new Map<string, BoardFrame>();
+  private readonly bar = createElement("div", "hasim-dock-bar");
+  /** The IDs of the unanswered execute requests. */
+  private readonly runningCells = new Set<string>();
+  /** The IDs of the cells that were last run together, followed by null after a key or a click. */
+  private lastRun: unknown[] = [];
+
+  constructor(
+    private readonly app: JupyterFrontEnd,
+    private readonly panel: NotebookPanel,
+    private readonly area: DockPanel,
+    private readonly connection: Connection,
+  ) {
+    area.sidebar.addWidget(new Widget({ node: this.bar }));
+    area.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
+    for (const type of ["keydown", "pointerdown"])
+      panel.node.addEventListener(type, () => this.lastRun.push(null), { capture: true });
+    const trackKernel = () => connection.kernel?.anyMessage.connect((_, { msg }) => this.trackExecution(msg));
+    panel.sessionContext.kernelChanged.connect(trackKernel);
+    trackKernel();
+    connection.subscribe(DOCK_TARGET, (state: DockState) => this.receive(state));
+    connection.statusChanged.connect(() => this.render());
+    connection.kernelEnded.connect(() => {
+      this.runningCells.clear();
+      this.hasEnded = true;
+      this.render();
+    });
+    // A model that has missed one of its children ignores all later updates.
+    const onRejection = ({ reason }: PromiseRejectionEvent) => {
+      if (panel.isVisible && String(reason).includes("widget model not found"))
+        this.frames.get(this.state.front)?.setStatus("failed");
+    };
+    window.addEventListener("unhandledrejection", onRejection, { signal: createCloseSignal(panel) });
+  }
+
+  /** Rerun the cells that created the first and the front Board, which then resume their saved sessions. */
+  async restore(): Promise<void> {
+    this.isRestoring = true;
+    this.render();
+    try {
+      await this.connection.ensureKernel();
+      await this.rerunCells();
+    } finally {
+      this.isRestoring = false;
+      this.render();
+    }
+  }
+
+  private async rerunCells(): Promise<void> {
+    const { content: notebook, context } = this.panel;
+    this.connection.sendHandshake();
+    const cellIds = notebook.widgets.map((cell) => cell.model.id);
+    const origins = [...this.state.boards, ...listPlaceholders(context.model)].filter(({ cell }) =>
+      cellIds.includes(cell),
+    );
+    const front = origins.find(({ key }) => key === this.state.front) ?? origins.at(-1);
+    if (!front) return void (await this.app.commands.execute("notebook:run-all-above"));
+    const activeIndex = notebook.activeCellIndex;
+    this.connection.call("set_resuming", true);
+    try {
+      for (const index of new Set([
+        Math.min(...origins.map(({ cell }) => cellIds.indexOf(cell))),
+        cellIds.indexOf(front.cell),
+      ])) {
+        if (this.app.shell.currentWidget !== this.panel) break; // the command would run a cell of another notebook
+        notebook.deselectAll();
+        notebook.activeCellIndex = index;
+        await this.app.commands.execute("notebook:run-cell");
+      }
+    } finally {
+      this.connection.call("set_resuming", false);
+    }
+    notebook.activeCellIndex = activeIndex;
+    await notebook.scrollToItem(activeIndex, "smart").catch(() => {}); // rejected if another scroll replaces it
+  }
+
+  private receive(state: DockState): void {
+    const isReload = !this.hasState;
+    this.hasState = true;
+    this.hasEnded = !state.boards.length;
+    if (!this.hasEnded) this.state = state;
+    for (const [key, frame] of this.frames) {
+      if (this.state.boards.some((board) => board.key === key)) continue;
+      frame.widget.dispose();
+      this.frames.delete(key);
+    }
+    const front = state.boards.find(({ key }) => key === state.front);
+    if (front && !this.frames.has(front.key)) {
+      const frame = new BoardFrame(this.panel.content, () => this.render());
+      this.frames.set(front.key, frame);
+      this.area.sidebar.addWidget(frame.widget);
+      // ipywidgets drops the updates that arrive while it is restoring the models.
+      void frame.render(front.model).then(() => isReload && this.connection.call("resend_widgets"));
+    }
+    this.render();
+    if (state.focus) this.focusTerminal(state.focus, this.lastRun);
+  }
+
+  private render(): void {
+    const { state, area, panel } = this;
+    if (panel.isDisposed) return;
+    const isOffline = this.connection.status === "offline";
+    panel.toggleClass("hasim-offline", isOffline);
+    const front = state.boards.find(({ key }) => key === state.front);
+    const origin = front ?? (this.hasEnded ? listPlaceholders(panel.context.model)[0] : undefined);
+    if (!origin) return;
+    const isLive = !this.hasEnded && !isOffline;
+    area.sidebar.node.lang = chooseLanguage(origin.lang, getLanguage(panel));
+    area.sidebar.toggleClass("hasim-disconnected", !isLive);
+    panel.toggleClass("hasim-connected", !this.hasEnded);
+    for (const [key, { widget }] of this.frames) {
+      widget.setHidden(key !== state.front);
+      widget.node.inert = !isLive;
+    }
+    const items = isOffline ? [] : this.createBarItems(); // backup.ts reports a lost server
+    // Replacing a button while it is pressed would lose the click.
+    if (items.map((item) => item.outerHTML).join("") !== this.bar.innerHTML) this.bar.replaceChildren(...items);
+    area.reveal();
+    area.setFullscreen(isLive && state.large);
+    area.setDrawer(isLive && !!front?.terminal);
+  }
+
+  /** Return a notice if the Board cannot be used, and otherwise a tab for each Board if there are several. */
+  private createBarItems(): HTMLElement[] {
+    const texts = TEXTS[chooseLanguage(this.area.sidebar.node.lang)];
+    const { boards, front } = this.state;
+    const status = this.frames.get(front)?.status ?? "loading";
+    if (this.hasEnded) {
+      const button = createButton("hasim-restore", texts.restore, () => this.restore().catch(console.warn));
+      button.disabled = this.isRestoring;
+      return [createNotice(this.isRestoring ? texts.loading : texts.stopped, button)];
+    }
+    if (status === "loading") return [createNotice(texts.loading)];
+    if (status !== "ready") {
+      const reload = () => void this.panel.context.save().then(() => location.reload());
+      return [createNotice(texts[status], createButton("hasim-reload", texts.reload, reload))];
+    }
+    return (boards.length > 1 ? boards : []).map(({ key, title }) => {
+      const tab = createButton("", title, () => this.connection.call("choose_board", key));
+      tab.value = key;
+      tab.setAttribute("aria-pressed", String(key === front));
+      return tab;
+    });
+  }
+
+  /** Shift+Enter returns the focus from a terminal to the notebook, so that the learner can continue running cells. */
+  private leaveTerminal(event: KeyboardEvent): void {
+    const isInTerminal = event.target instanceof Element && event.target.matches(".hasim-terminal-input");
+    if (event.key !== "Enter" || !event.shiftKey || this.area.isFullscreen || !isInTerminal) return;
+    event.preventDefault();
+    event.stopPropagation();
+    this.panel.content.activate();
+  }
+
+  /** Record the cells that are run together, as by Run All. */
+  private trackExecution({ header, parent_header: parent, metadata }: KernelMessage.IMessage): void {
+    if (header.msg_type === "execute_reply") this.runningCells.delete(parent.msg_id);
+    if (header.msg_type !== "execute_request" || !metadata?.cellId) return;
+    if (!this.runningCells.size) this.lastRun = [];
+    this.runningCells.add(header.msg_id);
+    this.lastRun.push(metadata.cellId);
+  }
+
+  /** Focus a Board's terminal once it is rendered, if its cell was run alone and the user has done nothing since. */
+  private focusTerminal(key: string, run: unknown[]): void {
+    const widget = this.frames.get(key)?.widget;
+    const cell = this.state.boards.find((board) => board.key === key)?.cell || run[0];
+    if (run !== this.lastRun || run.length !== 1 || run[0] !== cell || !widget?.isVisible) return;
+    const input = [...widget.node.querySelectorAll<HTMLElement>(".hasim-page-terminal textarea")].find(
+      (field) => field.offsetParent,
+    );
+    if (!input) return void requestAnimationFrame(() => this.focusTerminal(key, run));
+    input.focus({ preventScroll: true });
+    const notebook = this.panel.content;
+    const index = notebook.widgets.findIndex(({ model }) => model.id === cell);
+    if (index >= 0) notebook.scrollToItem(index, "start").catch(() => {}); // keep the task above the terminal
+  }
+}

@@ -1,0 +1,70 @@
+// The entry point of the JupyterLab extension.
+
+import type { JupyterFrontEnd, JupyterFrontEndPlugin } from "@jupyterlab/application";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import { attachAutorun } from "./autorun";
+import { attachBackup } from "./backup";
+import { Connection } from "./connection";
+import { DOCK_TARGET, Dock } from "./dock";
+import { DockPanel } from "./dock_panel";
+import { attachNotebookState } from "./notebook_state";
+import { getLanguage, usesHasim } from "./notebooks";
+import { registerPlaceholder } from "./placeholder";
+import { attachPredictCells } from "./predict_cells";
+import { attachRecord } from "./record";
+import { disconnectWidgets, widgetsPlugin } from "./widgets";
+
+/** Resolve once a cell mentions hasim, or the kernel shows a Board that an imported module has created. */
+async function waitForHasim({ context, sessionContext }: NotebookPanel): Promise<void> {
+  await context.ready;
+  await new Promise<void>((resolve) => {
+    const check = () => {
+      if (!usesHasim(context.model)) return;
+      context.model.contentChanged.disconnect(check);
+      resolve();
+    };
+    const listen = () => sessionContext.session?.kernel?.registerCommTarget(DOCK_TARGET, () => resolve());
+    context.model.contentChanged.connect(check);
+    sessionContext.kernelChanged.connect(listen);
+    listen();
+    check();
+  });
+}
+
+async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
+  // These precede the first rendering of the cells.
+  registerPlaceholder(panel.content.rendermime);
+  const layout = new DockPanel(app, panel);
+  await waitForHasim(panel);
+  if (panel.isDisposed) return;
+  panel.addClass("hasim-notebook");
+  panel.node.lang = getLanguage(panel);
+  const connection = new Connection(panel, app.serviceManager.contents);
+  connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
+  const dock = new Dock(app, panel, layout, connection);
+  attachRecord(panel.context.model, connection);
+  attachNotebookState(app, panel, connection);
+  attachPredictCells(app, panel);
+  const autorun = attachAutorun(
+    app,
+    panel,
+    connection,
+    attachBackup(app, panel, connection, () => dock.restore()),
+  );
+  connection.open();
+  await autorun;
+}
+
+const notebookPlugin: JupyterFrontEndPlugin<void> = {
+  id: "hasim:notebook",
+  description: "Shows the Board beside a notebook, and keeps the learner's work.",
+  autoStart: true,
+  activate(app) {
+    // Voila loads extensions too, but opens no documents. There, a Board stays in the output of its cell.
+    app.docRegistry?.addWidgetExtension("Notebook", {
+      createNew: (panel) => void attachNotebook(app, panel as NotebookPanel),
+    });
+  },
+};
+
+export default [widgetsPlugin, notebookPlugin];

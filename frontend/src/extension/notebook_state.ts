@@ -1,0 +1,123 @@
+// Preserves a hasim notebook across page reloads by saving it after each change and restoring the scroll position.
+// JupyterLab's setting for the autosave interval would affect the user's other notebooks.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import type { Cell } from "@jupyterlab/cells";
+import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
+import type { KernelMessage } from "@jupyterlab/services";
+import type { Connection } from "./connection";
+import { createCloseSignal, listOutputs } from "./notebooks";
+import { RECORD_KEY } from "./record";
+
+interface ScrollPosition {
+  active?: string;
+  first?: string;
+  offset: number;
+}
+
+const SAVE_DELAY_MS = 500; // after the last change to a cell
+const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
+
+const getOffset = (notebook: Notebook, cell: Cell) =>
+  cell.node.getBoundingClientRect().top - notebook.outerNode.getBoundingClientRect().top;
+
+/** Save soon after a cell or the record of the learner's work changes, unless the user has turned autosave off. */
+function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
+  const { context } = panel;
+  // Overlapping saves would be reported as a conflict with another program, so queue them, including manual ones.
+  const save = context.save.bind(context);
+  let queue = Promise.resolve();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  context.save = () => {
+    clearTimeout(timer);
+    queue = queue.then(save, save);
+    return queue;
+  };
+
+  const saveIfEnabled = () => {
+    const toggle = "docmanager:toggle-autosave";
+    if (context.isDisposed || !context.contentsModel?.writable || ["connecting", "offline"].includes(connection.status))
+      return;
+    if (!app.commands.hasCommand(toggle) || app.commands.isToggled(toggle)) context.save().catch(() => {}); // Jupyter reports it
+  };
+  const schedule = () => {
+    clearTimeout(timer);
+    timer = setTimeout(saveIfEnabled, SAVE_DELAY_MS);
+  };
+  const watchCells = () => {
+    for (const cell of context.model.cells) cell.contentChanged.connect(schedule);
+  };
+  watchCells();
+  context.model.cells.changed.connect(() => {
+    watchCells();
+    schedule();
+  });
+  context.model.metadataChanged.connect((_, { key }) => key === RECORD_KEY && schedule());
+  connection.statusChanged.connect(() => context.model.dirty && schedule());
+  panel.disposed.connect(() => clearTimeout(timer));
+}
+
+/** Keep updating the outputs that were loaded from the file. Jupyter forgets their display IDs when the page is reloaded. */
+function followDisplayUpdates({ context }: NotebookPanel): void {
+  const loadedIds = new Set(listOutputs(context.model).map(({ output }) => output.metadata.hasim_display_id));
+  context.sessionContext.iopubMessage.connect((_, message) => {
+    if (message.header.msg_type !== "update_display_data") return;
+    const { data, metadata } = (message as KernelMessage.IUpdateDisplayDataMsg).content;
+    const id = metadata?.hasim_display_id;
+    if (!id || !loadedIds.has(id)) return;
+    const found = listOutputs(context.model).find(({ output }) => output.metadata.hasim_display_id === id);
+    found?.cell.outputs.set(found.index, { output_type: "display_data", data, metadata });
+  });
+}
+
+/** Return the active cell, and the first visible cell with its distance from the top of the viewport. */
+function getPosition(notebook: Notebook): ScrollPosition {
+  const first = notebook.widgets.find(
+    (cell) => cell.node.offsetHeight && getOffset(notebook, cell) + cell.node.offsetHeight > 0,
+  );
+  const active = notebook.activeCell?.model.id;
+  return { active, first: first?.model.id ?? active, offset: first ? getOffset(notebook, first) : 0 };
+}
+
+/** Scroll to a position and hold it while outputs and the dock change the layout, until the user acts or the active cell changes. */
+function restorePosition(panel: NotebookPanel, { active, first, offset }: ScrollPosition): void {
+  const notebook = panel.content;
+  const findIndex = (id?: string) => notebook.widgets.findIndex((cell) => cell.model.id === id);
+  const anchor = notebook.widgets[findIndex(first)];
+  if (!anchor) return;
+  if (findIndex(active) >= 0) notebook.activeCellIndex = findIndex(active);
+  const scroller = notebook.outerNode;
+  const align = () => {
+    if (anchor.isDisposed || !notebook.isVisible) return;
+    if (!anchor.node.offsetHeight) return void notebook.scrollToItem(findIndex(first), "start").catch(() => {}); // not rendered yet
+    const distance = getOffset(notebook, anchor) - offset;
+    if (Math.abs(distance) >= 1) scroller.scrollTop += distance;
+  };
+  const observer = new ResizeObserver(align);
+  const release = () => {
+    observer.disconnect();
+    scroller.removeEventListener("scroll", align);
+    for (const type of USER_EVENTS) window.removeEventListener(type, release, true);
+  };
+  for (const element of [scroller, ...notebook.widgets.map((cell) => cell.node)]) observer.observe(element);
+  scroller.addEventListener("scroll", align, { passive: true });
+  for (const type of USER_EVENTS) window.addEventListener(type, release, { capture: true, passive: true });
+  notebook.activeCellChanged.connect(release);
+  panel.disposed.connect(release);
+}
+
+async function keepPosition(panel: NotebookPanel): Promise<void> {
+  await panel.revealed;
+  const getKey = () => `hasim:position:${panel.context.path}`;
+  const position = sessionStorage.getItem(getKey());
+  sessionStorage.removeItem(getKey());
+  const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
+  window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
+  if (position) restorePosition(panel, JSON.parse(position));
+}
+
+export function attachNotebookState(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
+  saveOnChange(app, panel, connection);
+  followDisplayUpdates(panel);
+  keepPosition(panel).catch(console.warn); // the browser may block its storage
+}

@@ -1,0 +1,36 @@
+// Queries on an open notebook.
+
+import type { Cell, ICellModel, ICodeCellModel } from "@jupyterlab/cells";
+import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
+import { chooseLanguage, type Language } from "../texts";
+
+export const WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json";
+
+export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.type === "code";
+
+export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
+
+export function usesHasim(model: INotebookModel): boolean {
+  return [...model.cells].some((cell) => /hasim|^%%(on|write) /.test(cell.sharedModel.getSource()));
+}
+
+/** Return the language of the notebook's folder (`ja`, `ja-pcs`), or else that of the page. */
+export function getLanguage(panel: NotebookPanel): Language {
+  return chooseLanguage(panel.context.path.split("/").at(-2), document.documentElement.lang);
+}
+
+/** Return every output with its cell and its index in that cell. */
+export function listOutputs(model: INotebookModel) {
+  return [...model.cells]
+    .filter(isCodeCell)
+    .flatMap((cell) =>
+      Array.from({ length: cell.outputs.length }, (_, index) => ({ cell, index, output: cell.outputs.get(index) })),
+    );
+}
+
+/** Return a signal that is aborted when the notebook is closed. */
+export function createCloseSignal(panel: NotebookPanel): AbortSignal {
+  const controller = new AbortController();
+  panel.disposed.connect(() => controller.abort());
+  return controller.signal;
+}

@@ -1,0 +1,36 @@
+// Texts that the page must be able to show without a kernel.
+
+const en = {
+  stopped: "The simulation ended because the kernel stopped.",
+  restore: "Restore the session",
+  loading: "Loading the cluster…",
+  slow: "The cluster is taking a long time to load. Reloading the page keeps your work.",
+  failed: "Part of the Board could not be displayed. Reloading the page keeps your work.",
+  viewFailed: "This part of the Board could not be displayed. The cluster is not affected.",
+  retry: "Try again",
+  reload: "Reload the page",
+  runHint: "Run the cell above and answer its question to continue.",
+  answerHint: "Answer the question above to continue.",
+};
+
+const ja: typeof en = {
+  stopped: "カーネルが停止したため、シミュレーションが終了しました。",
+  restore: "セッションを復元",
+  loading: "クラスタを読み込んでいます…",
+  slow: "クラスタの読み込みに時間がかかっています。ページを再読み込みしても、作業内容は失われません。",
+  failed: "ボードの一部を表示できませんでした。ページを再読み込みしても、作業内容は失われません。",
+  viewFailed: "この部分を表示できませんでした。クラスタには影響ありません。",
+  retry: "再試行",
+  reload: "ページを再読み込み",
+  runHint: "上のセルを実行して質問に答えると、続きが表示されます。",
+  answerHint: "上の質問に答えると、続きが表示されます。",
+};
+
+export const TEXTS = { en, ja };
+export type Language = keyof typeof TEXTS;
+
+/** Return the first supported language among names such as `ja`, `ja-JP` and `ja-pcs`, or else English. */
+export function chooseLanguage(...names: (string | null | undefined)[]): Language {
+  const codes = names.map((name) => name?.split("-")[0] ?? "");
+  return codes.find((code): code is Language => Object.hasOwn(TEXTS, code)) ?? "en";
+}

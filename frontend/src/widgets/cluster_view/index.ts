@@ -1,0 +1,260 @@
+// The entry point of the cluster view widget, which plays the frames from `hasim.views.animation.serialize`.
+
+import { createElement } from "../../dom";
+import type { AnimationData, ClusterWidgetState, SceneData, SceneEventData } from "../../generated/messages";
+import type { ViewContext } from "../view";
+import { createCaption } from "./caption";
+import type { RenderContext } from "./diagram";
+import { createRenderer, type ResourceBoxes } from "./renderer";
+import { applyPresent, collectSlots, listEvents, locateFrame, type Slots } from "./steps";
+
+const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
+
+export function render(context: ViewContext<ClusterWidgetState>): void {
+  let onData: ((data: AnimationData) => void) | undefined;
+  function receive() {
+    const data = context.model.get("view_data");
+    if (!data?.frames.length) return; // the kernel creates the model before the first animation
+    if (onData) onData(data);
+    else onData = createPlayer(context, data);
+  }
+  context.model.on("change:view_data", receive);
+  receive();
+}
+
+/** Show the result of the `latest` animation, and return the function that receives the following ones. */
+function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, latest: AnimationData) {
+  const root = createElement("section", "hasim-board hasim-cluster-view");
+  root.tabIndex = 0;
+  root.setAttribute("role", "region");
+  const [viewport, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
+  const caption = createCaption({ onSelect: showEvent, onReplay: () => play(), signal });
+  announcement.setAttribute("role", "status");
+  root.append(caption.element, viewport, announcement);
+  el.append(root);
+  const hiddenResultStyle = document.head.appendChild(document.createElement("style"));
+  let source = latest; // the animation on screen
+  let data = source; // the same, with the present state applied
+  let current = -1;
+  let timer = 0;
+  let isSkipped = false;
+  let events: SceneEventData[] = [];
+  let slots: Slots | null = null;
+  let currentEvent: SceneEventData | null = null; // the event that the learner has stepped to
+  let isResultShown = false;
+  const isPlaying = () => root.dataset.hasimPlaying === "true";
+  const isLarge = () => root.closest(".hasim-large") !== null;
+  const renderer = createRenderer(viewport);
+
+  function hideScores() {
+    model.set("scores", null);
+    model.save_changes();
+    root.focus({ preventScroll: true });
+  }
+
+  /** Return the RenderContext of a frame or event. The scores apply only to the last frame of a completed step. */
+  function createContext(frame: SceneData, isResult: boolean): RenderContext {
+    const isIncomplete = data.incomplete;
+    const hasScores = !isIncomplete && frame === data.frames.at(-1);
+    const [moved, reserved] = isResult ? [data.moved, null] : [{}, slots];
+    return {
+      frame,
+      labels: data.labels,
+      moved,
+      slots: reserved,
+      scores: model.get("scores"),
+      hasScores,
+      hideScores,
+      isResult,
+      isIncomplete,
+    };
+  }
+
+  // Replacing an element while the pointer is down on it would lose the click, so defer static frames until the release.
+  let isPressed = false;
+  let isDrawDeferred = false;
+  viewport.addEventListener("pointerdown", ({ button }) => {
+    isPressed = button === 0;
+  });
+  for (const type of ["pointerup", "pointercancel"])
+    window.addEventListener(
+      type,
+      () => {
+        isPressed = false;
+        if (isDrawDeferred) setTimeout(() => drawDiagram()); // after the click event
+      },
+      { capture: true, signal },
+    );
+
+  function drawDiagram(previousBoxes?: ResourceBoxes | null) {
+    isDrawDeferred = isPressed && data.skip_animation;
+    if (isDrawDeferred) return;
+    if (data.placeholder) viewport.replaceChildren(createElement("div", "hasim-diagram-placeholder", data.placeholder));
+    else renderer.show(createContext(currentEvent ?? data.frames[current], isResultShown), previousBoxes);
+  }
+
+  /** Choose one scale for all frames and events. This is skipped while the step is still being computed. */
+  function rescale() {
+    const isAnimated = !data.placeholder && !data.incomplete && (data.frames.length > 1 || events.length > 1);
+    const contexts = [...data.frames, ...events].map((frame) => createContext(frame, false));
+    renderer.rescale(isAnimated ? [...contexts, createContext(data.frames[data.frames.length - 1], true)] : []);
+  }
+
+  function redraw() {
+    if (source !== model.get("view_data")) return; // `update` is about to run
+    rescale();
+    drawDiagram();
+  }
+
+  /** Return the start positions for the next frame's movement. Call this before changing the DOM, to avoid a forced layout. */
+  const measureResources = () => (prefersReducedMotion() ? null : renderer.measureResources());
+
+  /** Draw a frame. `previousBoxes` is the result of `measureResources`, or null for no movement. */
+  function drawFrame(index: number, previousBoxes: ResourceBoxes | null, isResult = false) {
+    const frame = data.frames[index];
+    const hint = data.placeholder || isLarge() ? "" : data.labels.hint;
+    [current, currentEvent, isResultShown] = [index, null, isResult];
+    Object.assign(root.dataset, { hasimStepping: "false", hasimTime: frame.time });
+    caption.showFrame({
+      clock: frame.clock,
+      text: (isResult && data.summary) || frame.text || data.summary || hint,
+      question: data.question,
+      translation: isResult ? data.translation : "",
+      position: isResult ? events.length : locateFrame(data.frames, index),
+    });
+    drawDiagram(previousBoxes);
+  }
+
+  /** Stop the animation at an event. The position after the last event is the result. */
+  function showEvent(position: number) {
+    const previousBoxes = measureResources();
+    stop();
+    isSkipped = true;
+    if (position >= events.length) return drawFrame(data.frames.length - 1, previousBoxes, true);
+    [currentEvent, isResultShown] = [events[position], false];
+    Object.assign(root.dataset, { hasimStepping: "true", hasimTime: currentEvent.time });
+    caption.showEvent(currentEvent, position);
+    drawDiagram(previousBoxes);
+  }
+
+  function stop() {
+    clearTimeout(timer);
+    timer = 0;
+    root.dataset.hasimPlaying = String(data.incomplete);
+    hiddenResultStyle.textContent = "";
+  }
+
+  function advance() {
+    if (current < data.frames.length - 1) drawFrame(current + 1, measureResources());
+    scheduleNextFrame();
+  }
+
+  function scheduleNextFrame() {
+    clearTimeout(timer);
+    if (current < data.frames.length - 1) timer = window.setTimeout(advance, data.frames[current].duration);
+    else if (data.incomplete)
+      return; // `update` continues when the other frames arrive
+    else if (renderer.getMoveTimeLeft() > 0) timer = window.setTimeout(scheduleNextFrame, renderer.getMoveTimeLeft());
+    else showResult(measureResources());
+  }
+
+  function markPlaying() {
+    root.dataset.hasimPlaying = "true";
+    if (data.from_cell) {
+      // hide the cell's result and the text that explains it until the animation has ended
+      const result = `.hasim-result[data-hasim-animation="${data.animation_id}"]`;
+      hiddenResultStyle.textContent = `${result},.jp-Cell:has(${result})+.jp-MarkdownCell .jp-MarkdownOutput{visibility:hidden}`;
+    }
+  }
+
+  function play(previousBoxes: ResourceBoxes | null = null) {
+    if (prefersReducedMotion() || (data.frames.length < 2 && !data.incomplete)) return showResult();
+    markPlaying();
+    drawFrame(0, previousBoxes);
+    scheduleNextFrame();
+  }
+
+  /** Stop the animation and draw its last frame. */
+  function showResult(previousBoxes: ResourceBoxes | null = null) {
+    stop();
+    drawFrame(data.frames.length - 1, previousBoxes, true);
+  }
+
+  /** Update the last frame to the time of the running clock, without changing the events or the live region. */
+  function showPresent() {
+    const updated = applyPresent(source, model.get("present"));
+    const last = data.frames.length - 1;
+    if (updated === source) return;
+    data = updated;
+    if (current === last && !isPlaying() && !currentEvent) drawFrame(last, null, true);
+  }
+
+  function update(isFirst: boolean) {
+    const isContinuation = !isFirst && data.number === latest.number;
+    source = latest;
+    data = applyPresent(source, model.get("present"));
+    const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
+    events = data.question || data.incomplete ? [] : listEvents(source.frames);
+    slots = collectSlots([...data.frames, ...events]);
+    root.dataset.hasimBoard = model.get("board");
+    root.dataset.hasimStage = data.session;
+    root.dataset.hasimAnimation = data.animation_id;
+    root.lang = data.lang;
+    root.setAttribute("aria-label", data.labels.region);
+    caption.update(data, events.length);
+    rescale();
+    if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
+    isSkipped = isSkipped && isContinuation;
+    if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
+    else if (isContinuation) {
+      markPlaying();
+      drawFrame(Math.min(current, data.frames.length - 1), null);
+      scheduleNextFrame();
+    } else play(previousBoxes);
+  }
+
+  function skip(event: Event) {
+    const path = event.composedPath();
+    const canSkip = isPlaying() && !isResultShown; // an animation that stays incomplete must not swallow all input
+    if (event instanceof KeyboardEvent) {
+      if (event.key !== "Escape" || !(canSkip || (currentEvent && path.includes(root)))) return;
+      event.stopImmediatePropagation(); // this Escape must not close anything else
+    } else {
+      if (!canSkip || !path.includes(viewport)) return;
+      event.stopPropagation();
+    }
+    isSkipped = true;
+    showResult();
+  }
+  const resizeObserver = new ResizeObserver(redraw);
+  resizeObserver.observe(viewport);
+  window.addEventListener("keydown", skip, { capture: true, signal });
+  root.addEventListener("click", skip, { capture: true });
+
+  /** Let the browser paint the first frame of a step before the rest of the animation is measured. */
+  let paintTimer = 0;
+  function onChange() {
+    if (paintTimer) return;
+    update(false);
+    if (!data.incomplete || document.hidden) return;
+    const resume = () => {
+      clearTimeout(paintTimer);
+      paintTimer = 0;
+      if (!signal.aborted && source !== latest) onChange();
+    };
+    paintTimer = window.setTimeout(resume, 200); // the page may be hidden before its next frame
+    requestAnimationFrame(() => setTimeout(resume));
+  }
+  model.on("change:present", showPresent);
+  model.on("change:scores", redraw);
+  signal.addEventListener("abort", () => {
+    stop();
+    hiddenResultStyle.remove();
+    resizeObserver.disconnect();
+  });
+  update(true);
+  return (received: AnimationData) => {
+    latest = received;
+    onChange();
+  };
+}

@@ -1,0 +1,56 @@
+// The events of an animation, and the space that its frames share. This module does not access the DOM.
+
+import type {
+  AnimationData,
+  FrameData,
+  InstanceData,
+  NodeData,
+  PresentData,
+  SceneData,
+  SceneEventData,
+} from "../../generated/messages";
+import { usesGrid } from "./layout";
+
+export interface Slots {
+  /** The resources by node name and ID. */
+  resources: Record<string, Record<string, InstanceData>>;
+  hasFenceArrow: boolean;
+}
+
+/** Return the events of all frames as complete frames. An event without its own state shows the state of its frame. */
+export const listEvents = (frames: FrameData[]): SceneEventData[] =>
+  frames.flatMap(({ events, ...frame }) => events.map((event) => ({ ...frame, ...event })));
+
+/** Return the position in `listEvents` of the last event that a frame shows. */
+export const locateFrame = (frames: FrameData[], index: number) =>
+  Math.max(0, listEvents(frames.slice(0, index + 1)).length - 1);
+
+/** Return the animation with its last frame at the time of the running clock, unless `present` belongs to another one. */
+export function applyPresent<Data extends Pick<AnimationData, "number" | "frames">>(
+  data: Data,
+  present: PresentData | null,
+): Data {
+  const last = data.frames.at(-1);
+  if (!last || !present || present.number !== data.number || present.frame.time < last.time) return data;
+  return { ...data, frames: [...data.frames.slice(0, -1), { ...last, ...present.frame }] };
+}
+
+/** Return whether a fencing operation is drawn as an arrow above the cards instead of through its device. */
+export const needsFenceArrow = (frame: SceneData) => frame.fencing.some(({ via }) => !via || usesGrid(frame));
+
+/** Return the resources that each node has in any of the frames, and whether any frame has a fencing arrow. */
+export function collectSlots(frames: SceneData[]): Slots {
+  const resources: Slots["resources"] = {};
+  for (const node of frames.flatMap((frame) => frame.nodes))
+    for (const resource of node.resources) resources[node.name] = { ...resources[node.name], [resource.id]: resource };
+  return { resources, hasFenceArrow: frames.some(needsFenceArrow) };
+}
+
+/** Return a node's resources and, marked `isVacant`, those that it has only in other frames, in configuration order. */
+export function fillSlots(node: NodeData, slots: Slots | null): (InstanceData & { isVacant?: boolean })[] {
+  const present = new Set(node.resources.map(({ id }) => id));
+  const vacant = Object.values(slots?.resources[node.name] ?? {}).filter(({ id }) => !present.has(id));
+  return [...node.resources, ...vacant.map((resource) => ({ ...resource, isVacant: true }))].sort(
+    (a, b) => a.position - b.position,
+  );
+}

@@ -1,0 +1,155 @@
+// Routes the lines between the client, the nodes and the devices. This module does not access the DOM.
+
+import type { SceneData } from "../../generated/messages";
+import { findPartition, listTopLevelNodes, usesGrid } from "./layout";
+
+/** In pixels, relative to the diagram. */
+export type Rect = { left: number; top: number; width: number; height: number };
+export type Point = [x: number, y: number];
+
+export interface Geometry {
+  /** The card of each node. */
+  cards: ReadonlyMap<string, Rect | undefined>;
+  devices: ReadonlyMap<string, Rect | undefined>;
+  client?: Rect;
+  /** The container of the cards. */
+  grid: Rect;
+  /** The distance between two columns of cards. */
+  columnGap: number;
+  /** The font size. */
+  em: number;
+}
+
+export interface Wire {
+  /** A curve is a cubic Bézier curve. */
+  shape: "polyline" | "polygon" | "curve";
+  /** The vertices or control points. */
+  points: Point[];
+  className: string;
+}
+
+const getRight = (rect: Rect) => rect.left + rect.width;
+const getBottom = (rect: Rect) => rect.top + rect.height;
+const getCenterX = (rect: Rect) => rect.left + rect.width / 2;
+const isInFirstRow = (card: Rect | undefined, grid: Rect) => card !== undefined && card.top <= grid.top + 1;
+const hasOneRow = (frame: SceneData, { cards, grid }: Geometry) =>
+  listTopLevelNodes(frame).every(({ name }) => isInFirstRow(cards.get(name), grid));
+
+const createPolyline = (className: string, ...points: Point[]): Wire => ({ shape: "polyline", points, className });
+
+function createCurve(className: string, from: Point, to: Point): Wire {
+  const middle = (from[1] + to[1]) / 2;
+  return { shape: "curve", points: [from, [from[0], middle], [to[0], middle], to], className };
+}
+
+/** Create an arrowhead with its tip at `[x, y]`. It points down if `direction` is 1, and up if it is -1. */
+function createArrowhead([x, y]: Point, direction: number, em: number): Wire {
+  const base = y - 0.7 * em * direction;
+  return {
+    shape: "polygon",
+    points: [
+      [x, y],
+      [x - 0.45 * em, base],
+      [x + 0.45 * em, base],
+    ],
+    className: "arrowhead",
+  };
+}
+
+function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap }: Geometry): Generator<Wire> {
+  if (!frame.client || !client) return;
+  for (const name of frame.client.servers) {
+    const card = cards.get(name);
+    const className = frame.client.served ? "served" : "refused";
+    if (!card) continue;
+    const from: Point = [getCenterX(client), getBottom(client)];
+    const to: Point = [getCenterX(card), card.top];
+    const margin = columnGap / 2;
+    if (margin && !isInFirstRow(card, grid)) {
+      // pass between the cards in the rows above
+      const gutter = card.left > grid.left + 1 ? card.left - margin : getRight(card) + margin;
+      const aboveGrid = (from[1] + grid.top) / 2;
+      const aboveCard = card.top - margin;
+      yield createPolyline(
+        className,
+        from,
+        [from[0], aboveGrid],
+        [gutter, aboveGrid],
+        [gutter, aboveCard],
+        [to[0], aboveCard],
+        to,
+      );
+    } else yield createCurve(className, from, to);
+  }
+}
+
+function* routeDeviceWires(frame: SceneData, geometry: Geometry): Generator<Wire> {
+  if (!hasOneRow(frame, geometry)) return; // the wires would run behind other cards
+  const { cards, devices, grid, em } = geometry;
+  const isGrid = usesGrid(frame);
+  for (const [index, { name, icon, wires }] of frame.devices.entries()) {
+    const showsIdleWires = frame.devices.length === 1 || ["disk", "quorum"].includes(icon); // avoids crossing wires
+    const device = devices.get(name);
+    const position = (index + 1) / (frame.devices.length + 1);
+    const fencing = frame.fencing.filter(({ via }) => !isGrid && via === name);
+    for (const { name: node } of listTopLevelNodes(frame)) {
+      const card = cards.get(node);
+      if (!card || !device) continue;
+      const from: Point = [card.left + card.width * position, getBottom(card)];
+      const to: Point = [
+        getCenterX(device) + (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5,
+        device.top,
+      ];
+      const operation = fencing.find(({ origin, target }) => origin === node || target === node);
+      const isTarget = fencing.some(({ target }) => target === node);
+      if (operation && operation.phase !== "failed") {
+        yield createCurve(`fence ${operation.phase}`, isTarget ? [from[0], from[1] + 0.6 * em] : from, to);
+        if (isTarget) yield createArrowhead(from, -1, em);
+      } else if (node in wires && (isGrid ? !["", "lost"].includes(wires[node]) : wires[node] || showsIdleWires))
+        yield createCurve(wires[node], from, to);
+    }
+  }
+}
+
+/** Route an arrow above the cards for each fencing operation that is not drawn through its device. */
+function* routeFenceArrows(frame: SceneData, geometry: Geometry): Generator<Wire> {
+  if (!hasOneRow(frame, geometry)) return;
+  const { cards, grid, em } = geometry;
+  const top = grid.top - 1.3 * em;
+  for (const { origin, target, phase, via } of frame.fencing) {
+    const from = cards.get(origin);
+    const to = cards.get(target);
+    if (!from || !to || from === to || (via && !usesGrid(frame))) continue;
+    const direction = Math.sign(getCenterX(to) - getCenterX(from));
+    const start = getCenterX(from) + (direction * from.width) / 4;
+    const end = getCenterX(to) - (direction * to.width) / 4;
+    yield createPolyline(`fence ${phase}`, [start, from.top], [start, top], [end, top], [end, to.top - 0.6 * em]);
+    yield createArrowhead([end, to.top], 1, em);
+  }
+}
+
+/** Route a vertical line between adjacent cards whose nodes are in different partitions. */
+function* routePartitionBoundaries(frame: SceneData, { cards, columnGap, em }: Geometry): Generator<Wire> {
+  const names = usesGrid(frame) ? listTopLevelNodes(frame).map(({ name }) => name) : [];
+  for (let index = 1; index < names.length; index++) {
+    const pair = names.slice(index - 1, index + 1);
+    const partitions = pair.map((name) => findPartition(frame, name));
+    const [previous, card] = pair.map((name) => cards.get(name));
+    if (!previous || !card) continue;
+    const x = card.left - columnGap / 2;
+    if (!partitions.includes(-1) && partitions[0] !== partitions[1] && previous.top === card.top)
+      yield createPolyline("boundary", [x, card.top - 0.2 * em], [x, getBottom(card) + 0.2 * em]);
+  }
+}
+
+/** Return the wires of a frame in drawing order. */
+export function routeWires(frame: SceneData, geometry: Geometry): Wire[] {
+  return [routeClientWires, routeDeviceWires, routeFenceArrows, routePartitionBoundaries].flatMap((route) => [
+    ...route(frame, geometry),
+  ]);
+}
+
+/** Return the SVG path data of a wire. */
+export function formatPath({ shape, points: [first, ...rest] }: Omit<Wire, "className">) {
+  return `M${first}${shape === "curve" ? "C" : "L"}${rest.join(" ")}${shape === "polygon" ? "z" : ""}`;
+}

@@ -1,0 +1,22 @@
+import { render as advance_cell } from "./advance_cell";
+import { render as clickable_html } from "./clickable_html";
+import { render as cluster_view } from "./cluster_view";
+import { render as command_list } from "./command_list";
+import { render as input_listener } from "./input_listener";
+import { render as plot_panel } from "./plot_panel";
+import { render as splitter } from "./splitter";
+import { render as terminal } from "./terminal";
+import type { RenderView } from "./view";
+
+/** The views, by the `view` attribute of their `FrontendWidget` class. */
+// biome-ignore lint/suspicious/noExplicitAny: each view declares the state of its own model
+export const VIEWS: Record<string, RenderView<any>> = {
+  advance_cell,
+  clickable_html,
+  cluster_view,
+  command_list,
+  input_listener,
+  plot_panel,
+  splitter,
+  terminal,
+};

@@ -1,0 +1,218 @@
+// Reports clicks and keys in a Board's cluster view to the kernel, and shows the context menu of a selection.
+// The kernel may replace the diagram at any time, so elements are looked up by attribute and never cached.
+
+import type { InputListenerState, MenuMessage } from "../generated/messages";
+import { computeMenuPosition, createMenu, handleMenuKey } from "./menu";
+import type { ViewContext } from "./view";
+
+const SELECTABLE = "[data-hasim-selection]";
+const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
+const ACTION = "[data-hasim-action]"; // a button that runs a menu item of the selection in `data-hasim-target`
+const TEXT_INPUT =
+  "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
+const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
+const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab], .hasim-stepper";
+
+/** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
+function labelFields(root: HTMLElement): void {
+  root.querySelector(".hasim-action-more")?.setAttribute("aria-haspopup", "menu");
+  for (const page of root.querySelectorAll<HTMLElement>(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)"))
+    page.tabIndex = 0; // allow scrolling with the keyboard
+  for (const field of root.querySelectorAll<HTMLInputElement>(
+    "select, textarea, input:not([type=hidden]), [role=slider]",
+  )) {
+    const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
+    if (field.hasAttribute("aria-label") || field.hasAttribute("aria-labelledby") || labels.length) continue;
+    let ancestor = field.closest(".jupyter-widgets");
+    let name = field.placeholder || ancestor?.querySelector("label")?.textContent.trim() || "";
+    while (!name && ancestor && ancestor !== root) {
+      let sibling = ancestor.previousElementSibling;
+      while (sibling && (sibling.matches("button, select") || !sibling.textContent.trim()))
+        sibling = sibling.previousElementSibling;
+      name = sibling ? sibling.textContent.trim() : "";
+      ancestor = ancestor.parentElement;
+    }
+    field.setAttribute("aria-label", name.slice(0, 80) || "…");
+  }
+}
+
+/** Keep the Board's fields labeled, and report whether it is in or near the viewport. */
+function observeBoard(root: HTMLElement, { model, signal }: ViewContext<InputListenerState>): void {
+  let frameId = 0;
+  const relabel = () => {
+    frameId = 0;
+    labelFields(root);
+  };
+  const mutationObserver = new MutationObserver(() => {
+    if (!frameId) frameId = requestAnimationFrame(relabel);
+  });
+  const visibilityObserver = new IntersectionObserver(
+    (entries) => {
+      model.set(
+        "visible",
+        entries.some((entry) => entry.isIntersecting),
+      );
+      model.save_changes();
+    },
+    { rootMargin: "1500px" },
+  );
+  labelFields(root);
+  mutationObserver.observe(root, { childList: true, subtree: true });
+  visibilityObserver.observe(root);
+  signal.addEventListener("abort", () => {
+    mutationObserver.disconnect();
+    visibilityObserver.disconnect();
+  });
+}
+
+export function render(context: ViewContext<InputListenerState>): void {
+  const root = context.el.parentElement;
+  if (!root) return;
+  observeBoard(root, context);
+  listen(root, context);
+}
+
+function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerState>): void {
+  let menu: { box: HTMLElement; selection: string } | null = null;
+  let isActive = false; // whether the last input went to this view, as a Board can be displayed several times
+  let focused: string | null = null; // the focused selection, "" for the view itself, null if the focus is elsewhere
+  let framesToWatch = 0; // animation frames during which a lost focus is restored
+
+  const findView = () => root.querySelector<HTMLElement>(".hasim-board");
+  const findElement = (selection: string) =>
+    root.querySelector<HTMLElement>(
+      selection === OVERFLOW ? ".hasim-action-more" : `[data-hasim-selection="${CSS.escape(selection)}"]`,
+    );
+  const getTarget = (event: Event) => (event.target instanceof Element ? event.target : null);
+  const consume = (event: Event) => {
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  };
+
+  function closeMenu(restoreFocus: boolean) {
+    if (!menu) return;
+    const { box, selection } = menu;
+    box.remove();
+    menu = null;
+    findElement(selection)?.removeAttribute("aria-expanded");
+    if (restoreFocus) focus(selection);
+  }
+
+  function focus(selection: string) {
+    (findElement(selection) || findView())?.focus({ preventScroll: true });
+  }
+
+  /** Move the focus out of a dialog that is about to close. Large mode hides the toolbar along with it. */
+  const leaveDialog = () => focus(model.get("large") ? "" : OVERFLOW);
+
+  function openMenu(message: MenuMessage) {
+    closeMenu(false);
+    const { selection } = message;
+    const box = createMenu(message, selection !== OVERFLOW, (item) => {
+      model.send({ item, selection });
+      closeMenu(true);
+    });
+    box.classList.toggle("hasim-menu-large", model.get("large"));
+    document.body.append(box);
+    findElement(selection)?.setAttribute("aria-expanded", "true");
+    menu = { box, selection };
+    (box.querySelector("button") || box).focus({ preventScroll: true });
+    positionMenu();
+  }
+
+  /** Place the menu next to its selection, or close it if the selection has left the viewport. */
+  function positionMenu() {
+    if (!menu) return;
+    const { box, selection } = menu;
+    const anchor = (findElement(selection) || findView() || document.body).getBoundingClientRect();
+    if (anchor.bottom < 0 || anchor.top > innerHeight) return closeMenu(false);
+    const size = { width: box.offsetWidth, height: box.offsetHeight };
+    const { left, top } = computeMenuPosition(anchor, size, { width: innerWidth, height: innerHeight });
+    Object.assign(box.style, { left: `${left}px`, top: `${top}px` });
+  }
+
+  function onKey(event: KeyboardEvent) {
+    if (menu?.box.contains(getTarget(event))) {
+      consume(event);
+      return ["Escape", "Tab"].includes(event.key) ? closeMenu(true) : handleMenuKey(menu.box, event.key);
+    }
+    if (event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
+    const target = getTarget(event);
+    // The focused diagram was just replaced, or the Board fills the window.
+    const isFocusLost = target === document.body && (focused !== null || findView()?.closest(".hasim-fullscreen"));
+    isActive = !!isFocusLost || root.contains(target);
+    if (!target || !isActive) return;
+    if (target.closest(ACTION) && event.key === "Enter") return event.stopImmediatePropagation(); // the notebook would edit a cell
+    const selectable = target.closest<HTMLElement>(SELECTABLE);
+    if (selectable && (event.key === "Enter" || event.key === " ")) {
+      consume(event);
+      return model.send({ selection: selectable.dataset.hasimSelection });
+    }
+    if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
+    if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
+    if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
+    if (event.key === "Escape" && target.closest('[data-hasim-stepping="true"]')) return; // it also returns to the present
+    if (event.key === "Escape" && target.closest(".hasim-dialog")) leaveDialog();
+    consume(event);
+    model.send({ key: event.key });
+  }
+
+  function onClick(event: Event) {
+    const target = getTarget(event);
+    const wasOpen = menu?.selection;
+    if (menu && !menu.box.contains(target)) closeMenu(false);
+    isActive = root.contains(target);
+    if (!isActive) return;
+    if (target?.closest(".hasim-action-more") && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
+    if (target?.closest(".hasim-dialog-close")) leaveDialog();
+    const clicked = target?.closest<HTMLElement>(CLICKABLE);
+    const shortcut = target?.closest<HTMLElement>(ACTION);
+    if (shortcut) model.send({ item: shortcut.dataset.hasimAction, selection: shortcut.dataset.hasimTarget });
+    else if (clicked)
+      model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
+  }
+
+  function onFocus(event: Event) {
+    const target = getTarget(event);
+    if (target && findView()?.contains(target))
+      focused = target.closest<HTMLElement>(SELECTABLE)?.dataset.hasimSelection || "";
+    else if (target && target !== document.body && !target.closest(".hasim-menu")) focused = null;
+  }
+
+  function onMouseDown(event: Event) {
+    if (![root, menu?.box].some((box) => box?.contains(getTarget(event)))) focused = null;
+  }
+
+  /** Restore the focus, which is lost when the diagram is replaced or a button is disabled. */
+  function keepFocus() {
+    const active = document.activeElement;
+    const isUnusable =
+      active instanceof HTMLElement && root.contains(active) && (active.matches(":disabled") || !active.offsetParent);
+    if (isUnusable || (focused !== null && (!active || active === document.body))) focus(focused || "");
+    framesToWatch -= 1;
+    if (framesToWatch > 0) requestAnimationFrame(keepFocus);
+  }
+
+  function watchFocus() {
+    const isIdle = framesToWatch <= 0;
+    framesToWatch = 180;
+    if (isIdle) requestAnimationFrame(keepFocus);
+  }
+
+  function onMessage(message: { menu?: MenuMessage; done?: boolean }) {
+    if (message.menu && isActive) openMenu(message.menu);
+    if (message.done) watchFocus();
+  }
+
+  const capture = { capture: true, signal }; // run before the notebook's own handlers
+  const onScroll = (event: Event) => {
+    if (!menu?.box.contains(getTarget(event))) positionMenu();
+  };
+  window.addEventListener("keydown", onKey, capture);
+  window.addEventListener("scroll", onScroll, capture);
+  document.addEventListener("click", onClick, { signal });
+  document.addEventListener("mousedown", onMouseDown, capture);
+  document.addEventListener("focusin", onFocus, { signal });
+  model.on("msg:custom", onMessage);
+  signal.addEventListener("abort", () => closeMenu(false));
+}

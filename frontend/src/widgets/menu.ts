@@ -1,0 +1,54 @@
+// The context menu of a selection in the diagram, and the toolbar's menu.
+
+import { createButton, createElement } from "../dom";
+import type { MenuMessage } from "../generated/messages";
+
+const MARGIN_PX = 8;
+
+interface Size {
+  width: number;
+  height: number;
+}
+interface Position {
+  left: number;
+  top: number;
+}
+
+/** Return the position of a menu that overlaps its anchor and, if it fits, stays inside the viewport. */
+export function computeMenuPosition(anchor: Position & Size, menu: Size, viewport: Size): Position {
+  const left = Math.min(anchor.left + Math.min(anchor.width / 2, 40), viewport.width - menu.width - MARGIN_PX);
+  const top = Math.min(anchor.top + Math.min(anchor.height, 34), viewport.height - menu.height - MARGIN_PX);
+  return { left: Math.max(MARGIN_PX, left), top: Math.max(MARGIN_PX, top) };
+}
+
+export function createMenu(
+  { title, items, lang }: MenuMessage,
+  hasHeading: boolean,
+  onChoose: (key: string) => void,
+): HTMLElement {
+  const box = Object.assign(createElement("div", "hasim-menu"), { lang });
+  box.setAttribute("role", "menu");
+  box.setAttribute("aria-label", title);
+  if (hasHeading) box.appendChild(createElement("div", "", title)).setAttribute("role", "presentation");
+  for (const [key, label, disabledReason, checked] of items) {
+    const item = box.appendChild(createButton("", label, () => disabledReason || onChoose(key)));
+    item.dataset.hasimMenuItem = key;
+    item.onmouseenter = () => item.focus();
+    item.setAttribute("role", checked === null ? "menuitem" : "menuitemcheckbox");
+    if (checked !== null) item.setAttribute("aria-checked", String(checked));
+    if (disabledReason) {
+      item.setAttribute("aria-disabled", "true");
+      item.append(createElement("small", "", disabledReason));
+    }
+  }
+  return box;
+}
+
+/** Move the focus within a menu, or activate the focused item. */
+export function handleMenuKey(box: HTMLElement, key: string): void {
+  const items = [...box.querySelectorAll("button")];
+  const index = items.findIndex((item) => item.matches(":focus"));
+  const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: items.length - 1 }[key];
+  if (next !== undefined) items.at(next % items.length)?.focus();
+  else if (key === "Enter" || key === " ") items[index]?.click();
+}

@@ -1,0 +1,194 @@
+import { createBox, createButton, createElement } from "../../dom";
+import type { TerminalLabels, TerminalMessage, TerminalPaneState } from "../../generated/messages";
+import type { ViewContext } from "../view";
+import { removeDraft } from "./drafts";
+import { Editor } from "./editor";
+import { type InputView, isShellKey, type TerminalInput } from "./input";
+import { consume, getKeyName } from "./keys";
+import { isEditingKey } from "./line_editing";
+import { PlainScreen } from "./plain_screen";
+import type { Screen } from "./screen";
+import { createTextArea, loadCodeMirror } from "./text_field";
+import { type LoadedXterm, loadXterm, XtermScreen } from "./xterm_screen";
+
+const SCROLL_KEYS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
+const PAGE_KEYS: Record<string, number> = { PageUp: -1, PageDown: 1 };
+
+/** One view of the widget: the tabs of the nodes above the screen or the editor. */
+export class Pane implements InputView {
+  private readonly labels: Partial<TerminalLabels>;
+  private readonly tabs: HTMLButtonElement[];
+  private readonly hint = createElement("span", "hasim-terminal-hint");
+  private readonly host = createBox("hasim-terminal-screen");
+  private readonly body = createBox("hasim-terminal-body", this.host);
+  private readonly exit = Object.assign(createElement("span", ""), { tabIndex: -1 });
+  private readonly resizeObserver = new ResizeObserver(() => this.fit());
+  private readonly lifetime = new AbortController();
+  private screen: Screen;
+  private editor: Editor | null = null;
+  private createField = createTextArea;
+  private loading?: Promise<void>;
+  private isLoaded = false;
+  private unopenedXterm: LoadedXterm | null = null;
+
+  constructor(
+    private readonly model: ViewContext<TerminalPaneState>["model"],
+    private readonly el: HTMLElement,
+    readonly input: TerminalInput,
+  ) {
+    this.labels = model.get("labels") ?? {};
+    el.classList.add("hasim-terminal");
+    el.dataset.lmSuppressShortcuts = "true";
+    el.tabIndex = -1;
+    el.setAttribute("role", "group");
+    this.tabs = (model.get("nodes") ?? []).map((node) =>
+      createButton("hasim-terminal-node", node, () => this.selectNode(node)),
+    );
+    const nodes = createBox("hasim-terminal-nodes", ...this.tabs);
+    nodes.setAttribute("role", "group");
+    nodes.setAttribute("aria-label", this.labels.node ?? "");
+    const close = createButton("hasim-terminal-close", "×", () => input.enqueue({ type: "close" }, { first: true }));
+    close.title = this.labels.close ?? "";
+    close.setAttribute("aria-label", close.title);
+    el.replaceChildren(createBox("hasim-terminal-header", nodes, this.hint, close), this.body, this.exit);
+    this.screen = new PlainScreen(this.host, input);
+
+    this.host.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
+    this.host.addEventListener("paste", (event) => this.onPaste(event), { capture: true });
+    this.host.addEventListener("compositionend", () => {
+      if (this.unopenedXterm) setTimeout(() => this.fit());
+    });
+    el.addEventListener("keydown", (event) => this.onPaneKey(event), { signal: this.lifetime.signal });
+    this.resizeObserver.observe(this.host);
+  }
+
+  send(message: TerminalMessage): void {
+    this.model.send(message);
+  }
+
+  /** Adapt the screen to the pane. This waits until the pane is shown, because xterm.js cannot measure hidden text. */
+  private fit(): void {
+    if (this.lifetime.signal.aborted || !this.host.offsetWidth || !this.host.offsetHeight) return;
+    this.loading ??= this.loadComponents();
+    this.openXterm();
+    this.screen.fit();
+    this.draw();
+  }
+
+  private async loadComponents(): Promise<void> {
+    const [xterm, createField] = await Promise.all([loadXterm(this.input), loadCodeMirror()]);
+    if (this.lifetime.signal.aborted) return xterm?.widget.dispose();
+    this.isLoaded = true;
+    this.unopenedXterm = xterm;
+    if (createField) {
+      this.createField = createField;
+      this.editor?.replaceField(createField);
+    }
+    this.fit();
+  }
+
+  /** Replace the plain screen, keeping the line and the focus. */
+  private openXterm(): void {
+    if (!this.unopenedXterm || (this.screen instanceof PlainScreen && this.screen.isComposing)) return;
+    const hadFocus = this.host.contains(document.activeElement);
+    const screen = XtermScreen.open(this.host, this.unopenedXterm);
+    this.unopenedXterm = null;
+    if (!screen) return;
+    this.screen.readLine?.();
+    this.screen.dispose();
+    this.screen = screen;
+    if (hadFocus) this.focus();
+  }
+
+  draw(): void {
+    const { el, input, labels, screen } = this;
+    const { mode, node, title, label = "" } = input.state;
+    const hint = (mode === "editor" ? title : labels[mode === "running" ? "running_keys" : "keys"]) ?? "";
+    if (this.hint.title !== hint) this.hint.title = this.hint.textContent = hint;
+    for (const tab of this.tabs) tab.setAttribute("aria-pressed", String(tab.textContent === node));
+    el.setAttribute("aria-label", label);
+    screen.field.classList.add("hasim-terminal-input");
+    screen.field.setAttribute("aria-label", label);
+    screen.field.setAttribute("aria-description", labels.keys ?? "");
+    this.updateEditor();
+    if (!this.loading) return; // the pane has never been shown
+    screen.draw(input.getDisplay());
+    el.dataset.hasimMode = mode && this.isLoaded && !input.requests.isAwaitingReply ? mode : "busy";
+    if (this.model.get("wants_focus") && el.offsetParent) {
+      this.model.set("wants_focus", false);
+      this.model.save_changes();
+      // The user may already have focused a pane.
+      if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus();
+    }
+  }
+
+  private selectNode(node: string): void {
+    if (node !== this.input.state.node || this.input.isBusy) this.input.select(node);
+    this.focus();
+  }
+
+  private updateEditor(): void {
+    const { key, node } = this.input.state;
+    if (this.editor?.key !== key) {
+      const hadFocus = this.body.contains(document.activeElement);
+      if (this.editor && this.editor.initial.node === node) removeDraft(this.editor.key);
+      this.editor?.dispose();
+      this.editor = key ? new Editor(this.body, key, this.input, this.labels, this.createField) : null;
+      this.host.inert = this.editor !== null;
+      if (hadFocus) this.focus();
+    }
+    this.editor?.draw();
+  }
+
+  private focus(): void {
+    if (this.editor) this.editor.focus();
+    else this.screen.field.focus({ preventScroll: true });
+  }
+
+  private onKey(event: KeyboardEvent): void {
+    if (event.isComposing || event.keyCode === 229) return; // Enter confirms IME input instead of running the line
+    const key = getKeyName(event);
+    const { input, screen } = this;
+    if (key === "Shift+Tab") event.stopPropagation(); // xterm.js would trap the focus
+    if (key === "Ctrl+c" && screen.hasSelection()) return;
+    const isRunning = input.state.mode === "running" && !input.requests.isAwaitingReply;
+    if (key === "Escape") this.el.focus({ preventScroll: true });
+    else if (event.key in PAGE_KEYS) screen.scrollPages(PAGE_KEYS[event.key]);
+    else if (key in SCROLL_KEYS && isRunning) screen.scrollLines(SCROLL_KEYS[key]);
+    else if (isShellKey(key) || (!screen.readLine && isEditingKey(key))) {
+      screen.readLine?.();
+      if (!input.getDisplay().isFullScreen) screen.scrollToBottom();
+      input.press(key);
+      if (key === "Enter" && !screen.readLine) screen.field.value = ""; // xterm.js leaves some typed characters there
+    } else return;
+    consume(event);
+  }
+
+  /** After Escape, the pane itself has the focus: Tab moves to the next control, and Enter returns to the terminal. */
+  private onPaneKey(event: KeyboardEvent): void {
+    event.stopPropagation();
+    if (event.target !== this.el) return;
+    if (getKeyName(event) === "Tab") this.exit.focus({ preventScroll: true });
+    if (event.key === "Enter") {
+      event.preventDefault();
+      this.focus();
+    }
+  }
+
+  private onPaste(event: ClipboardEvent): void {
+    const text = event.clipboardData?.getData("text/plain") ?? "";
+    if (this.screen.readLine && !/[\r\n]/.test(text)) return;
+    consume(event);
+    this.screen.readLine?.();
+    this.screen.scrollToBottom();
+    this.input.insert(text);
+  }
+
+  dispose(): void {
+    this.lifetime.abort();
+    this.resizeObserver.disconnect();
+    this.unopenedXterm?.widget.dispose();
+    this.editor?.dispose();
+    this.screen.dispose();
+  }
+}

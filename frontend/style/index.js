@@ -1,0 +1,4 @@
+import "./widgets.css";
+import "./dock.css";
+import "./notebook.css";
+import "./backup.css";

@@ -1,0 +1,53 @@
+// Diagram data with default values for the fields that a test does not specify.
+
+import type { FrameData, InstanceData, NodeData } from "../src/generated/messages";
+
+export const createInstance = (id: string, position: number): InstanceData => ({
+  id,
+  position,
+  key: id,
+  kind: "service",
+  group: "",
+  clone: "",
+  role: "",
+  css_class: "",
+  untracked: false,
+  note: "",
+  selection: "",
+});
+
+export const createNode = (name: string, resources: InstanceData[] = []): NodeData => ({
+  name,
+  resources,
+  state: "online",
+  kind: "",
+  host: "",
+  label: "",
+  short_label: "",
+  dc: false,
+  quorate: true,
+  partition: 0,
+  selection: "",
+  restrictions: [],
+});
+
+export const createFrame = (fields: Partial<FrameData>): FrameData => ({
+  time: 0,
+  clock: "",
+  nodes: [],
+  client: null,
+  inactive: [],
+  links: [],
+  partitions: null,
+  broken_links: [],
+  facts: {},
+  devices: [],
+  fencing: [],
+  warning: "",
+  monitors: {},
+  text: "",
+  duration: 0,
+  events: [],
+  messages: [],
+  ...fields,
+});

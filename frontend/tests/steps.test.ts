@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { InstanceData } from "../src/generated/messages";
+import { shortenLogLine } from "../src/widgets/cluster_view/caption";
+import { applyPresent, collectSlots, fillSlots, listEvents, locateFrame } from "../src/widgets/cluster_view/steps";
+import { locateCursor } from "../src/widgets/plot_panel";
+import { createFrame, createInstance, createNode } from "./factories";
+
+const [vip, ping] = ["vip", "ping"].map(createInstance);
+const createScene = (...resources: InstanceData[]) => createFrame({ nodes: [createNode("node1", resources)] });
+const createEvent = (text: string) => ({ text, time: 0, clock: "", log: "", messages: [] });
+
+test("the present state replaces only an earlier frame of its own animation, in a copy", () => {
+  const data = { number: 2, frames: [createFrame({ time: 5 })] };
+  const getTime = (number: number, time: number) =>
+    applyPresent(data, { number, frame: createFrame({ time }) }).frames[0].time;
+  assert.deepEqual([getTime(2, 9), getTime(1, 9), getTime(3, 9), getTime(2, 4)], [9, 5, 5, 5]);
+  assert.equal(applyPresent(data, null).frames[0].time, 5);
+});
+
+test("an event without its own state shows the state of its frame", () => {
+  const frames = [
+    { ...createScene(vip), events: [{ ...createScene(), ...createEvent("first") }, createEvent("second")] },
+    createFrame({ events: [createEvent("third")] }),
+  ];
+  assert.deepEqual(
+    listEvents(frames)
+      .slice(0, 2)
+      .map(({ text, nodes }) => [text, nodes[0].resources]),
+    [
+      ["first", []],
+      ["second", [vip]],
+    ],
+  );
+  assert.deepEqual([locateFrame(frames, 0), locateFrame(frames, 1)], [1, 2]);
+});
+
+test("a resource that arrives later has a vacant slot in configuration order", () => {
+  const [before, after] = [createScene(ping), createScene(vip, ping)];
+  const slots = collectSlots([before, after]);
+  assert.deepEqual(fillSlots(before.nodes[0], slots), [{ ...vip, isVacant: true }, ping]);
+  assert.deepEqual(fillSlots(after.nodes[0], slots), [vip, ping]);
+  assert.deepEqual(fillSlots(before.nodes[0], null), [ping]);
+});
+
+test("a shortened log line keeps its time, sender and message", () => {
+  const line = "May 03 09:00:05 node1 pacemaker-attrd[1209]:  notice: Setting pingd[node1]: 1000 -> 0 | from node1";
+  assert.equal(shortenLogLine(line), "09:00:05 node1 pacemaker-attrd: Setting pingd[node1]: 1000 -> 0");
+});
+
+test("the time cursor is placed on the axis of a centered image, and hidden outside it", () => {
+  const axis = { start: 10, end: 20, left: 0.5, right: 1, top: 0.25, bottom: 0.75 };
+  const box = { left: 0, top: 0, width: 600, height: 200 };
+  assert.deepEqual(locateCursor(axis, 15, box, 2), { left: 400, top: 50, height: 100 });
+  assert.equal(locateCursor(axis, 9, box, 2), null);
+});

@@ -1,0 +1,609 @@
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[181],{58(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+.hasim-notice.hasim-backup-offline {
+  position: absolute; top: 72px; right: 4%; z-index: 100;
+  display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
+  box-sizing: border-box; width: max(42%, 320px); max-width: 92%; padding: 20px;
+  font-size: 15px; line-height: 1.5; color: var(--jp-ui-font-color0); background: var(--jp-layout-color1);
+  border: 2px solid var(--jp-warn-color1); border-radius: 8px; box-shadow: var(--jp-elevation-z6);
+}
+.hasim-backup-offline strong { font-size: 18px; }
+.hasim-notice .hasim-backup-download {
+  padding: 8px 16px; font: inherit; font-weight: 700; color: var(--jp-ui-inverse-font-color1); background: var(--jp-brand-color1);
+  border: 0; border-radius: 6px; cursor: pointer;
+}
+/* Without a server, the session cannot be restored. */
+.hasim-server-gone .hasim-dock .hasim-notice { display: none; }
+.hasim-backup-open .jp-ToolbarButtonComponent .jp-ToolbarButtonComponent-label { color: var(--jp-content-link-color); }
+.hasim-backup-offer { gap: 8px; max-width: 520px; line-height: 1.5; }
+.hasim-backup-offer p { margin: 0; }
+`,""]),a.d(i,{},{A:s})},742(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=a.n(t),n=a(417),m=a.n(n),h=new URL(a(924),a.b),l=s()(o()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the tabs and the status bar. Only panels scroll. */
+.hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
+  width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
+.hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
+.hasim-controls > * { flex: none; }
+.hasim-controls > .hasim-note-bar { margin: 0; }
+.hasim-controls .widget-hbox { flex-wrap: wrap; align-items: center; }
+.hasim-controls .jupyter-button { flex-shrink: 0; }
+.hasim-controls .hasim-unlabeled > .widget-label { position: absolute; width: 1px; height: 1px; margin: 0; clip-path: inset(50%); }
+.hasim-controls > .hasim-split { flex: 1 1 0; min-height: 0; overflow: hidden; }
+.hasim-split > .hasim-diagram-pane { flex: 0 0 var(--hasim-share, 58%); min-width: 0; min-height: 0; margin: 0; overflow: hidden; }
+.hasim-split > .hasim-splitter { flex: 0 0 7px; margin: 0; cursor: row-resize; touch-action: none; user-select: none; outline-offset: -2px;
+  border-top: 1px solid var(--hasim-divider); background: linear-gradient(var(--hasim-border) 0 0) center / 36px 2px no-repeat var(--hasim-surface); }
+.hasim-split > .hasim-splitter:hover { background-color: var(--hasim-accent-surface); }
+.hasim-split > .hasim-panels { flex: 1 1 0; min-width: 0; min-height: 0; overflow: hidden; }
+/* When the Board is docked above a narrow notebook, place the tabs beside the diagram. */
+.hasim-dock-top:not(.hasim-fullscreen) {
+  & .hasim-split { flex-direction: row; }
+  & .hasim-splitter { cursor: col-resize; border-top: 0; background-size: 2px 36px; }
+}
+
+.hasim-controls > .hasim-toolbar { container-type: inline-size; flex-wrap: nowrap; padding: 3px 6px; overflow: hidden; border-bottom: 1px solid var(--hasim-divider); }
+.hasim-toolbar > .widget-dropdown { flex: 0 1 10em; width: auto; min-width: 4em; font-size: var(--jp-widgets-font-size); }
+.hasim-toolbar > .hasim-action-target { flex-basis: 6.5em; min-width: 6em; }
+.hasim-toolbar select { min-width: 0; text-overflow: ellipsis; }
+.hasim-toolbar > .jupyter-button { display: flex; align-items: center; justify-content: center; width: auto; padding: 0 8px; }
+.hasim-toolbar > .hasim-action-undo { margin-left: auto !important; }
+.hasim-toolbar > .hasim-action-play { min-width: 5.8em; }
+/* A font size of zero hides the label visually but keeps it available to screen readers. */
+.hasim-toolbar > .hasim-action-more { min-width: var(--jp-widgets-inline-height); font-size: 0; }
+.hasim-toolbar > .jupyter-button > i { font-size: var(--jp-widgets-font-size); }
+.hasim-toolbar > .jupyter-button.hasim-action-more > i { margin: 0; }
+@container (width < 608px) {
+  .hasim-toolbar > :is(.hasim-action-undo, .hasim-action-play) { min-width: 30px; font-size: 0; }
+  .hasim-toolbar > .jupyter-button:is(.hasim-action-undo, .hasim-action-play) > i { margin: 0; }
+}
+
+.hasim-controls:not(.hasim-large) .hasim-panels { --jp-widgets-inline-height: 24px; }
+.hasim-panels .jupyter-widget-tab.jupyter-widget-tab {
+  flex: 1 1 0; height: 100%; min-height: 0; margin: 0;
+  & > .lm-TabBar { flex: none; min-height: 0; overflow: auto hidden; scrollbar-width: none; background: var(--hasim-surface); box-shadow: inset 0 -1px var(--hasim-divider); }
+  & > .lm-TabBar .lm-TabBar-tab { flex: none; min-width: 0; min-height: 0; margin: 0; padding: 0 9px; border: 0; transform: none; line-height: 2;
+    color: var(--hasim-muted); background: none; cursor: pointer; outline-offset: -2px; }
+  & > .lm-TabBar .lm-TabBar-tab::before { content: none; }
+  & > .lm-TabBar .lm-TabBar-tabLabel { line-height: inherit; }
+  & > .lm-TabBar .lm-TabBar-tab:is(:hover, .lm-mod-current) { color: var(--hasim-text); }
+  & > .lm-TabBar .lm-TabBar-tab.lm-mod-current { box-shadow: inset 0 -2px var(--hasim-accent); }
+  & > .widget-tab-contents { flex: 1 1 0; min-height: 0; padding: 0; border: 0; overflow: hidden; }
+  &.hasim-subtabs > .lm-TabBar { padding: 3px 6px; background: none; box-shadow: none; }
+  &.hasim-subtabs > .lm-TabBar .lm-TabBar-tab { padding: 0 10px; border-radius: 1em; line-height: 1.6; }
+  &.hasim-subtabs > .lm-TabBar .lm-TabBar-tab.lm-mod-current { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
+}
+.hasim-panels .hasim-page { height: 100%; padding: 2px 6px; overflow: auto; outline-offset: -2px; }
+.hasim-page > *, .hasim-fill > * { flex: none; }
+.hasim-page .widget-box { overflow: visible; }
+.hasim-page > .hasim-fill, .hasim-page-terminal > * { flex: 1 1 0; min-height: 0; }
+.hasim-page-terminal > .widget-hbox { flex-wrap: nowrap; align-items: stretch; }
+.hasim-page .widget-html-content { min-width: 0; }
+.hasim-page .widget-html:has(> .widget-html-content:empty) { display: none; }
+.hasim-page-message { padding: 12px; color: var(--hasim-muted); }
+.hasim-panels > .hasim-dialog, .hasim-dialog > .hasim-page { flex: 1 1 0; min-height: 0; }
+.hasim-dialog-header { flex: none; justify-content: space-between; padding: 0 6px 0 10px; background: var(--hasim-surface); border-bottom: 1px solid var(--hasim-divider); }
+
+/* Beside a notebook, the terminal covers the drawer that dock_panel.ts reserves, and the plots take its place in the Board. */
+.hasim-drawer-open .hasim-panels .hasim-page-terminal { display: flex !important; position: fixed; left: 0; bottom: 0; box-sizing: border-box;
+  width: var(--hasim-drawer-width, 50%); height: var(--hasim-drawer-height, 50%); padding: 0; }
+.hasim-dock:not(.hasim-dock-top, .hasim-fullscreen) {
+  & .hasim-page-plots:has(~ .hasim-page-terminal:not(.lm-mod-hidden)) { display: flex !important; }
+  &:not(.hasim-drawer-open) .hasim-panels .hasim-page-terminal { display: none; }
+}
+.hasim-drawer-open .hasim-panels .hasim-tabs.jupyter-widget-tab.jupyter-widget-tab > .lm-TabBar .lm-TabBar-tab {
+  &:first-child:has(+ .lm-mod-current) { color: var(--hasim-text); box-shadow: inset 0 -2px var(--hasim-accent); }
+  &:nth-child(2) { color: var(--hasim-text); background: var(--hasim-accent-surface); box-shadow: inset 0 -1px var(--hasim-divider); }
+}
+
+/* During an investigation, the terminal fills the Board, so that the ticket stays visible beside it. */
+.hasim-investigating > .hasim-page-terminal { flex: 1 1 0; min-height: 0; }
+.hasim-controls.hasim-investigating .hasim-terminal-close { display: none; }
+.hasim-trial-note > .widget-html-content { min-width: 0; line-height: 1.45; white-space: pre-wrap; overflow-wrap: anywhere; }
+
+/* The list of incidents. */
+.hasim-incidents {
+  & .jupyter-widget-Collapse-contents { max-height: 240px; padding: 0; overflow: auto; }
+  & table { width: 100%; border-collapse: collapse; color: var(--hasim-text); }
+  & :is(td, th) { padding: 3px 6px; text-align: left; border-bottom: 1px solid var(--hasim-divider); }
+  & :is(th, td + td, b) { white-space: nowrap; }
+  & th { position: sticky; top: 0; background: var(--hasim-surface); }
+  & button { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-align: left; text-decoration: underline; cursor: pointer; }
+}
+
+/* The controls of the plot share the row of the tabs, if it is wide enough. */
+.hasim-panels .hasim-page.hasim-page-plots { padding: 0; container-type: inline-size; overflow: visible; }
+.hasim-panels .hasim-tabs.jupyter-widget-tab.jupyter-widget-tab > .widget-tab-contents { overflow: visible; }
+.hasim-controls .hasim-plot-controls { flex-wrap: nowrap; justify-content: end; }
+.hasim-plot-controls > .widget-dropdown { flex: 0 1 auto; width: auto; min-width: 0; }
+.hasim-plot-controls > .widget-dropdown.hasim-plot-kind { min-width: 90px; }
+.hasim-plot-controls select { min-width: 0; text-overflow: ellipsis; }
+.hasim-plot-controls > .jupyter-button { padding: 0 5px; }
+@container (width >= 600px) {
+  .hasim-controls:not(.hasim-large) .hasim-plot-controls { position: absolute; z-index: 2; right: 0; bottom: 100%; max-width: calc(100% - 365px);
+    --jp-widgets-inline-height: 22px; --jp-widgets-font-size: 12px; }
+}
+.hasim-fill > .hasim-plot { position: relative; flex: 1 1 0; min-height: 0; margin: 0; overflow: auto; color: var(--hasim-muted); }
+.hasim-time-cursor { position: absolute; width: 2px; margin-left: -1px; background: var(--hasim-text); pointer-events: none; }
+.hasim-time-cursor::after { content: ""; position: absolute; bottom: -5px; left: -4px; width: 10px; height: 10px; border-radius: 50%; background: var(--hasim-accent); }
+.hasim-plot img { display: block; max-width: none; margin: 0 auto; } /* A wide plot scrolls, because its text would be too small if it shrank. */
+.hasim-plot img:not([width]) { width: 100%; height: 100%; object-fit: contain; }
+.hasim-fill > .hasim-configure-text { flex: 1 0 8em; align-items: stretch; }
+.hasim-configure-text textarea { resize: none; font-family: var(--jp-code-font-family, monospace); line-height: 1.4; white-space: pre; }
+.hasim-fill > .hasim-logs-box { flex: 1 1 0; }
+.hasim-logs { display: flex; flex-direction: column; box-sizing: border-box; height: 100%; }
+.hasim-why p { margin: 2px 0 4px; }
+.hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
+
+/* The status bar has one line. Longer notices extend upward over the tabs, so that nothing moves. */
+.hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
+.hasim-controls .hasim-log samp { font: inherit; }
+.hasim-controls:not(.hasim-large) > .hasim-status-bar {
+  z-index: 3; flex-wrap: nowrap; align-items: end; height: 22px; overflow: visible; background: var(--hasim-surface); box-shadow: inset 0 1px var(--hasim-divider);
+  & > * { flex: 1 1 0; min-width: 0; max-height: 160px; margin: 0; overflow: auto; }
+  & .widget-html { height: auto; margin: 0; }
+  & .widget-html-content { min-width: 0; line-height: 1.4; }
+  & > .hasim-output { border-top: 1px solid var(--hasim-divider); background: var(--hasim-surface); }
+  & > .hasim-output:has(> .widget-html-content:empty) { display: none; }
+  & :is(.hasim-log, [role="status"]) { padding: 0 10px; overflow: hidden; font-size: 12px; line-height: 21px; white-space: nowrap; text-overflow: ellipsis; outline-offset: -2px; }
+  & .hasim-log samp { color: var(--hasim-muted); }
+  & :is(.hasim-log:is(:focus, .hasim-failed), [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & .hasim-failed samp { color: var(--hasim-error); }
+  & [role="alert"] { margin: 0 !important; }
+  & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
+  & > .hasim-offer { flex-grow: 3; padding: 4px 0; }
+  & > .hasim-offer > .widget-hbox { padding: 0 8px; }
+}
+
+.hasim-menu { position: fixed; z-index: 10000; max-height: 80vh; padding: 4px; overflow: auto; border: 1px solid var(--hasim-border); border-radius: 6px;
+  color: var(--hasim-text); background: var(--hasim-background); box-shadow: 0 3px 12px rgb(0 0 0 / 30%); font: 13px / 1.3 var(--jp-ui-font-family, sans-serif); }
+.hasim-menu-large { font-size: 22px; }
+.hasim-menu > div { padding: 2px 10px 4px; font-weight: bold; }
+.hasim-menu button { display: flex; gap: 1.5em; justify-content: space-between; align-items: baseline; width: 100%; padding: 5px 10px; border: 0; border-radius: 4px;
+  color: inherit; background: none; font: inherit; text-align: left; cursor: pointer; }
+.hasim-menu button:focus { background: var(--hasim-accent-surface); }
+.hasim-menu [aria-disabled] { color: var(--hasim-muted); cursor: default; }
+.hasim-menu [aria-checked="true"]::after { content: "✓" / ""; color: var(--hasim-accent); }
+.hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
+[data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
+
+/* The lecture note for the current scene. */
+.hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); margin: 4px 0; padding: 6px 12px; font-size: 17px; }
+.hasim-note p { margin: 0; }
+
+/* The outage search. */
+.hasim-outages-find { align-self: flex-start; }
+.hasim-outages .widget-html-content { line-height: 1.4; }
+.hasim-outages p { margin: 2px 0; }
+.hasim-outages-back { align-self: flex-start; }
+.hasim-outages-finding.widget-hbox { flex: none; flex-wrap: nowrap; align-items: flex-start; padding: 4px 0; border-top: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
+.hasim-outages-finding > .widget-html { flex: 1 1 0; min-width: 0; }
+.hasim-outages-summary { font-weight: 600; }
+.hasim-outages-effects table { border-collapse: collapse; }
+.hasim-outages-effects caption { text-align: left; font-weight: 600; }
+.hasim-outages-effects :is(td, th) { text-align: left; vertical-align: top; padding: 2px 10px 2px 0; border-bottom: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
+.hasim-outages-lost td { font-weight: 600; }
+
+/* The question of a %%predict cell. */
+.hasim-unanswered { border-left: 5px solid var(--hasim-accent); padding: 2px 0 6px 10px; background: var(--jp-layout-color2, var(--hasim-surface)); }
+.hasim-unanswered .jupyter-button { background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--hasim-accent); }
+.hasim-predict-verdict { margin: 2px 8px; }
+`,""]),a.d(i,{},{A:l})},884(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
+.hasim-cluster-view .hasim-caption { flex: none; font-size: 14px; line-height: 1.35; }
+.hasim-cluster-view .hasim-caption-text { min-height: 2.75em; }
+.hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
+.hasim-cluster-view .hasim-headline p { margin: 0; }
+.hasim-cluster-view .hasim-question { color: var(--hasim-warning); }
+/* The log line uses the proportional font, in which most messages fit. */
+.hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
+  font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
+.hasim-cluster-view .hasim-log-line:empty { display: none; }
+.hasim-cluster-view .hasim-stepper { display: flex; gap: .4em; align-items: center; font-size: 12px; white-space: nowrap; }
+.hasim-cluster-view .hasim-stepper button { flex: none; height: 2em; padding: 0 .7em; border: 1px solid var(--hasim-border); border-radius: 3px;
+  font: inherit; color: inherit; background: none; cursor: pointer; }
+.hasim-cluster-view .hasim-stepper button:hover { background: color-mix(in srgb, currentColor 7%, transparent); }
+.hasim-cluster-view .hasim-stepper button[aria-disabled="true"] { opacity: .45; background: none; cursor: default; }
+.hasim-cluster-view .hasim-stepper :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
+.hasim-cluster-view .hasim-step-back::before { content: "‹ " / ""; }
+.hasim-cluster-view .hasim-step-next::after { content: " ›" / ""; }
+.hasim-cluster-view .hasim-scrubber { flex: 1; min-width: 2em; height: 2em; margin: 0; accent-color: var(--hasim-accent); }
+.hasim-cluster-view :is(.hasim-clock, .hasim-step-counter) { color: var(--hasim-muted); font-variant-numeric: tabular-nums; }
+.hasim-cluster-view .hasim-step-counter { min-width: 3em; text-align: center; }
+.hasim-cluster-view[data-hasim-stepping="true"] :is(.hasim-clock, .hasim-step-counter) { color: var(--hasim-accent); }
+`,""]),a.d(i,{},{A:s})},290(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The cluster view. */
+.hasim-cluster-view {
+  --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
+  position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
+  color: var(--hasim-view-foreground); background: var(--hasim-view-background); font: 14px/1.4 var(--jp-ui-font-family, sans-serif);
+}
+.hasim-cluster-view *, .hasim-cluster-view *::before { box-sizing: border-box; }
+/* The result of a prediction appears in both the widget and the saved output. Show only one copy. */
+.jp-OutputArea:has(> * > .jp-RenderedHTML > figure.hasim-result) .hasim-predict figure.hasim-result { display: none; }
+.hasim-cluster-view .hasim-announcement { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
+`,""]),a.d(i,{},{A:s})},90(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+.hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
+.hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
+.hasim-command code {
+  flex: 0 1 auto; background: var(--hasim-surface); color: var(--hasim-text); border: 1px solid var(--hasim-divider); border-radius: 4px;
+  padding: 1px 6px; font: 12.5px/1.35 'DejaVu Sans Mono', 'Noto Sans Mono CJK JP', monospace;
+  white-space: pre-wrap; overflow-wrap: anywhere; user-select: all;
+}
+.hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
+`,""]),a.d(i,{},{A:s})},989(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+.hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex;
+  flex-direction: column; justify-content: center; }
+.hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
+  border-radius: 10px; font-size: 20px; text-align: center; padding: 20px; }
+.hasim-cluster-view .hasim-diagram {
+  /* The scripts override these properties. */
+  --hasim-columns: 1; --hasim-viewport-height: 0px; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
+  flex: none; position: relative; isolation: isolate; display: flex; flex-direction: column; align-items: center; gap: .6em;
+  width: 100%; min-height: min(var(--hasim-viewport-height), 19em); padding: 4px; line-height: 1.25;
+  &.measuring { position: absolute; visibility: hidden; }
+  & .hasim-icon { width: 1.25em; height: 1.25em; flex: none; fill: none; stroke: currentColor; stroke-width: 1.8; stroke-linecap: round; stroke-linejoin: round; }
+
+  /* Wires */
+  & .hasim-wires { position: absolute; inset: 0; width: 100%; height: 100%; z-index: -1; overflow: visible; }
+  & .hasim-wire { fill: none; stroke: var(--hasim-border); stroke-width: .1em; stroke-linejoin: round; }
+  & .hasim-wire:is(.served, .mounted) { stroke: var(--hasim-ok); stroke-width: .22em; }
+  & .hasim-wire.vote { stroke: var(--hasim-accent); stroke-width: .22em; }
+  & .hasim-wire:is(.refused, .lost, .conflict, .fence, .boundary) { stroke: var(--hasim-error); stroke-width: .22em; }
+  & .hasim-wire:is(.refused, .lost, .failed) { stroke-dasharray: .2em .4em; }
+  & .hasim-wire.boundary { stroke-dasharray: .5em .3em; stroke-width: .25em; }
+  & .hasim-wire.arrowhead { fill: var(--hasim-error); stroke: none; }
+
+  /* The client and the devices */
+  & :is(.hasim-client, .hasim-device) { display: flex; gap: .5em; align-items: center; padding: .2em .9em; border: 2px solid var(--hasim-border);
+    border-radius: 1.1em; background: var(--hasim-view-background); }
+  & .hasim-client { margin-bottom: .6em; }
+  & .hasim-client.served { border-color: var(--hasim-ok); color: var(--hasim-ok); }
+  & .hasim-client.refused { border-color: var(--hasim-error); color: var(--hasim-error); border-style: dashed; }
+  & .hasim-devices { display: flex; gap: .3em .6em; justify-content: center; align-items: start; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-devices.dense { flex-wrap: wrap; }
+  & .hasim-devices:has(> :nth-child(3)) .hasim-device:not(:has(.hasim-device-note)) .hasim-device-title { display: block; white-space: nowrap; }
+  & .hasim-device.gateway { flex: none; }
+  & .hasim-nodes + .hasim-devices { margin-top: 1.4em; }
+  & .hasim-device:not(.gateway, .other) { border-radius: .35em; padding-inline: .6em; }
+  & .hasim-device:not(.gateway, .other) .hasim-device-title { font-weight: 600; }
+  & .hasim-device:is(.error, .missing) { border-color: var(--hasim-error); color: var(--hasim-error); }
+  & .hasim-device.missing { border-style: dashed; }
+  & .hasim-device.accent { border-color: var(--hasim-accent); color: var(--hasim-accent); }
+  & .hasim-device-note { display: block; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-device:is(.error, .accent, .lost) .hasim-device-note { font-weight: 600; }
+  & .hasim-device.lost .hasim-device-note { color: var(--hasim-error); }
+
+  /* Nodes */
+  & .hasim-nodes { flex: 1 0 auto; display: flex; width: 100%; justify-content: center; }
+  &.with-fence-arrow .hasim-nodes { margin-top: 1.3em; }
+  & .hasim-nodes.grid { flex: none; min-height: min(9em, .4 * var(--hasim-viewport-height)); display: grid; grid-template-columns: repeat(var(--hasim-columns), minmax(0, 22em)); gap: .6em .9em; }
+  & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .25em; min-width: 0; padding: 0 .5em .5em;
+    border: 2px solid var(--hasim-ok); border-radius: .65em; background: var(--hasim-view-background); }
+  & .hasim-nodes > .hasim-node { flex: 0 1 28em; }
+  & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .35em .1em .1em; }
+  & :is(.hasim-node-name, .hasim-resource-id) { max-width: 100%; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+  & .hasim-node-state { margin-left: auto; font-size: clamp(.85em, 11px, 1em); color: var(--hasim-muted); text-align: right; }
+  & .hasim-dc { font-size: clamp(.78em, 11px, 1em); border: 1px solid var(--hasim-border); border-radius: .3em; padding: 0 .3em; text-decoration: none; }
+  & .hasim-node.remote { border-style: double; border-width: 4px; }
+  & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) { border-color: var(--hasim-warning); }
+  & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) > * > .hasim-node-state { color: var(--hasim-warning); font-weight: 600; }
+  & .hasim-node.inquorate { background: color-mix(in srgb, var(--hasim-warning-surface) 35%, var(--hasim-view-background)); }
+  & .hasim-node:is(.off, .offline, .booting, .stopped) { border: 2px dashed var(--hasim-border); color: var(--hasim-muted); background: var(--hasim-surface); }
+  & .hasim-node:is(.unclean, .fencing), & .hasim-node:has(.duplicate) { border-color: var(--hasim-error); }
+  & .hasim-node:is(.unclean, .fencing) > * > .hasim-node-state { color: var(--hasim-error); font-weight: 600; }
+
+  /* Resources */
+  & :is(.hasim-resources, .hasim-group) { display: flex; flex-direction: column; gap: .3em; }
+  & .hasim-group { padding: .1em .3em .3em; border: 1px solid var(--hasim-divider); border-radius: .5em; background: var(--hasim-surface); gap: .2em; }
+  & .hasim-group-name { font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); overflow-wrap: anywhere; }
+  & .hasim-resource { position: relative; display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; min-width: 0; padding: .18em .45em;
+    border: 1px solid var(--hasim-ok); border-left-width: .35em; border-radius: .4em; background: var(--hasim-view-background); }
+  & .hasim-resource.clone { margin: 0 .2em .2em 0; box-shadow: .2em .2em 0 -1px var(--hasim-view-background), .2em .2em 0 0 var(--hasim-border); }
+  & .hasim-resource > .hasim-tag { font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); }
+  & .hasim-resource-role { padding: 0 .4em; border-radius: .3em; font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); border: 1px solid var(--hasim-border); }
+  & .promoted .hasim-resource-role { background: var(--hasim-accent); border-color: var(--hasim-accent); color: var(--hasim-view-background); font-weight: 600; }
+  & .hasim-resource-note { margin-left: auto; font-size: clamp(.85em, 11px, 1em); text-align: right; }
+  & .hasim-previous-node { color: var(--hasim-ok); white-space: nowrap; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-resource.moved { font-weight: 700; }
+  & .hasim-resource.selected, & .hasim-inactive-resource.selected { background: var(--hasim-accent-surface); }
+  & .inquorate .hasim-resource { border-color: var(--hasim-warning); }
+  & .hasim-resource.pending { border-color: var(--hasim-warning); color: var(--hasim-warning); border-style: dashed; border-left-style: solid; }
+  & .hasim-resource:is(.dead, .failed, .duplicate) { border-color: var(--hasim-error); color: var(--hasim-error); font-weight: 600; background: var(--hasim-error-surface); }
+  & .hasim-resource.duplicate .hasim-resource-note::before { content: "⚠ "; }
+  & .hasim-resource.stopped { border-color: var(--hasim-border); border-style: dashed; color: var(--hasim-muted); }
+  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: clamp(.92em, 11px, 1em); overflow-wrap: anywhere; }
+  & .hasim-restriction.allowed { color: var(--hasim-warning); }
+  & .hasim-move-constraint { display: flex; gap: .2em; align-items: center; }
+  & .hasim-move-constraint > .hasim-restriction { flex: 1; min-width: 0; }
+  & .hasim-move-constraint > .hasim-restriction.allowed { color: var(--hasim-accent); }
+  & .hasim-move-constraint .hasim-resource-note { margin-left: 0; align-self: center; text-align: left; }
+  & .hasim-clear-move { flex: none; padding: .1em .45em; border: 1px solid var(--hasim-border); border-radius: .3em; font: inherit; font-size: max(11px, .85em);
+    color: var(--hasim-view-foreground); background: var(--hasim-view-background); cursor: pointer; }
+  & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; color: var(--hasim-error); }
+  & .hasim-inactive-resource { border: 1px dashed var(--hasim-error); border-radius: .4em; padding: 0 .5em; }
+
+  /* A vacancy keeps the place of a resource that is on the node at another moment of the animation. */
+  & .hasim-vacancy { display: flex; gap: .4em; align-items: center; max-width: 100%; padding: .18em .45em; border: 1px solid; overflow: hidden; white-space: nowrap; visibility: hidden; }
+  & .hasim-vacancy.clone { margin: 0 .2em .2em 0; }
+  & .hasim-group:not(:has(.hasim-resource)) { visibility: hidden; }
+
+  /* Messages take no space, so that nothing moves when they appear. */
+  & .hasim-message { padding: 0 .55em; border-radius: .7em; background: var(--hasim-error); color: var(--hasim-view-background);
+    font-size: max(11px, .85em); font-weight: 600; white-space: nowrap; pointer-events: none; }
+  & .hasim-message.monitor { position: absolute; z-index: 2; top: calc(100% + .3em); right: .3em; }
+  & .hasim-message.monitor::before { content: ""; position: absolute; bottom: 100%; right: 1em; border: .4em solid transparent; border-bottom-color: var(--hasim-error); }
+  & .hasim-node-messages { position: absolute; z-index: 2; inset: auto .5em calc(100% - .15em); display: flex; gap: .3em; pointer-events: none; }
+  & .hasim-link ~ .hasim-node > .hasim-node-messages { justify-content: end; }
+
+  /* Facts, countdowns, votes and scores */
+  & .hasim-node-footer { margin-top: auto; display: flex; flex-direction: column; gap: .25em; font-size: clamp(.88em, 11px, 1em); }
+  & .hasim-node-footer:empty { display: none; }
+  & .hasim-fact { display: flex; gap: .35em; color: var(--hasim-muted); overflow-wrap: anywhere; }
+  & .hasim-fact.ok { color: var(--hasim-ok); }
+  & .hasim-fact.warning { color: var(--hasim-warning); }
+  & .hasim-fact.error { color: var(--hasim-error); }
+  & .hasim-fact.error:is(.fence, .watchdog, .disk) { font-weight: 600; }
+  & .hasim-countdown { display: inline-flex; gap: .3em; align-items: center; color: var(--hasim-view-foreground); font-weight: 600; font-variant-numeric: tabular-nums; }
+  & .hasim-countdown::before { content: ""; flex: none; width: 1.1em; height: 1.1em; padding: .12em; border: 1px solid; border-radius: 50%;
+    background: conic-gradient(var(--hasim-accent) calc(var(--hasim-countdown-fraction) * 1turn), transparent 0) content-box; }
+  & .hasim-resource .hasim-countdown { margin-left: auto; font-size: clamp(.82em, 11px, 1em); font-weight: 400; color: var(--hasim-muted); }
+  & .hasim-resource .hasim-resource-note:empty + .hasim-countdown { margin-left: 0; }
+  & .hasim-votes { --hasim-vote-color: var(--hasim-ok); display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; }
+  & .hasim-votes.inquorate { --hasim-vote-color: var(--hasim-warning); }
+  & .hasim-votes b { color: var(--hasim-vote-color); }
+  & .hasim-votes-note { color: var(--hasim-muted); }
+  & .hasim-node-footer .hasim-votes { padding-top: .25em; border-top: 1px solid var(--hasim-divider); }
+  & .hasim-vote-marks { display: flex; gap: .18em; }
+  & .hasim-vote-marks i { width: .85em; height: .85em; border-radius: 50%; background: var(--hasim-vote-color); }
+  & .hasim-vote-marks .device { border-radius: .1em; background: var(--hasim-accent); }
+  & .hasim-vote-marks .missing { background: none; border: 1px solid var(--hasim-muted); }
+  & .hasim-score { padding: .15em .45em .25em; border-radius: .4em; background: var(--hasim-accent-surface); color: var(--hasim-view-foreground); }
+  & .hasim-score.chosen { box-shadow: inset 0 0 0 2px var(--hasim-accent); }
+  & .hasim-score.outdated { visibility: hidden; }
+  & .hasim-score-total { display: flex; gap: .4em; justify-content: space-between; align-items: baseline; overflow-wrap: anywhere; }
+  & .hasim-score-total b { flex: none; font-size: 1.35em; color: var(--hasim-accent); }
+  & .negative .hasim-score-total b { color: var(--hasim-error); }
+  & .hasim-score-term { display: flex; gap: .4em; font-size: clamp(.95em, 11px, 1em); overflow-wrap: anywhere; }
+  & .hasim-score-term b { flex: none; }
+  & .hasim-legend { display: flex; flex-wrap: wrap; gap: .1em 1em; justify-content: center; align-items: center; padding: .15em .3em .15em .7em;
+    border-radius: .4em; background: var(--hasim-accent-surface); font-size: clamp(.88em, 11px, 1em); }
+  & .hasim-constraint { display: flex; gap: .3em; align-items: center; }
+  & .hasim-legend-close { padding: 0 .4em; border: 0; background: none; color: inherit; font: inherit; font-size: 1.2em; line-height: 1; cursor: pointer; }
+
+  /* Links and partitions */
+  & .hasim-link { position: relative; flex: none; display: flex; flex-direction: column; justify-content: center; gap: 1em; }
+  & .hasim-nodes > .hasim-link { width: 3.2em; }
+  & .hasim-nodes > .hasim-link.redundant { width: 7em; }
+  & .hasim-nodes > .hasim-link.cut::before { content: ""; position: absolute; inset: 0 auto 0 calc(50% - .125em); border-left: .25em dashed var(--hasim-error); }
+  & .hasim-link-line { position: relative; display: flex; flex-direction: column; align-items: center; color: var(--hasim-muted); }
+  & .hasim-cable { display: grid; place-items: center; width: 100%; min-height: 1.2em; background: linear-gradient(var(--hasim-border) 0 0) center / 100% 2px no-repeat; }
+  & .hasim-link-name { font-size: clamp(.85em, 11px, 1em); text-align: center; background: var(--hasim-view-background); }
+  & .hasim-link-line.surviving { color: var(--hasim-ok); font-weight: 600; }
+  & .hasim-link-line.surviving .hasim-cable { background: linear-gradient(var(--hasim-ok) 0 0) center / 100% .25em no-repeat; }
+  & .hasim-link-line.cut { color: var(--hasim-error); font-weight: 700; }
+  & .hasim-link-line.cut .hasim-cable { background: linear-gradient(var(--hasim-error) 0 0) center / 100% .2em no-repeat; }
+  & .hasim-cable .hasim-icon { width: 2em; height: 2em; padding: .35em; border-radius: 50%; background: var(--hasim-error); color: var(--hasim-view-background);
+    stroke-width: 2.2; box-shadow: 0 0 0 .2em var(--hasim-view-background); }
+  & .hasim-diagram-footer { display: flex; flex-wrap: wrap; gap: .4em .8em; justify-content: center; align-items: center; }
+  & .hasim-network { display: flex; flex-wrap: wrap; gap: .3em 0; align-items: center; justify-content: center; font-size: clamp(.88em, 11px, 1em); }
+  & .hasim-network > .hasim-link { width: 3.4em; }
+  & .hasim-partition { --hasim-partition-color: var(--hasim-border); display: flex; flex-direction: column; align-items: center; gap: .1em; padding: .2em .6em;
+    border: 2px solid var(--hasim-partition-color); border-radius: .55em; background: var(--hasim-view-background); }
+  & .hasim-network:has(> .hasim-link) .hasim-partition { flex: 1 1 9em; max-width: max-content; }
+  & .hasim-partition:only-child { flex-flow: row wrap; justify-content: center; column-gap: 1.2em; }
+  & .hasim-partition .hasim-votes { justify-content: center; }
+  & .hasim-partition-members { display: flex; flex-wrap: wrap; gap: 0 .15em; align-items: center; justify-content: center; }
+  & .hasim-partition-members .hasim-link { width: .9em; }
+  & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.35em; height: 1.35em; border-radius: 50%;
+    background: var(--hasim-partition-color); color: var(--hasim-view-background); font-size: clamp(.92em, 11px, 1em); line-height: 1; }
+  & .hasim-partition-members .hasim-partition-label { margin-right: .25em; }
+  & .series-0 { --hasim-partition-color: var(--hasim-series-0); } & .series-1 { --hasim-partition-color: var(--hasim-series-1); }
+  & .series-2 { --hasim-partition-color: var(--hasim-series-2); } & .series-3 { --hasim-partition-color: var(--hasim-series-3); }
+  & .hasim-broken-link { margin-left: .4em; padding: .2em .5em; border: 2px dashed var(--hasim-error); border-radius: .55em; color: var(--hasim-error); font-weight: 600; }
+
+  /* Compact density: resources are side by side, and only abnormal states have a label. */
+  &:not([data-density="full"]) {
+    gap: .3em; padding-block: 2px; line-height: 1.2;
+    & .hasim-client { margin-bottom: .2em; }
+    & .hasim-nodes + .hasim-devices { margin-top: 1em; }
+    & :is(.hasim-client, .hasim-device) { padding-block: .1em; }
+    & .hasim-nodes.grid { gap: .35em .5em; }
+    & .hasim-node { gap: .15em; padding: 0 .25em .25em; }
+    & .hasim-node-header { padding-top: .1em; column-gap: .25em; }
+    & :is(.hasim-resource > .hasim-icon, .hasim-node-header > .hasim-icon, .hasim-tag, .hasim-resource-note:empty, .hasim-resource:not(.promoted) .hasim-resource-role),
+    & .hasim-node.online:not(.inquorate, .remote, .guest) > * > .hasim-node-state { display: none; }
+    & :is(.hasim-resources, .hasim-group) { flex-flow: row wrap; gap: .18em; align-items: center; }
+    & .hasim-group { padding: .12em; max-width: 100%; }
+    & .hasim-resource { padding: 0 .2em; border-left-width: 1px; max-width: 100%; }
+    & .dense :is(.hasim-score-term, .hasim-score-total span, .hasim-group-name, .hasim-previous-node, .hasim-fact:not(.ok, .warning, .error), .hasim-resource:not(.dead) .hasim-countdown) { display: none; }
+    & .hasim-node:is(.off, .booting) .hasim-resource-note { display: none; }
+    & .hasim-vacancy { padding: 0 .2em; }
+    & .hasim-vacancy > .hasim-icon { display: none; }
+    & .hasim-resource.dead .hasim-resource-id { text-decoration: line-through; }
+    & .dense + * .hasim-partition:only-child .hasim-partition-members { display: none; }
+    & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: clamp(.85em, 11px, 1em); }
+    & .dense .hasim-node:has(.hasim-score) .hasim-node-header { padding-right: 3.2em; }
+  }
+  &[data-density="minimal"] .hasim-vacancy { width: 1em; height: 1em; padding: 0; }
+  /* Minimal density: a healthy resource is a square with a tooltip. */
+  &[data-density="minimal"] .hasim-resource:not(.dead, .failed, .duplicate, .selected, .promoted, .moved) {
+    width: 1em; height: 1em; padding: 0; border-radius: .2em; background: var(--hasim-ok);
+    &:is(.pending, .stopped) { background: none; }
+    & > * { display: none; }
+  }
+
+  & :is([data-hasim-selection], [data-hasim-default-selection]) { cursor: pointer; }
+  & :is([data-hasim-selection]:not(.hasim-node-header):hover, [data-hasim-selection]:is(:focus-visible, [aria-expanded="true"]),
+    .hasim-node:hover:not(:has(:is([data-hasim-selection]:not(.hasim-node-header), .hasim-node):hover))) { outline: 3px solid var(--hasim-accent); outline-offset: 1px; }
+}
+@media (prefers-reduced-motion: no-preference) {
+  /* Animate only during playback, because repainting a wire continuously uses half a CPU core. */
+  .hasim-cluster-view[data-hasim-playing="true"] {
+    & .hasim-resource.pending { animation: hasim-pulse 1s ease-in-out var(--hasim-animation-delay) infinite alternate; }
+    & .hasim-wire:is(.served, .fence.pending) { stroke-dasharray: 9 7; animation: hasim-flow 1s linear var(--hasim-animation-delay) infinite; }
+  }
+  @keyframes hasim-pulse { to { opacity: .55; } }
+  @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
+}
+`,""]),a.d(i,{},{A:s})},257(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The panel that shows the Boards beside a notebook. */
+.hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
+.hasim-dock-split { contain: strict; }
+.hasim-dock.hasim-drawer-open { contain: size style !important; } /* lets the terminal extend beyond the dock */
+.hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
+.hasim-dock .hasim-controls.widget-vbox { height: 100%; border: 0; }
+.hasim-dock-bar:empty { display: none; }
+.hasim-dock-bar { flex: none; display: flex; gap: 6px; flex-wrap: wrap; padding: 4px 10px 0; }
+.hasim-dock-bar > button { font: inherit; color: var(--jp-ui-font-color1); background: var(--jp-layout-color2);
+  border: 1px solid var(--jp-border-color1); border-radius: 6px; padding: 2px 10px; cursor: pointer; }
+.hasim-dock-bar > button[aria-pressed="true"] { background: var(--jp-layout-color1); border-width: 2px; font-weight: 700; }
+.hasim-fullscreen { position: fixed; inset: 0; z-index: 9000; border: 0; }
+.hasim-fullscreen .hasim-dock-bar { display: none; }
+.hasim-dock > .hasim-loading { visibility: hidden; }
+.hasim-disconnected > :not(.hasim-dock-bar), .hasim-offline .hasim-live:not(.hasim-live *) { filter: grayscale(1); opacity: .45; pointer-events: none; }
+.hasim-disconnected .jupyter-widgets-disconnected::before { display: none !important; }
+.hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
+.hasim-docked .jp-OutputArea .hasim-controls { display: none; }
+/* A cell keeps its figure for export, but does not repeat what the Board shows. */
+@media screen { .hasim-connected .hasim-result[data-hasim-on-board] > img { display: none; } }
+/* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
+@media screen { [data-jp-theme-light="false"] .hasim-result > img { filter: invert(.93) hue-rotate(180deg); } }
+.hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
+`,""]),a.d(i,{},{A:s})},381(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and the Next button fill the window. */
+.hasim-large {
+  --hasim-large-font-size: max(20px, min(4vh, 2.7vw));
+  --jp-widgets-font-size: calc(.72 * var(--hasim-large-font-size));
+  --jp-widgets-inline-height: calc(1.4 * var(--hasim-large-font-size));
+  box-sizing: border-box; width: 100%; overflow: hidden; padding: 1.2vh 2vw; gap: .8vh; flex-wrap: nowrap;
+  background: var(--jp-layout-color1, var(--hasim-background));
+}
+.hasim-large.hasim-controls { height: 100vh; }
+.hasim-large > * { flex: none; margin: 0; }
+.hasim-large > .hasim-status-bar, .hasim-large.hasim-expanded > .hasim-split { display: contents; }
+.hasim-large :is(.hasim-autosave, .hasim-splitter), .hasim-large:not(.hasim-expanded) :is(.hasim-toolbar, .lm-TabBar, .hasim-plot-controls, .hasim-page:not(.hasim-page-plots), .hasim-subtabs) { display: none !important; }
+.hasim-large > .hasim-split > .hasim-diagram-pane { flex: 1 1 0; min-height: 30vh; width: 100%; display: flex; }
+.hasim-large > .hasim-split > .hasim-panels { flex: 0 0 42vh; }
+.hasim-large:not(.hasim-expanded) > .hasim-split {
+  flex: 1 0 40vh; flex-direction: row; gap: 1vw; container: hasim-split / size;
+  & > .hasim-panels { flex: 0 0 33%; }
+  & .hasim-page-plots { display: flex !important; }
+  /* If the note and the command output leave little height, the diagram needs the full width. */
+  @container hasim-split (height < 56vh) { & > .hasim-panels { display: none; } }
+}
+.hasim-large.hasim-expanded :is(.hasim-note-bar, .hasim-output:not(:has([role="alert"], .hasim-failed))) { display: none; }
+.hasim-large :is(.hasim-toolbar, .hasim-panels) { --jp-widgets-font-size: calc(.58 * var(--hasim-large-font-size)); --jp-widgets-inline-height: calc(1.15 * var(--hasim-large-font-size)); }
+.hasim-large > .hasim-lecture { order: 1; align-items: center; }
+.hasim-large.hasim-controls .jupyter-button { height: var(--jp-widgets-inline-height); line-height: var(--jp-widgets-inline-height); padding: 0 .8em; }
+.hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
+.hasim-large .hasim-lecture-position > .widget-html-content { align-self: center; line-height: 1.2; }
+.hasim-large .hasim-note { margin: 0; font-size: var(--hasim-large-font-size); line-height: 1.3; }
+.hasim-large .hasim-output { flex: 0 1 auto; margin: 0; max-height: 50vh; overflow: auto; display: flex; flex-direction: column-reverse; }
+.hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
+  white-space: pre-wrap; overflow-wrap: anywhere; font-size: calc(.52 * var(--hasim-large-font-size)); line-height: 1.35; }
+.hasim-large .hasim-panels .widget-html-content :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
+.hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
+
+.hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; }
+.hasim-large .hasim-cluster-view .hasim-caption { min-height: 0; flex: none; font-size: calc(.68 * var(--hasim-large-font-size)); line-height: 1.3; }
+.hasim-large .hasim-cluster-view :is(.hasim-stepper, .hasim-log-line) { font-size: .7em; }
+/* A scripted lecture has its own Back and Next buttons, so only Replay and the clock remain, beside the caption. */
+.hasim-large:has(> .hasim-lecture > .hasim-lecture-back:not([style*="display: none"])) .hasim-cluster-view {
+  & .hasim-caption { display: flex; gap: .6em; align-items: start; }
+  & .hasim-caption-text { flex: 1; min-width: 0; }
+  & .hasim-stepper { flex-direction: column; gap: .2em; }
+  & .hasim-stepper > :not(.hasim-replay, .hasim-clock) { display: none; }
+}
+.hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; container-type: size; word-break: keep-all; }
+/* If command output leaves little height, put the client, the nodes and the gateway in one row. */
+@container (min-aspect-ratio: 9/2) {
+  .hasim-large .hasim-cluster-view .hasim-diagram { flex-direction: row; }
+  .hasim-large .hasim-cluster-view .hasim-diagram .hasim-nodes { flex: 1 1 0; min-width: 0; align-self: stretch; }
+  .hasim-large .hasim-cluster-view .hasim-diagram > :not(.hasim-nodes) { flex: 0 1 auto; max-width: 20%; margin: 0; flex-wrap: wrap; }
+  .hasim-large .hasim-cluster-view .hasim-diagram > .hasim-diagram-footer:has(.hasim-partition ~ .hasim-partition) { flex: 0 0 42%; max-width: none; }
+  .hasim-large .hasim-cluster-view .hasim-wires { display: none; }
+}
+`,""]),a.d(i,{},{A:s})},11(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* CodeMirror detects wrapping from the computed style. The text below a saved, unanswered prediction stays hidden. */
+.hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
+.hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
+  white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
+.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput > * { display: none; }
+.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput::after {
+  content: var(--hasim-run-hint); }
+
+/* The animation is invisible. Its start event signals that a question has been rendered. */
+.hasim-unanswered { animation: hasim-question-shown 1ms; }
+@keyframes hasim-question-shown { from { outline-offset: 0; } }
+.hasim-unanswered:focus { outline: 3px solid var(--hasim-accent); outline-offset: -3px; }
+.hasim-predict-cell:is(:not(:has(.jp-OutputArea-child)), :has(.hasim-unanswered:not(.jupyter-widgets-disconnected))) + .jp-MarkdownCell .jp-MarkdownOutput > * {
+  display: none; }
+.hasim-predict-cell + .jp-MarkdownCell .jp-MarkdownOutput::after { color: var(--jp-ui-font-color2); font-style: italic; }
+.hasim-predict-cell:not(:has(.jp-OutputArea-child)) + .jp-MarkdownCell .jp-MarkdownOutput::after { content: var(--hasim-run-hint); }
+.hasim-predict-cell:has(.hasim-unanswered:not(.jupyter-widgets-disconnected)) + .jp-MarkdownCell .jp-MarkdownOutput::after { content: var(--hasim-answer-hint); }
+`,""]),a.d(i,{},{A:s})},152(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
+.hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
+  border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
+.hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
+.hasim-notice > button:first-of-type { border-color: var(--hasim-accent); font-weight: 700; }
+.hasim-notice > button:disabled { opacity: .5; cursor: progress; }
+`,""]),a.d(i,{},{A:s})},555(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+:root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
+[data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
+`,""]),a.d(i,{},{A:s})},560(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+.hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
+/* A pane needs 52em for 80 columns. */
+@container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
+
+.hasim-terminal {
+  display: flex; flex: 1 1 0; flex-direction: column; min-width: 0; margin: 0; box-sizing: border-box; overflow: hidden;
+  border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 4px;
+  background: var(--jp-layout-color0, var(--hasim-background)); color: var(--jp-ui-font-color0, var(--hasim-text));
+  font: 1em var(--jp-ui-font-family, sans-serif);
+}
+.hasim-large .hasim-terminals { font-size: 18px; }
+.hasim-terminal:focus-within { border-color: var(--hasim-accent); }
+.hasim-terminal:focus { outline: 2px solid var(--hasim-accent); outline-offset: -2px; }
+.hasim-terminal [hidden] { display: none; }
+.hasim-terminal button {
+  flex: none; min-width: 24px; min-height: 20px; padding: 0 6px; font: inherit; color: inherit; cursor: pointer;
+  background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 3px;
+}
+.hasim-terminal-nodes { display: flex; gap: 3px; min-width: 0; overflow-x: auto; scrollbar-width: thin; }
+.hasim-terminal .hasim-terminal-node { padding: 0 10px; outline-offset: -2px; }
+.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; }
+.hasim-terminal button[aria-pressed="true"], .hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
+
+.hasim-terminal-header, .hasim-editor-footer { display: flex; flex: none; align-items: center; gap: 6px; padding: 2px 4px; background: var(--hasim-surface); }
+.hasim-terminal-hint, .hasim-editor-hint { flex: 1 1 0; min-width: 0; color: var(--hasim-muted); }
+.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal[data-hasim-mode="editor"] .hasim-terminal-hint { font-weight: 600; color: inherit; }
+
+.hasim-terminal-body { position: relative; flex: 1 1 0; min-height: 0; }
+.hasim-terminal-screen, .hasim-editor-text, .hasim-editor-error, .hasim-editor-command {
+  font-family: Menlo, Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK JP", monospace;
+}
+.hasim-terminal-screen, .hasim-editor { position: absolute; inset: 0; }
+.hasim-terminal-screen[inert] { opacity: 0; }
+.hasim-terminal .jp-Terminal { height: 100%; min-width: 0; min-height: 0; }
+.hasim-terminal .jp-Terminal-body { padding: 3px 0 0 6px; }
+.hasim-terminal .jp-Terminal .xterm-viewport { background-color: transparent; }
+/* Only for screen readers. */
+.hasim-terminal-log { position: absolute; top: 0; width: 1px; height: 1px; margin: 0; overflow: hidden; clip-path: inset(50%); }
+
+.hasim-terminal-plain { height: 100%; padding: 3px 6px; box-sizing: border-box; overflow: auto; line-height: 1.3; }
+.hasim-terminal .hasim-terminal-plain :is(pre, input) {
+  margin: 0; padding: 0; border: 0; outline: 0; font: inherit; color: inherit; background: none; white-space: pre-wrap; overflow-wrap: anywhere;
+}
+.hasim-terminal-line { display: flex; flex-wrap: wrap; white-space: pre-wrap; }
+.hasim-terminal-line input { flex: 1 1 12ch; width: 0; }
+
+.hasim-editor { display: flex; flex-direction: column; }
+.hasim-editor-text { flex: 1 1 0; min-height: 0; }
+.hasim-terminal .hasim-editor-text > * {
+  width: 100%; height: 100%; box-sizing: border-box; border: 0; outline: 0; resize: none; font: inherit; color: inherit; background: none;
+}
+.hasim-terminal .hasim-editor-text .cm-scroller { overflow: auto; font-family: inherit; line-height: 1.3; }
+.hasim-terminal .hasim-editor-text .cm-content { caret-color: currentColor; }
+.hasim-terminal .hasim-editor-text .cm-gutters { color: var(--hasim-muted); background: var(--hasim-surface); border: 0; }
+.hasim-terminal .hasim-editor-error {
+  flex: none; max-height: 35%; margin: 0; padding: 2px 6px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; font-size: inherit; line-height: 1.3;
+  color: var(--hasim-text); background: var(--hasim-error-surface); border-left: 3px solid var(--hasim-error);
+}
+.hasim-editor-footer { gap: 4px; line-height: 1.2; }
+.hasim-editor-command { width: 5ch; padding: 1px 2px; font-size: inherit; color: inherit; background: var(--hasim-background); border: 1px solid var(--hasim-accent); }
+.hasim-editor[data-mode="normal"] .hasim-editor-text { caret-shape: block; }
+.hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
+`,""]),a.d(i,{},{A:s})},305(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=a.n(t),n=a(555),m=a(290),h=a(884),l=a(989),d=a(381),c=a(742),p=a(560),u=a(90),g=a(152),f=s()(o());f.i(n.A),f.i(m.A),f.i(h.A),f.i(l.A),f.i(d.A),f.i(c.A),f.i(p.A),f.i(u.A),f.i(g.A),f.push([e.id,`
+`,""]),a.d(i,{},{A:f})},314(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,t){"string"==typeof e&&(e=[[null,e,void 0]]);var s={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(s[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&s[l[0]]||(void 0!==t&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=t),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},417(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},601(e){e.exports=function(e){return e[1]}},72(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},t=[],s=0;s<e.length;s++){var n=e[s],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(c);else{var p=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(c,r);r.byIndex=s,i.splice(s,0,{identifier:l,updater:p,references:1})}t.push(l)}return t}e.exports=function(e,o){var t=r(e=e||[],o=o||{});return function(e){e=e||[];for(var s=0;s<t.length;s++){var n=a(t[s]);i[n].references--}for(var m=r(e,o),h=0;h<t.length;h++){var l=a(t[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}t=m}}},659(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},540(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},56(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},825(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,t;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(t=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(t))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},113(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},700(e,i,a){var r=a(72),o=a.n(r),t=a(825),s=a.n(t),n=a(659),m=a.n(n),h=a(56),l=a.n(h),d=a(540),c=a.n(d),p=a(113),u=a.n(p),g=a(305),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=c(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(257),b={};b.styleTagTransform=u(),b.setAttributes=l(),b.insert=m().bind(null,"head"),b.domAPI=s(),b.insertStyleElement=c(),o()(v.A,b),v.A&&v.A.locals&&v.A.locals;var x=a(11),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=s(),w.insertStyleElement=c(),o()(x.A,w),x.A&&x.A.locals&&x.A.locals;var y=a(58),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=s(),k.insertStyleElement=c(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},924(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);

@@ -1,0 +1,101 @@
+"""The data that a terminal pane exchanges with the browser."""
+
+from typing import Literal, NotRequired, TypedDict
+
+
+class TerminalLabels(TypedDict):
+    """The translated labels of a pane."""
+
+    node: str
+    keys: str
+    running_keys: str
+    close: str
+    save: str
+    cancel: str
+    editor_keys: str
+    editor_normal: str
+    editor_insert: str
+    editor_command: str
+    editor_unsaved: str
+    editor_unknown: str
+
+
+class TerminalState(TypedDict):
+    """The selected node, its command history, and the name and fields of its terminal's mode."""
+
+    node: str
+    label: str
+    history: list[str]
+    mode: Literal["prompt", "running", "editor", "closed"]
+    prompt: NotRequired[str]
+    echo: NotRequired[bool]
+    screen: NotRequired[str | None]
+    title: NotRequired[str]
+    text: NotRequired[str]
+    error: NotRequired[str]
+    is_modal: NotRequired[bool]
+    key: NotRequired[str]
+    """The key under which the browser keeps the unsaved text of the open editor."""
+
+
+class TerminalSimpleRequest(TypedDict):
+    """A request without arguments."""
+
+    type: Literal["close", "clear", "eof", "cancel"]
+
+
+class TerminalTextRequest(TypedDict):
+    """A request to run command lines, or to save the text of the editor."""
+
+    type: Literal["submit", "save"]
+    text: str
+
+
+class TerminalSelectRequest(TypedDict):
+    """A request to show the terminal of another node."""
+
+    type: Literal["select"]
+    node: str
+
+
+class TerminalInterruptRequest(TypedDict):
+    """A press of Ctrl+C, with the line that it discards."""
+
+    type: Literal["interrupt"]
+    line: str
+
+
+class TerminalLine(TypedDict):
+    """A command line. The cursor position is in UTF-16 code units."""
+
+    line: str
+    cursor: int
+
+
+class TerminalCompleteRequest(TerminalLine):
+    """A request to complete the word at the cursor."""
+
+    type: Literal["complete"]
+
+
+TerminalRequest = (
+    TerminalSimpleRequest
+    | TerminalTextRequest
+    | TerminalSelectRequest
+    | TerminalInterruptRequest
+    | TerminalCompleteRequest
+)
+
+
+class TerminalMessage(TypedDict):
+    """A request with a unique ID. The browser repeats the message until it gets the reply."""
+
+    id: str
+    request: TerminalRequest
+
+
+class TerminalReply(TypedDict):
+    """The answer to the message with the same ID."""
+
+    id: str
+    completion: NotRequired[TerminalLine]

@@ -1,0 +1,274 @@
+"""The JSON that the cluster view draws. ``scripts/frontend_types.py`` generates its TypeScript types."""
+
+from typing import TypedDict
+
+
+class CountdownData(TypedDict):
+    """The label of a timer and the fraction of it that remains."""
+
+    text: str
+    fraction: float
+
+
+class InstanceData(TypedDict):
+    """A resource on a node. `position` is its index in the configuration."""
+
+    id: str
+    key: str
+    kind: str
+    group: str
+    clone: str
+    role: str
+    css_class: str
+    untracked: bool
+    note: str
+    selection: str
+    position: int
+
+
+class RestrictionData(TypedDict):
+    """A failure, ban or move constraint of a resource on a node."""
+
+    id: str
+    note: str
+    allowed: bool
+    is_move: bool
+    selection: str
+
+
+class NodeData(TypedDict):
+    """The card of a node."""
+
+    name: str
+    state: str
+    kind: str
+    host: str
+    label: str
+    short_label: str
+    dc: bool
+    quorate: bool | None
+    partition: int
+    selection: str
+    resources: list[InstanceData]
+    restrictions: list[RestrictionData]
+
+
+class InactiveData(TypedDict):
+    """A resource that runs on no node."""
+
+    id: str
+    kind: str
+    reason: str
+    selection: str
+
+
+class ClientData(TypedDict):
+    """The client and the nodes that receive its requests."""
+
+    address: str
+    served: bool
+    result: str
+    label: str
+    servers: list[str]
+
+
+class VotesData(TypedDict):
+    """The votes of a partition."""
+
+    own: int
+    device: int
+    missing: int
+    quorate: bool
+    verdict: str
+    text: str
+    note: str
+    help: str
+
+
+class PartitionData(TypedDict):
+    """A group of nodes that can reach each other."""
+
+    nodes: list[str]
+    votes: VotesData | None
+    countdown: CountdownData | None
+
+
+class BrokenLinkData(TypedDict):
+    """A cut link within a partition."""
+
+    text: str
+    selection: str
+
+
+class FactData(TypedDict):
+    """A line at the bottom of a node's card."""
+
+    icon: str
+    tone: str
+    text: str
+    countdown: CountdownData | None
+
+
+class DeviceData(TypedDict):
+    """A host or shared disk. `wires` holds the state of its connection to each node."""
+
+    name: str
+    icon: str
+    title: str
+    note: str
+    tone: str
+    wires: dict[str, str]
+    selection: str
+
+
+class FencingData(TypedDict):
+    """A fencing operation. `via` names the host that performs it, if any."""
+
+    origin: str
+    target: str
+    phase: str
+    via: str
+    request: str
+
+
+class MechanismsData(TypedDict):
+    """The state that explains the placement. `links` holds the disconnected pairs of nodes on each link."""
+
+    links: list[list[list[str]]]
+    partitions: list[PartitionData] | None
+    broken_links: list[BrokenLinkData]
+    facts: dict[str, list[FactData]]
+    devices: list[DeviceData]
+    fencing: list[FencingData]
+    warning: str
+    monitors: dict[str, CountdownData | None]
+
+
+class SceneData(MechanismsData):
+    """The state of the cluster at `time`, in milliseconds."""
+
+    time: int
+    clock: str
+    nodes: list[NodeData]
+    client: ClientData | None
+    inactive: list[InactiveData]
+
+
+class MessageData(TypedDict):
+    """A serialized `DrawnMessage`."""
+
+    kind: str
+    node: str
+    resource: str
+    text: str
+
+
+class EventData(TypedDict):
+    """An event that shows the scene of its frame."""
+
+    time: int
+    clock: str
+    text: str
+    log: str
+    messages: list[MessageData]
+
+
+class SceneEventData(SceneData):
+    """An event with its own scene."""
+
+    text: str
+    log: str
+    messages: list[MessageData]
+
+
+class FrameData(SceneData):
+    """A serialized `AnimationFrame`."""
+
+    text: str
+    duration: int
+    events: list[EventData | SceneEventData]
+    messages: list[MessageData]
+
+
+class DiagramLabels(TypedDict):
+    """The translated labels of the cluster view."""
+
+    region: str
+    network: str
+    hint: str
+    client: str
+    inactive: str
+    replay: str
+    group: str
+    clone: str
+    cut: str
+    up: str
+    dc: str
+    back: str
+    next: str
+    start: str
+    events: str
+    now: str
+    link: str
+    clear: str
+    unmove: str
+    score_rule: str
+    hide_scores: str
+
+
+class AnimationData(TypedDict):
+    """The `frames` of an animation, their `summary`, and the summary's `translation` into a second language.
+
+    `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
+    is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
+    keys to their previous node.
+    """
+
+    number: int
+    animation_id: str
+    from_cell: bool
+    session: str
+    lang: str
+    frames: list[FrameData]
+    summary: str
+    skip_animation: bool
+    incomplete: bool
+    placeholder: str
+    question: str
+    moved: dict[str, str]
+    translation: str
+    labels: DiagramLabels
+
+
+class PresentData(TypedDict):
+    """A scene that replaces the last one of animation `number` while the clock runs without events."""
+
+    number: int
+    frame: SceneData
+
+
+class ScoreData(TypedDict):
+    """The score of a resource on a node. Each term consists of a value and its cause."""
+
+    total: str
+    negative: bool
+    chosen: bool
+    terms: list[list[str]]
+
+
+class ConstraintData(TypedDict):
+    """A constraint in the legend of the scores."""
+
+    icon: str
+    text: str
+
+
+class ScoreOverlayData(TypedDict):
+    """The scores and constraints of one resource."""
+
+    title: str
+    members: list[str]
+    nodes: dict[str, ScoreData]
+    constraints: list[ConstraintData]
+    omitted: int
+    monitors: dict[str, CountdownData | None]
