@@ -4,10 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import signal
 from argparse import Namespace
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from itertools import count
 from pathlib import Path
-from typing import Any
+from tempfile import TemporaryFile
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
 
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
@@ -22,11 +28,16 @@ from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.tools.equivalents.verbs import CRM, PCS
 
+if TYPE_CHECKING:
+    from jupyter_server.serverapp import ServerApp
+
 SETTINGS = Path(__file__).with_name("settings")
-"""JupyterLab settings that leave the window to the lesson: no status bar, debugger, or news."""
+"""JupyterLab settings that leave the window to the lesson, and a kernel that imports nothing from its folder."""
 LABEXTENSIONS = Path(__file__).parents[1] / "lab" / "labextensions"
 LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
 """The option that loads the extension from the package. In a checkout, an installed copy may be outdated."""
+CRITICAL_LOG_ENTRY = re.compile(r"^\[C [^]]*\] (?:ERROR: )?(.+)", re.MULTILINE)
+STDERR_FILENO = 2
 LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (
@@ -44,6 +55,7 @@ def add_arguments(parser: CommandParser) -> None:
     source = parser.add_mutually_exclusive_group()
     source.add_argument("--cib", metavar="FILE", help="open this CIB instead of a lesson")
     source.add_argument("--configure", metavar="FILE", help="open this crm configuration instead of a lesson")
+    parser.add_argument("--verbose", action="store_true", help="show Jupyter's log")
     parser.add_language_option(None, "the system language")
 
 
@@ -76,7 +88,7 @@ def run(args: Namespace) -> ExitStatus:
         print(translate("launch.damaged", lang, file=name, backup=backup))
     if report.outdated:
         print(translate("launch.outdated", lang, files=", ".join(map(str, report.outdated))))
-    open_lab(folder, notebook)
+    open_lab(folder, notebook, lang, verbose=args.verbose)
     return ExitStatus.OK
 
 
@@ -132,20 +144,58 @@ def _build_notebook(file: str, lang: str) -> dict[str, Any]:
     return {"cells": [cell], "metadata": {"kernelspec": kernel}, "nbformat": 4, "nbformat_minor": 5}
 
 
-def open_lab(folder: Path, notebook: Path) -> None:
-    """Run JupyterLab on `folder` with the notebook open, until it is stopped."""
+def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) -> None:
+    """Run JupyterLab on `folder` with the notebook open until it is stopped. Raise `CommandError` if it fails."""
+    for name in ("JUPYTER_CONFIG_PATH", "JUPYTER_PATH"):
+        os.environ[name] = os.pathsep.join(filter(None, [str(SETTINGS), os.environ.get(name)]))
+    with nullcontext() if verbose else _hide_log(lang):
+        server = _create_server(folder, notebook)
+        message = translate("launch.running", lang, url=_build_url(server))
+        server.io_loop.add_callback(print, message, flush=True)
+        # Jupyter's own handler asks for confirmation, and only in English.
+        signal.signal(signal.SIGINT, lambda *_: server.stop(from_signal=True))
+        server.start()
+    print("\n" + translate("launch.stopped", lang))
+
+
+def _create_server(folder: Path, notebook: Path) -> ServerApp:
     from jupyterlab.labapp import LabApp
 
     from hasim.cli import _nodelay
 
-    ours = [str(SETTINGS), *filter(None, [os.environ.get("JUPYTER_CONFIG_PATH")])]
-    os.environ["JUPYTER_CONFIG_PATH"] = os.pathsep.join(ours)
     options = [
         _nodelay.OPTION,
         LABEXTENSIONS_OPTION,
         f"--ServerApp.root_dir={folder}",
-        f"--LabApp.default_url=/lab/tree/{notebook.as_posix()}",
+        f"--LabApp.default_url=/lab/tree/{quote(notebook.as_posix())}",
+        "--allow-root",  # root is often the only user in a container
+        "--LanguageServerManager.autodetect=False",  # The search runs npm in a thread that can outlive the server.
     ]
-    if getattr(os, "geteuid", lambda: 1)() == 0:
-        options.append("--allow-root")  # root is often the only user in a container
-    LabApp.launch_instance(options)
+    server: ServerApp = LabApp.initialize_server(options)
+    server.web_app.settings["page_config_data"]["hasimAutorun"] = True
+    return server
+
+
+def _build_url(server: ServerApp) -> str:
+    """Return the address of the notebook. As in Jupyter's log, a token that the user has chosen is not revealed."""
+    url = server.local_url if server.ip in ("", "0.0.0.0", "::") else server.public_url
+    return url if server.identity_provider.token_generated else url.partition("?")[0]
+
+
+@contextmanager
+def _hide_log(lang: str) -> Iterator[None]:
+    """Capture the standard error of this process and its children, and convert a failure to a `CommandError`."""
+    with TemporaryFile() as log:
+        original = os.dup(STDERR_FILENO)
+        os.dup2(log.fileno(), STDERR_FILENO)
+        try:
+            yield
+        except (Exception, SystemExit) as error:
+            reason = str(error)
+            if isinstance(error, SystemExit):  # Jupyter logs the reason before it exits.
+                log.seek(0)
+                reason = " ".join(CRITICAL_LOG_ENTRY.findall(log.read().decode(errors="replace"))[-1:])
+            raise CommandError(translate("launch.failed", lang, reason=reason), ExitStatus.UNAVAILABLE) from error
+        finally:
+            os.dup2(original, STDERR_FILENO)
+            os.close(original)

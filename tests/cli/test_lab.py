@@ -3,6 +3,8 @@
 import errno
 import json
 import os
+import signal
+import socket
 import subprocess
 import sys
 import time
@@ -11,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
 from hasim.course import notebooks
@@ -23,7 +26,7 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     """The (folder, notebook) pairs passed to `open_lab`, which is replaced with a stub."""
     calls: list[tuple[Path, str]] = []
 
-    def record_call(folder: Path, notebook: Path) -> None:
+    def record_call(folder: Path, notebook: Path, lang: str, *, verbose: bool) -> None:
         calls.append((folder, notebook.as_posix()))
 
     monkeypatch.setattr(lab, "open_lab", record_call)
@@ -224,18 +227,50 @@ def test_missing_or_invalid_cib_is_rejected(
     assert opened == []
 
 
+COMMAND = [sys.executable, "-m", "hasim.cli", "lab", "--lang", "ja"]
+
+
+@pytest.fixture
+def port(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> int:
+    """The port of a server that keeps its files in the temporary folder."""
+    number = find_free_port()
+    (tmp_path / "jupyter_server_config.json").write_text(json.dumps({"ServerApp": {"open_browser": False}}))
+    variables = {"JUPYTER_PORT": number, "JUPYTER_PORT_RETRIES": 0, "JUPYTER_TOKEN": "secret"}
+    folders = {"HASIM_LESSONS": tmp_path / "mine", "JUPYTER_CONFIG_DIR": tmp_path}
+    folders |= {"JUPYTER_RUNTIME_DIR": tmp_path / "run", "JUPYTERLAB_WORKSPACES_DIR": tmp_path / "workspaces"}
+    for name, value in (variables | folders).items():
+        monkeypatch.setenv(name, str(value))
+    return number
+
+
 @pytest.mark.slow
-def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path) -> None:
-    port = find_free_port()
-    settings = {"open_browser": False, "port": port, "port_retries": 0}
-    (tmp_path / "jupyter_server_config.json").write_text(
-        json.dumps({"ServerApp": settings, "IdentityProvider": {"token": "secret"}}), encoding="utf-8"
-    )
-    folders = {"HASIM_LESSONS": str(tmp_path / "mine"), "JUPYTER_CONFIG_DIR": str(tmp_path)}
-    folders |= {"JUPYTER_RUNTIME_DIR": str(tmp_path / "run"), "JUPYTERLAB_WORKSPACES_DIR": str(tmp_path / "workspaces")}
-    command = [sys.executable, "-m", "hasim.cli", "lab", "--lang", "ja"]
+def test_occupied_port_is_reported(port: int) -> None:
+    with socket.create_server(("127.0.0.1", port)):
+        result = subprocess.run(COMMAND, capture_output=True, encoding="utf-8", timeout=60)
+    reason, advice = result.stderr.splitlines()
+    assert (result.returncode, str(port) in reason, "--verbose" in advice) == (69, True, True)
+
+
+@pytest.mark.slow
+def test_only_own_cells_import_from_notebook_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # pandas tries to import numexpr, which is optional.
+    for name in ("ipykernel_launcher", "random", "hasim", "anywidget", "numexpr", "mine"):
+        (tmp_path / f"{name}.py").write_text(f"open('{name}.imported', 'w').close()")
+    monkeypatch.setenv("JUPYTER_PATH", str(lab.SETTINGS))
+    manager, client = start_new_kernel(kernel_name="python3", cwd=str(tmp_path))
+    try:
+        for code in ("from hasim.lab import Board; __import__('pandas')", "import mine"):
+            assert client.execute_interactive(code, timeout=60)["content"]["status"] == "ok"
+    finally:
+        client.stop_channels()
+        manager.shutdown_kernel(now=True)
+    assert [path.stem for path in tmp_path.glob("*.imported")] == ["mine"]
+
+
+@pytest.mark.slow
+def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path, port: int) -> None:
     with (tmp_path / "log").open("w") as log:
-        server = subprocess.Popen(command, env=os.environ | folders, stdout=log, stderr=log)
+        server = subprocess.Popen(COMMAND, stdout=log, stderr=log)
         try:
             answer = wait_for_redirect(f"http://127.0.0.1:{port}/?token=secret", server)
             with urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token=secret", timeout=30) as page:
@@ -245,12 +280,18 @@ def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path) -> None:
             with urllib.request.urlopen(address, timeout=30) as served:
                 assert (served.read(), served.headers["Cache-Control"]) == (script.read_bytes(), "no-cache")
         finally:
-            server.terminate()
+            server.send_signal(signal.SIGTERM if sys.platform == "win32" else signal.SIGINT)
             server.wait(30)
     assert answer.endswith("/lab/tree/ja/01-failover.ipynb"), (tmp_path / "log").read_text(encoding="utf-8")[-2000:]
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
     # The news prompt is disabled.
     assert '"disabledExtensions": ["@jupyterlab/apputils-extension:announcements"' in config
+    assert '"hasimAutorun": true' in config
+    assert '"buildCheck": false' in config
+    lines = (tmp_path / "log").read_text(encoding="utf-8").splitlines()
+    assert lines[2].strip() == f"http://localhost:{port}/lab/tree/ja/01-failover.ipynb"
+    if sys.platform != "win32":
+        assert (server.returncode, lines[4:]) == (0, ["", "JupyterLab を終了しました。"])
 
 
 def wait_for_redirect(address: str, server: "subprocess.Popen[bytes]") -> str:

@@ -76,7 +76,7 @@ assert "Krok po kroku" in open("report.html", encoding="utf-8").read()
 
 import hasim.cli.lab
 
-hasim.cli.lab.open_lab = lambda folder, notebook: print((folder / notebook).relative_to(folder).as_posix()) or 0
+hasim.cli.lab.open_lab = lambda folder, notebook, lang, verbose: print(notebook.as_posix())
 assert main(["lab", "1", "--lang", "pl"]) == 0
 """
 
