@@ -113,8 +113,8 @@ class Lesson:
                 yield _format_fenced(output.text, "text")
             elif "application/vnd.jupyter.widget-view+json" in data:
                 continue
-            elif "text/markdown" in data:
-                yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
+            elif "hasim-markdown" in data.get("text/html", ""):
+                yield "\n".join(f"> {line}" for line in data["text/plain"].splitlines())
             elif re.search("<table|hasim-result|hasim-static-copy.*<b>", data.get("text/html", "")):
                 yield _format_raw_html(data["text/html"])
             elif "image/png" in data:

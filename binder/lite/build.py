@@ -42,8 +42,11 @@ NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES
 OPTIONAL_EXTENSIONS = ("markupsafe",)
 """Packages without a pure-Python wheel whose C extension is optional. ``compact.mjs`` removes the extension."""
 CONSTRAINTS = HERE / "constraints.txt"
-WIDGETS = {"anywidget": ["ipywidgets", "psygnal", "typing-extensions"],
-           "ipywidgets": ["comm", "jupyterlab-widgets", "traitlets", "ipython"]}  # fmt: skip
+UNLISTED = {
+    "anywidget": ["ipywidgets", "psygnal", "typing-extensions"],
+    "ipywidgets": ["comm", "jupyterlab-widgets", "traitlets", "ipython"],
+    "markdown-it-py": ["mdurl"],
+}
 """Maps each wheel that is missing from Pyodide's lock file to its dependencies."""
 LOCK = "pyodide-lock.json"
 KERNEL_WHEELS = "share/jupyter/labextensions/@jupyterlite/pyodide-kernel-extension/static/pypi"
@@ -186,9 +189,9 @@ def add_packages(folder: Path, wheels: Path, site: str) -> None:
     packages: Packages = {name: add_listed_package(known[name], wheels, folder) for name in sorted(local)}
     packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in remote}
     pins = parse_pins((ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8"))
-    for name in sorted(resolve_widget_dependencies(needed) - packages.keys()):
+    for name in sorted(resolve_unlisted_dependencies(needed) - packages.keys()):
         wheel = download(wheels, name, pins[name])
-        packages[name] = add_wheel(wheel, WIDGETS.get(name, []), folder)
+        packages[name] = add_wheel(wheel, UNLISTED.get(name, []), folder)
     packages["hasim"] = add_wheel(build_own_wheel(wheels), sorted(needed), folder)
     # Keep the font in a subdirectory so that it is neither merged into the standard library nor prefetched.
     (folder / "fonts").mkdir()
@@ -226,14 +229,14 @@ def normalize_name(name: str) -> str:
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
-def resolve_widget_dependencies(needed: Iterable[str]) -> set[str]:
-    """Return the packages and their transitive dependencies according to `WIDGETS`."""
+def resolve_unlisted_dependencies(needed: Iterable[str]) -> set[str]:
+    """Return the packages and their transitive dependencies according to `UNLISTED`."""
     visited, pending = set(), list(needed)
     while pending:
         name = pending.pop()
         if name not in visited:
             visited.add(name)
-            pending += WIDGETS.get(name, [])
+            pending += UNLISTED.get(name, [])
     return visited
 
 

@@ -9,6 +9,8 @@ from typing import Any
 from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
+from hasim.export.markdown import render_markdown
+
 _ipython: Any = _display  # IPython.display is untyped.
 DELIVERY_SECONDS = 0.03
 """Seconds that a message typically takes from the kernel to the screen."""
@@ -30,6 +32,11 @@ def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
     if "display_id" in options:  # Jupyter does not save the ID, which the extension needs after a page reload.
         options["metadata"] = {**options.get("metadata", {}), "hasim_display_id": options["display_id"]}
     _ipython.display(bundle, raw=True, **options)
+
+
+def display_markdown(text: str, **options: Any) -> None:
+    """Display Markdown as sanitized HTML, because Jupyter would run the scripts in a Markdown output."""
+    display_output({"text/html": render_markdown(text), "text/plain": text}, **options)
 
 
 def get_parent_message() -> Mapping[str, Any]:

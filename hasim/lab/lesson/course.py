@@ -17,7 +17,7 @@ from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
-from hasim.lab.notebook import display_output, find_variable_name
+from hasim.lab.notebook import display_markdown, find_variable_name
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
 from hasim.tools.equivalents.verbs import CRM, PCS
@@ -164,4 +164,4 @@ def show_progress(*, lang: str | None = None) -> None:
         text = translate("course.progress.off", lang)
     else:
         text = format_progress(load_exercises(), read_attempts(folder), lang)
-    display_output({"text/markdown": text, "text/plain": text})
+    display_markdown(text)

@@ -13,7 +13,6 @@ from textwrap import indent
 from typing import Any
 
 import ipywidgets as widgets
-from IPython import display as _display_module
 
 from hasim.course import Exercise, ExerciseError, ExerciseResult, QuizExercise, load_exercises
 from hasim.course.exam import PRACTICE_EXAM
@@ -26,6 +25,7 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
+from hasim.lab.notebook import display_markdown
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.lab.widgets.static_copy import StaticCopy
@@ -34,7 +34,6 @@ from hasim.replay.inputs import SessionError, format_session_file, parse_input, 
 from hasim.session import Session
 from hasim.views.palette import THEME
 
-_ipython: Any = _display_module  # IPython.display is untyped.
 DONE, OPEN, HINT = THEME.ok, THEME.error, THEME.accent
 RESULT_KEY = "verdict"
 """The session header key that stores the last result for display. Grading ignores it."""
@@ -392,7 +391,7 @@ class ExercisePanel:
         return f"**{self.exercise.title.render(self.lang)}**\n\n{self.exercise.text.render(self.lang)}"
 
     def _display_panel(self) -> None:
-        _ipython.display(_ipython.Markdown(self._format_description()))
+        display_markdown(self._format_description())
         self._copy.display(self.widget)
 
     def _ipython_display_(self) -> None:

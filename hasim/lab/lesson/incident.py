@@ -23,7 +23,7 @@ from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.lesson.exercise import HINT, ExercisePanel, FeedbackLevel, format_inputs, render_line
 from hasim.lab.magics.predict import PREDICT_ENV_VAR
-from hasim.lab.notebook import display_output
+from hasim.lab.notebook import display_markdown
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import update_traits
 from hasim.replay.inputs import parse_input
@@ -258,7 +258,7 @@ class IncidentPanel(ExercisePanel):
             self._display_markdown("help", self.format_help(), update=True)
 
     def _display_markdown(self, part: str, text: str, *, update: bool = False) -> None:
-        display_output({"text/markdown": text, "text/plain": ""}, display_id=self._display_id + part, update=update)
+        display_markdown(text, display_id=self._display_id + part, update=update)
 
     def _display_panel(self) -> None:
         self._display_id = self._display_id or uuid4().hex

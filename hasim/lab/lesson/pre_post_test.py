@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from functools import partial
 from html import escape
 from itertools import takewhile
@@ -11,6 +10,7 @@ import ipywidgets as widgets
 
 from hasim.course.notebooks import language
 from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
+from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import DONE, OPEN, get_first_answer, keep_first_answer, render_line
 from hasim.lab.record import RECORD
@@ -70,8 +70,8 @@ class PrePostTestPanel:
         number = len(self.answers)
         quiz = self._questions[number]
         position = translate("quiz.position", self.lang, number=number + 1, all=len(self._questions))
-        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(quiz.text.render(self.lang)))
-        self._set_html(f"<div>{position}</div><b>{escape(quiz.title.render(self.lang))}</b><p>{text}</p>")
+        text = render_markdown(quiz.text.render(self.lang))
+        self._set_html(f"<div>{position}</div><b>{escape(quiz.title.render(self.lang))}</b>{text}")
         options = quiz.list_choices(quiz.setup.create_session(self.lang))
         choices = [
             create_button(quiz.format_choice(choice, self.lang), partial(self.answer, choice)) for choice in options

@@ -18,7 +18,7 @@ from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
-from hasim.lab.notebook import display_output
+from hasim.lab.notebook import display_markdown
 from hasim.lab.widgets.base import create_button, update_traits
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction, SettleAction, WaitAction
@@ -64,8 +64,7 @@ def your_turn(step: str | LessonStep) -> None:
         except KeyError:
             raise KeyError(translate("step.unknown", lang, name=step, names=", ".join(list_step_ids()))) from None
     text = step.task.text.render(lang)
-    heading = translate("step.heading", lang, text=text)
-    display_output({"text/markdown": heading, "text/plain": heading})
+    display_markdown(translate("step.heading", lang, text=text))
     if os.environ.get(PREDICT_ENV_VAR) != "off":
         StepPanel(step, controller, lesson).display()
         return

@@ -215,7 +215,7 @@ class ConfigurationPanel:
         tool = CRM if self._trial.command == UPDATE_COMMAND else LOW
         if self._trial.accepted:
             path = translate("panel.configure.commands", self._lang, path=self._trial.path)
-            page += f'<div style="{PANEL_STYLE}">{path}</div>'
+            page += f'<div style="{PANEL_STYLE}">{escape(path)}</div>'
         update_traits(self._found, value=page)
         self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
         self._update_buttons()

@@ -15,7 +15,7 @@ LOG_ALERT_STYLE = (
 
 def render_lecture_note(note: Mapping[str, str]) -> str:
     """Render a note with one paragraph per language."""
-    texts = "".join(f'<p lang="{lang}">{escape(text)}</p>' for lang, text in note.items())
+    texts = "".join(f'<p lang="{escape(lang)}">{escape(text)}</p>' for lang, text in note.items())
     return f'<div class="hasim-note" role="status">{texts}</div>' if note else ""
 
 

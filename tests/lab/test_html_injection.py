@@ -1,0 +1,159 @@
+"""Text from content files never becomes active HTML."""
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from html import escape
+from html.parser import HTMLParser
+from pathlib import Path
+from typing import Any
+
+import ipywidgets as widgets
+import pytest
+
+from hasim import Session
+from hasim.course import LessonStep, Misconception, TaskExercise, TaskGoal, get_exercise
+from hasim.export.markdown import render_markdown
+from hasim.export.report import render_report
+from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
+from hasim.lab.lesson.step import StepPanel
+from hasim.lab.panels.tabs import PANELS
+from hasim.lab.widgets.base import ClickableHtml
+from tests.support import ROOT
+from tests.support.lesson_kernel import open_kernel, read_code_cells
+
+TAG = '"><img src=//planted onerror=planted()>'
+PAYLOAD = f"{TAG} [a](javascript:planted()) ![b](//remote/b.png)\n```\n\n<script src=//planted></script>\n"
+
+
+class HtmlChecker(HTMLParser):
+    """A parser that fails on markup that runs code or loads a resource."""
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        assert tag not in ("script", "iframe", "object", "embed")
+        for name, value in attrs:
+            assert not name.startswith("on")
+            assert name != "src" or str(value).startswith("data:image/")
+            assert name != "href" or "download" in dict(attrs) or not re.match(r"(?!https:)\w+:", str(value))
+
+
+@pytest.fixture
+def pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
+    """All HTML that is displayed or assigned to a widget. It is checked after the test."""
+    found: list[str] = []
+
+    def record_output(bundle: dict[str, str], **_: object) -> None:
+        assert "text/markdown" not in bundle
+        found.append(bundle.get("text/html", ""))
+
+    def watch_widget(widget: widgets.Widget) -> None:
+        if isinstance(widget, widgets.HTML | ClickableHtml):
+            trait = "html" if isinstance(widget, ClickableHtml) else "value"
+            found.append(getattr(widget, trait))
+            widget.observe(lambda change: found.append(change.new), trait)
+
+    monkeypatch.setattr("IPython.display.display", record_output)
+    monkeypatch.setattr(widgets.Widget, "_widget_construction_callback", watch_widget)
+    yield found
+    for page in found:
+        HtmlChecker().feed(page)
+    assert any("&lt;img src=//planted" in page for page in found)
+
+
+def open_panels(board: Board) -> None:
+    for key in PANELS:
+        assert board.view.panels.open(key) is not None
+
+
+@pytest.mark.parametrize(
+    "url", ["JaVaScRiPt:x", "java&#115;cript:x", "javascript&colon;x", "data:image/png;base64,AA", "vscode://x"]
+)
+def test_unsafe_link_stays_text(url: str) -> None:
+    assert "<a" not in render_markdown(f"[a]({url}) <{url}> ![b]({url}) [c]\n\n[c]: {url}")
+
+
+def test_formatting_and_ordinary_links_are_kept() -> None:
+    html = render_markdown("`a<b` [c](01-failover.ipynb) [d](https://example.org)\n\n| e |\n|---|\n| **f** |")
+    for part in ("<code>a&lt;b</code>", 'href="01-failover.ipynb"', 'href="https://example.org"', "<td><strong>f"):
+        assert part in html
+
+
+def test_no_module_leaves_markdown_to_the_front_end() -> None:
+    pattern = re.compile(rb"text/markdown|Markdown\(|_repr_markdown_")
+    assert [path for path in (ROOT / "hasim").rglob("*.py") if pattern.search(path.read_bytes())] == []
+
+
+def test_incident(pages: list[str], tmp_path: Path) -> None:
+    head, texts = (ROOT / "hasim/data/incidents/no-failover.toml").read_text(encoding="utf-8").split("[en]")
+    path = tmp_path / "planted.toml"
+    path.write_text(head + "[en]" + re.sub('".*"', lambda _: json.dumps(PAYLOAD), texts))
+    panel = incident(path, seed=0, lang="en")
+    panel._ipython_display_()
+    for _ in range(4):
+        panel.show_hint()
+    for data in panel.exercise.get_solution("crm"):
+        panel.session.apply(data)
+    assert panel.check().done
+
+
+def test_exercise_and_its_recorded_attempt(pages: list[str]) -> None:
+    goal = TaskGoal(PAYLOAD, lambda session: len(session.history) > 1)
+    mistake = Misconception(PAYLOAD, lambda session: bool(session.history), PAYLOAD)
+    panel = exercise(TaskExercise("own/planted", PAYLOAD, PAYLOAD, [goal], misconceptions=[mistake]), lang="en")
+    panel._ipython_display_()
+    for is_done in (False, True):
+        panel.session.apply({"at": "node1", "run": f"echo '{TAG}'"})
+        assert panel.check().done is is_done
+
+
+def test_quiz(pages: list[str]) -> None:
+    quiz: Any = get_exercise("failover/one-more")
+    distractors = [replace(each, hint=PAYLOAD) for each in quiz.distractors]
+    panel = exercise(replace(quiz, name="own/quiz", title=PAYLOAD, text=PAYLOAD, distractors=distractors), lang="en")
+    panel._ipython_display_()
+    for answer in ("node2", PAYLOAD):
+        panel.session.set_metadata("answer", answer)
+        panel.check()
+
+
+def test_step(pages: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    panels: list[StepPanel] = []
+    monkeypatch.setattr(StepPanel, "display", lambda panel: panels.append(panel))
+    with open_kernel(read_code_cells("en", "01-failover")) as lesson, monkeypatch.context() as patch:
+        lesson.run("start")
+        patch.setenv("HASIM_PREDICT", "on")
+        your_turn(LessonStep(PAYLOAD, [TaskGoal(PAYLOAD, lambda _: False)], f"echo '{TAG}'", [PAYLOAD]))
+        panels[0].show_hint()
+        panels[0].show_solution()
+        panels[0]._check()
+
+
+def test_demo_script(pages: list[str]) -> None:
+    board = demo([{"note": {"en": PAYLOAD, TAG: PAYLOAD}, "at": "node1", "run": f"echo '{TAG}'"}], lang="en")
+    board.controller.lecture.bilingual = True
+    board.controller.lecture.next_scene()
+    board.view.panels.open("script")
+
+
+def test_session_file_and_report(pages: list[str]) -> None:
+    rows = [
+        {"hasim": 1, "scenario": "tutorial", "exercise": PAYLOAD, "answer": PAYLOAD},
+        {"at": "node1", "write": "/root/<img onerror=planted()>", "text": PAYLOAD, "note": PAYLOAD},
+        {"at": "node1", "run": f"logger '{TAG}'; crm_resource -r vip -p ip -v '{TAG}'; '{TAG}'"},
+        {"wait": 10},
+    ]
+    session = Session.loads("".join(json.dumps(row) + "\n" for row in rows))
+    open_panels(Board(session))
+    pages.append(render_report(session))
+
+
+def test_imported_configuration(pages: list[str]) -> None:
+    text = escape(TAG)
+    cib = f"""<cib><configuration><crm_config/><nodes><node id="1" uname="a"/></nodes><resources>
+    <primitive id="db" class="ocf" provider="{text}" type="{text}" description="{text}">
+    <meta_attributes id="m"><nvpair id="n" name="{text}" value="{text}"/></meta_attributes></primitive></resources>
+    <constraints><rsc_location id="l" rsc="db" node="{text}" score="1"/></constraints></configuration></cib>"""
+    panel = import_cluster(cib, lang="en")
+    assert panel.board is not None
+    open_panels(panel.board)
