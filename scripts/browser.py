@@ -109,18 +109,7 @@ class NotebookServer:
 def serve_lab(folder: Path, settings: Path, *, port: int = 0, base_url: str = "") -> Iterator[NotebookServer]:
     """Serve a folder with JupyterLab and Notebook 7 on loopback, with only the settings of ``hasim lab``."""
     port, token = port or find_free_port(), secrets.token_hex(16)
-    apputils = settings / "lab" / "@jupyterlab" / "apputils-extension"
-    apputils.mkdir(parents=True)
-    news = {"fetchNews": "false", "checkForUpdates": False}
-    (apputils / "notification.jupyterlab-settings").write_text(json.dumps(news))
-    completer = apputils.with_name("completer-extension")
-    completer.mkdir()
-    # By default, JupyterLab discards completions that take more than a second.
-    (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
-    # On every page load, the build check starts Node.js, and the extension manager queries the package index.
-    page_config = {"buildCheck": False, "disabledExtensions": {"@jupyterlab/extensionmanager-extension": True}}
-    (settings / "labconfig").mkdir()
-    (settings / "labconfig" / "page_config.json").write_text(json.dumps(page_config))
+    settings.mkdir(parents=True, exist_ok=True)
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
     options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
@@ -148,7 +137,7 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator["sub
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
     if command[0] == "jupyterlab":
-        environment["JUPYTER_CONFIG_PATH"] = str(lab.SETTINGS)
+        environment["JUPYTER_CONFIG_PATH"] = environment["JUPYTER_PATH"] = str(lab.SETTINGS)
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:

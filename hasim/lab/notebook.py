@@ -10,6 +10,8 @@ from comm import create_comm
 from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
+from hasim.export.markdown import render_markdown
+
 _ipython: Any = _display  # IPython.display is untyped.
 DELIVERY_SECONDS = 0.03
 """Seconds that a message typically takes from the kernel to the screen."""
@@ -44,6 +46,11 @@ def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
 def send_to_page(target: str, data: Mapping[str, object]) -> None:
     """Send a message to the extension. A new comm for each message also reaches a page that has been reloaded."""
     create_comm(target_name=target, data=data).close()
+
+
+def display_markdown(text: str, **options: Any) -> None:
+    """Display Markdown as sanitized HTML, because Jupyter would run the scripts in a Markdown output."""
+    display_output({"text/html": render_markdown(text), "text/plain": text}, **options)
 
 
 def get_parent_message() -> Mapping[str, Any]:
