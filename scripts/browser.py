@@ -112,7 +112,7 @@ def serve_lab(folder: Path, settings: Path, *, port: int = 0, base_url: str = ""
     settings.mkdir(parents=True, exist_ok=True)
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
-    options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
+    options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION, lab.NO_LANGUAGE_SERVERS_OPTION]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     options += [f"--ServerApp.base_url={base_url}/"]
     address = f"http://127.0.0.1:{port}{base_url}"
@@ -138,6 +138,8 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator["sub
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
     if command[0] == "jupyterlab":
         environment["JUPYTER_CONFIG_PATH"] = environment["JUPYTER_PATH"] = str(lab.SETTINGS)
+    else:  # In a checkout, the installed copy of the extension may be outdated.
+        environment["JUPYTER_PATH"] = str(lab.LABEXTENSIONS.parent)
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:

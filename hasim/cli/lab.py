@@ -38,6 +38,8 @@ LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}
 """The option that loads the extension from the package. In a checkout, an installed copy may be outdated."""
 CRITICAL_LOG_ENTRY = re.compile(r"^\[C [^]]*\] (?:ERROR: )?(.+)", re.MULTILINE)
 STDERR_FILENO = 2
+NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
+"""The search for language servers runs npm in a thread that can outlive the server."""
 LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (
@@ -169,7 +171,7 @@ def _create_server(folder: Path, notebook: Path) -> ServerApp:
         f"--ServerApp.root_dir={folder}",
         f"--LabApp.default_url=/lab/tree/{quote(notebook.as_posix())}",
         "--allow-root",  # root is often the only user in a container
-        "--LanguageServerManager.autodetect=False",  # The search runs npm in a thread that can outlive the server.
+        NO_LANGUAGE_SERVERS_OPTION,
     ]
     server: ServerApp = LabApp.initialize_server(options)
     server.web_app.settings["page_config_data"]["hasimAutorun"] = True
