@@ -12,6 +12,7 @@ from IPython.core.getipython import get_ipython
 
 from hasim.i18n import translate
 from hasim.lab import kernel
+from hasim.lab.autosave_folder import is_voila
 from hasim.lab.board_view import BoardView
 from hasim.lab.notebook import PAGE, send_to_page
 
@@ -115,7 +116,7 @@ class BoardDock:
 
     def send_state(self) -> None:
         """Send the list of Boards to the page. Does nothing outside a notebook."""
-        if hasattr(get_ipython(), "kernel"):
+        if hasattr(get_ipython(), "kernel") and not is_voila():
             send_to_page(COMM_TARGET, self.get_state())
 
 

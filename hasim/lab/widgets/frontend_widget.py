@@ -58,7 +58,6 @@ def _load_anywidget_traits() -> dict[str, str]:
     from anywidget import AnyWidget
 
     prototype = AnyWidget()  # In Google Colab, this also enables third-party widgets.
-    prototype.close()
     return {name: getattr(prototype, name) for name in _HOST_TRAITS} | {
         "_esm": (STATIC / "widgets.js").read_text(encoding="utf-8"),
         "_css": (STATIC / "widgets.css").read_text(encoding="utf-8"),
