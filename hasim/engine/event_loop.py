@@ -147,6 +147,10 @@ class EventLoop:
             self._canceled.discard(heapq.heappop(self._agenda).number)
         return self._agenda[0].time if self._agenda else None
 
+    def list_events(self) -> list[ScheduledEvent[object]]:
+        """Return the dormant and the scheduled events, in no particular order."""
+        return [*self._dormant.values(), *self._agenda]
+
     def step(self) -> bool:
         """Advance to the next event and run it; return False if there is none."""
         due = self.peek_time()
@@ -154,9 +158,8 @@ class EventLoop:
             return False
         spend(_STEPS_PER_EVENT)
         charge_work(2 * _STEPS_PER_EVENT, per_size=0.125)
-        event = heapq.heappop(self._agenda)
-        self.time = max(self.time, due)
-        self._dispatch(event)
+        self.time = max(self.time, due)  # A subclass that observes the clock must still find the event queued.
+        self._dispatch(heapq.heappop(self._agenda))
         return True
 
     def run_until(self, time: int) -> None:

@@ -17,3 +17,16 @@ def truncate(text: str, limit: int = 120) -> str:
 def measure_width(text: str) -> int:
     """Return the length of a text in half-width characters."""
     return sum(2 if east_asian_width(character) in "WF" else 1 for character in text)
+
+
+def format_seconds(seconds: float) -> str:
+    """Format a downtime to a tenth of a second, without a unit. An outage is never rounded to zero.
+
+    Examples
+    --------
+    >>> [format_seconds(seconds) for seconds in (0, 0.01, 0.45, 12.0)]
+    ['0', '0.1', '0.5', '12']
+    """
+    milliseconds = round(seconds * 1000)  # Sums that differ by a floating-point error must round alike.
+    tenths = max((milliseconds + 50) // 100, 1) if milliseconds else 0
+    return f"{tenths / 10:.1f}".removesuffix(".0")

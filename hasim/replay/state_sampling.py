@@ -23,6 +23,7 @@ from hasim.cluster.status.cluster_status import (
     read_unique_instances,
     unpack_cached,
 )
+from hasim.cluster.status.http_client import DOUBLE, OK, ClientResponse, probe_website
 from hasim.cluster.status.service_availability import (
     Service,
     ServicePart,
@@ -49,7 +50,8 @@ class SampledConfiguration:
     """The parts of a configuration that sampling needs.
 
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
-    have clients, and `disabled` lists the services whose target role is Stopped.
+    have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
+    contains the web server, if there is exactly one.
     """
 
     primitives: tuple[str, ...] = ()
@@ -59,6 +61,7 @@ class SampledConfiguration:
     disabled: frozenset[str] = frozenset()
     promotable: frozenset[str] = frozenset()
     thresholds: Mapping[str, int] = field(default_factory=dict)
+    website: str = ""
 
 
 class Membership(NamedTuple):
@@ -73,7 +76,8 @@ class Membership(NamedTuple):
 class StateSample:
     """The state from `time` (seconds) until the next sample.
 
-    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason.
+    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason, and
+    `providers` maps each available one to its nodes. `response` is None if there is no website.
     """
 
     time: float = field(compare=False)
@@ -82,6 +86,8 @@ class StateSample:
     fail_counts: Mapping[tuple[str, str], int]
     down: Mapping[str, str]
     membership: Mapping[str, Membership]
+    providers: Mapping[str, tuple[str, ...]]
+    response: ClientResponse | None
 
 
 class StateSampler:
@@ -94,6 +100,7 @@ class StateSampler:
         self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
         self._assessed: object = None
         self._down: dict[str, str] = {}
+        self._providers: dict[str, tuple[str, ...]] = {}
 
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state."""
@@ -109,18 +116,33 @@ class StateSampler:
                 role = "Promoted" if name in state.promoted else "Unpromoted"
                 roles[name, node] = role if name in catalog.promotable else "Started"
         unplugged = world.network.unplugged
-        if self._assessed != (activity, unplugged):
-            self._assessed = activity, unplugged
-            self._down = {
-                name: _explain_outage(service, served, activity)
-                for name, service in catalog.resources.items()
-                if not (served := assess_service(service, activity, unplugged)).is_available
-            }
+        response = probe_website(Simulation(world) if isinstance(world, World) else world)
+        if self._assessed != (activity, unplugged, response):
+            self._assessed, self._down, self._providers = (activity, unplugged, response), {}, {}
+            for name, service in catalog.resources.items():
+                served = assess_service(service, activity, unplugged)
+                request = response if name == catalog.website else None
+                if request.seen == OK if request else served.is_available:
+                    self._providers[name] = request.servers if request else served.by
+                elif request and served.is_available:
+                    self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
+                else:
+                    self._down[name] = _explain_outage(service, served, activity)
         membership = {node: _read_membership(world, node) for node in world.nodes}
-        return StateSample(world.time / 1000, catalog, roles, read_fail_counts(world), self._down, membership)
+        counts = read_fail_counts(world)
+        return StateSample(world.time / 1000, catalog, roles, counts, self._down, membership, self._providers, response)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
-        """Return the distinct states during a step, and whether the step is a command that changed the cluster."""
+        """Return the distinct states during a step, and whether the step is a command that changed the cluster.
+
+        The result is cached in the step, so that its caption and the timeline share one replay.
+        """
+        if step._derived.get("before") is not before:
+            step._derived.update(samples=self._replay(before, step), before=before)
+        samples, has_intervened = step._derived["samples"]
+        return samples, has_intervened
+
+    def _replay(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         sim = _SampledWorld(before, self, is_command=isinstance(step.input.action, RunAction))
         with suppress(BudgetExceeded), limit_input():
             apply_input(sim, step.input)
@@ -209,6 +231,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
             services.append(top.id)
             if members[0] not in enabled:
                 disabled.add(top.id)
+    websites = [name for name in services if any(part.is_web_server for part in resources[name].parts)]
     return SampledConfiguration(
         primitives=configured,
         parts=tuple(filter(None, parts.values())),
@@ -217,6 +240,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         disabled=frozenset(disabled),
         promotable=frozenset(promotable),
         thresholds=read_thresholds(cib, int(world.now), world.timezone),
+        website=websites[0] if len(websites) == 1 else "",
     )
 
 

@@ -59,6 +59,7 @@ class Step:
     result: CommandResult
     world: World = field(repr=False)
     settled: bool = True
+    _derived: dict[str, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     @property
     def records(self) -> tuple[EventRecord, ...]:

@@ -1,6 +1,6 @@
 """The history of placement, fail counts, outages and user actions behind a session's tables and plots.
 
-All times are simulated seconds since the start of the session. An `end` of None means "until now".
+Except in `ServiceSpan`, times are simulated seconds since the start of the session. An `end` of None means "until now".
 """
 
 from __future__ import annotations
@@ -11,7 +11,9 @@ from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from hasim.cluster import World
+from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
+from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.replay.state_sampling import Membership, StateSample, StateSampler
 from hasim.replay.steps import Step
@@ -64,6 +66,18 @@ class OutageInterval(NamedTuple):
     end: float | None
 
 
+class ServiceSpan(NamedTuple):
+    """A period, in milliseconds, in which the same nodes provided the main service. It was down if there are none.
+
+    The current period ends at the current time. `address` is where a website was served.
+    """
+
+    start: int
+    end: int
+    nodes: tuple[str, ...]
+    address: str = ""
+
+
 class MembershipInterval(NamedTuple):
     """A period in which a cluster node had the same votes and quorum state."""
 
@@ -95,7 +109,9 @@ class Timeline:
         The top-level resources that have clients, except those that were disabled throughout.
     cloned : frozenset of str
         The resources that may run on several nodes at once.
-    placement, fail_counts, thresholds, outages, actions, membership : tuple
+    main_resource : str
+        The resource that `service_spans` describes, or "" if they describe the website.
+    placement, fail_counts, thresholds, outages, actions, membership, service_spans : tuple
         The rows, ordered by time.
     """
 
@@ -112,6 +128,8 @@ class Timeline:
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[ActionMarker, ...] = ()
     membership: tuple[MembershipInterval, ...] = ()
+    main_resource: str = ""
+    service_spans: tuple[ServiceSpan, ...] = ()
 
     def resolve_end(self, end: float | None) -> float:
         """Return the end of an interval, which is the current time if it is still open."""
@@ -173,7 +191,10 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     membership = find_intervals((sample.time, sample.membership) for sample in samples)
     # A primitive that was later added to a group is reported as part of that group only.
     nested = catalogs[0].resources.keys() - set(catalogs[0].services)
-    services = (name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested)
+    services = [name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested]
+    known = {name: service for catalog in reversed(catalogs) for name, service in catalog.resources.items()}
+    candidates = [] if any(sample.response for sample in samples) else services
+    main = max(candidates, key=lambda name: (name in catalogs[0].services, _rank_service(known[name])), default="")
     return Timeline(
         start=samples[0].time,
         end=world.time / 1000,
@@ -188,6 +209,37 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
         actions=tuple(action for trace in traces for action in trace.actions),
         membership=tuple(MembershipInterval(*row) for row in membership),
+        main_resource=main,
+        service_spans=find_service_spans(samples, main, world.time),
+    )
+
+
+def _rank_service(service: Service) -> tuple[bool, ...]:
+    """Return a sort key that is highest for the service that clients are most likely to use."""
+    kinds = {part.kind for part in service.parts}
+    has_address = ServicePartKind.ADDRESS in kinds
+    return (
+        has_address and len(kinds) > 1,
+        service.promoted > 0,
+        ServicePartKind.DATA in kinds,
+        has_address,
+        not service.clone,
+    )
+
+
+def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
+    """Return the periods of a resource or, if `resource` is empty, of the website."""
+
+    def read(sample: StateSample) -> dict[str, tuple[tuple[str, ...], str]]:
+        if resource in sample.catalog.resources:
+            return {resource: (sample.providers.get(resource, ()), "")}
+        if resource or (response := sample.response) is None:
+            return {}
+        return {resource: (response.servers, response.address) if response.seen == OK else ((), "")}
+
+    return tuple(
+        ServiceSpan(round(start * 1000), end_ms if end is None else round(end * 1000), *state)
+        for _, state, start, end in find_intervals((sample.time, read(sample)) for sample in samples)
     )
 
 

@@ -10,10 +10,9 @@ from typing import Final, TypeAlias, TypeVar
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster import Simulation, World
-from hasim.cluster.daemons import events
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
-from hasim.cluster.status.http_client import find_floating_address, request_page
+from hasim.cluster.status.http_client import probe_website
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
@@ -247,14 +246,8 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 
 def _collect_client(world: World) -> ClientView | None:
     """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
-    pending = (event.data for event in (*world.agenda, *world.dormant.values()))
-    if next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None) is None:
-        return None
-    sim = Simulation(world)
-    if not (address := find_floating_address(sim)):
-        return None
-    response = request_page(sim, address)
-    return ClientView(address, response.seen, response.servers)
+    response = probe_website(Simulation(world))
+    return ClientView(response.address, response.seen, response.servers) if response else None
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:

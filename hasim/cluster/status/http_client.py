@@ -1,19 +1,25 @@
 """A simulated HTTP client that requests the web page from the cluster's floating address once a second.
 
 Requests are dormant events, so idle time is free to simulate. A `ClientRecord` is written whenever the response
-changes, and downtime is measured from these records. The client switches to another configured address only once
-that address serves the page and the old one does not.
+changes. The client switches to another configured address only once that address serves the page and the old one does
+not.
+
+`probe_website` defines whether the website is available. Downtime is measured by calling it whenever the state changes,
+because the records are accurate only to a second.
 """
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.cib import Element
 from hasim.cluster.agents.ipaddr2 import list_shares
 from hasim.cluster.daemons import events
-from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.primitive_lookup import list_primitives_in, read_parameters
+from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import EventRecord, ScheduledEvent, on
@@ -31,6 +37,9 @@ ADDRESS = "192.168.0.10"
 PORT, PATH = 80, "/"
 OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
 ADDRESS_AGENTS = ("IPaddr2", "IPaddr")
+WEB_SERVER_PREFIXES = ("apache", "httpd", "nginx")
+"""The name prefixes of agent types that serve pages."""
+_LAST_SITE: deque[tuple[Element, tuple[str, bool]]] = deque(maxlen=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +105,41 @@ def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientRespons
     return response if retried is None or (response is not None and response.seen == OK) else retried
 
 
+def probe_website(sim: Simulation) -> ClientResponse | None:
+    """Return the response that the client would get now, or None if the cluster has no website.
+
+    A cluster has a website if its floating address has served the page, or if it has a web server and a single floating
+    address, which are then assumed to belong together.
+    """
+    cib = get_current_cib(sim)
+    address, is_website = _read_site(cib.resources) if cib is not None else ("", False)
+    if not address:
+        return None
+    pending = (event.data for event in sim.list_events())
+    last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
+    if last is not None and last.address != address:
+        return _get_response(sim, last)
+    response = request_page(sim, address)
+    if last is not None or response.seen == OK:
+        return response
+    processes = (process for node in response.servers for process in sim.machines[node].processes.by_pid.values())
+    has_other_port = response.seen == REFUSED and any("server" in process.data for process in processes)
+    return response if is_website and not has_other_port else None
+
+
+def _read_site(resources: Element) -> tuple[str, bool]:
+    """Return the first floating address, and whether it is the only one and a web server is configured."""
+    for cached, site in tuple(_LAST_SITE):
+        if cached is resources:
+            return site
+    primitives = [read_parameters(primitive) for primitive in list_primitives_in(resources)]
+    addresses = [item.get("ip", "") for item in primitives if item["#type"] in ADDRESS_AGENTS]
+    has_server = any(item["#type"].startswith(WEB_SERVER_PREFIXES) for item in primitives)
+    site = next(iter(addresses), ""), has_server and len(addresses) == 1
+    _LAST_SITE.append((resources, site))
+    return site
+
+
 def _record_response(sim: Simulation, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "none"
     text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
@@ -106,11 +150,8 @@ def find_floating_address(sim: Simulation) -> str:
     """Return the first floating address in any node's CIB, or ""."""
     for node in sim.nodes:
         cib = sim.stacks[node].cib
-        for primitive in list_primitives(cib) if cib is not None else ():
-            if primitive.get("type") in ADDRESS_AGENTS:
-                addresses = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
-                         if p.get("name") == "ip")  # fmt: skip
-                return next(addresses, None) or ""
+        if cib is not None and (address := _read_site(cib.resources)[0]):
+            return address
     return ""
 
 
