@@ -37,14 +37,17 @@ def save_screenshot(lang: str) -> None:
         shutil.copytree(ROOT / "notebooks", folder / "work")
         with (
             browser.serve_lab(folder / "work", folder / "settings") as server,
-            browser.open_page(folder / "chromium", 1440, 900) as page,
+            browser.open_page(folder / "chromium", 1366, 680) as page,
         ):
             page.emulate_media(reduced_motion="reduce")
             browser.open_notebook(page, server, f"{lang}/01-failover.ipynb")
-            for cell in ("start", "kill-1", "kill-2"):
-                browser.run_cell(page, cell)
+            for kind in ("setup", "shell"):
+                page.locator(f"[data-hasim-cell={kind}] .hasim-run").first.click()
+                page.wait_for_selector(browser.PLOT)
+            page.wait_for_selector(".hasim-card")
             browser.click(page, ".hasim-action-kill")
-            browser.run_cell(page, "kill-3").get_by_role("button", name="node2", exact=True).click()
+            page.locator(".hasim-stop[data-hasim-cell=question]").scroll_into_view_if_needed()
+            page.locator(".hasim-card").get_by_role("button", name="node2", exact=True).click()
             page.wait_for_selector("[data-hasim-playing=false] .hasim-node[data-node=node2] [data-key=httpd]")
             page.wait_for_selector(browser.PLOT)
             page.wait_for_timeout(3000)  # Let the plot and the fonts load.

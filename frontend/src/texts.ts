@@ -9,8 +9,18 @@ const en = {
   viewFailed: "This part of the Board could not be displayed. The cluster is not affected.",
   retry: "Try again",
   reload: "Reload the page",
-  runHint: "Run the cell above and answer its question to continue.",
-  answerHint: "Answer the question above to continue.",
+  run: {
+    setup: "Start",
+    step: "Show the task",
+    question: "Show the question",
+    exercise: "Open the exercise",
+    shell: "Run",
+    python: "Run",
+  },
+  continues: { step: "The lesson continues after this step.", question: "The lesson continues after your answer." },
+  refresh: "Refresh",
+  skip: "Skip",
+  magics: { on: "Shell on ", write: "File on " },
 };
 
 const ja: typeof en = {
@@ -22,8 +32,18 @@ const ja: typeof en = {
   viewFailed: "この部分を表示できませんでした。クラスタには影響ありません。",
   retry: "再試行",
   reload: "ページを再読み込み",
-  runHint: "上のセルを実行して質問に答えると、続きが表示されます。",
-  answerHint: "上の質問に答えると、続きが表示されます。",
+  run: {
+    setup: "開始",
+    step: "課題を表示",
+    question: "質問を表示",
+    exercise: "演習を開く",
+    shell: "実行",
+    python: "実行",
+  },
+  continues: { step: "この課題を終えると、続きが表示されます。", question: "質問に答えると、続きが表示されます。" },
+  refresh: "更新",
+  skip: "スキップ",
+  magics: { on: "シェル: ", write: "ファイル: " },
 };
 
 export const TEXTS = { en, ja };

@@ -9,7 +9,8 @@ import ipywidgets as widgets
 from hasim.course.notebooks import is_installed_lesson
 from hasim.lab import kernel
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.follower import register_cell_hook
+from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
+from hasim.lab.magics.predict import run_pending_cell
 from hasim.lab.magics.shell import register_magics
 from hasim.lab.notebook import PAGE, send_to_page
 from hasim.lab.record import RECORD
@@ -30,6 +31,13 @@ def choose_board(key: str) -> None:
     for view in tuple(kernel.VIEWS):
         if view.name == key:
             DOCK.activate(view)
+
+
+def skip_card() -> None:
+    """Close the open step, or run the cell of the open question without an answer."""
+    run_pending_cell()
+    if isinstance(kernel.CURRENT.lesson, LessonFollower):
+        kernel.CURRENT.lesson.leave_step()
 
 
 def set_resuming(enabled: bool) -> None:

@@ -7,10 +7,11 @@ import { attachBackup } from "./backup";
 import { Connection } from "./connection";
 import { DOCK_TARGET, Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
+import { LessonFlow } from "./lesson_flow";
+import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
 import { getLanguage, usesHasim } from "./notebooks";
 import { registerPlaceholder } from "./placeholder";
-import { attachPredictCells } from "./predict_cells";
 import { attachRecord } from "./record";
 import { disconnectWidgets, widgetsPlugin } from "./widgets";
 
@@ -44,7 +45,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const dock = new Dock(app, panel, layout, connection);
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection);
-  attachPredictCells(app, panel);
+  attachLessonKeys(app, panel, new LessonFlow(panel, connection));
   const autorun = attachAutorun(
     app,
     panel,

@@ -1,6 +1,6 @@
 """The ``%%predict`` cell magic, which asks for a prediction before it runs the cell.
 
-The browser side is in ``frontend/src/extension/predict_cells.ts``, with a fallback widget for pages without the
+The browser side is in ``frontend/src/extension/lesson_flow.ts``, with a fallback widget for pages without the
 extension.
 """
 

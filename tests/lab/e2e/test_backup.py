@@ -207,6 +207,7 @@ def test_message_disappears_when_the_connection_returns(lab_page: LabPage) -> No
     lab_page.open_lab()
     lab_page.wait_for_board()
     with lab_page.use_theme("Dark"):
+        page.wait_for_selector(browser.PLOT)
         page.context.set_offline(True)
         try:
             # Emulation leaves open WebSockets connected.

@@ -81,48 +81,6 @@ def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.
     assert ran == ["cell a", "cell b"]
 
 
-DELAY_TIMERS = """() => {
-  const schedule = window.setTimeout;
-  window.setTimeout = (callback, delay, ...rest) => schedule(callback, delay || 200, ...rest);
-}"""
-"""JavaScript that simulates a busy page by delaying timers until after key presses are handled."""
-
-
-@pytest.mark.browser
-def test_shift_enter_is_blocked_until_prediction_is_answered(lab_page: Any) -> None:
-    page, press = lab_page.page, lab_page.page.keyboard.press
-    page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.open_lesson("01-failover.ipynb", "en")
-    explained = page.get_by_text("This is called a failover")
-    explained.wait_for(state="hidden")
-    page.click(".jp-Notebook .jp-MarkdownCell")
-    page.evaluate(DELAY_TIMERS)
-    for index, (node, right) in enumerate((("node1", "node2"), ("node2", "nowhere"))):
-        for _ in range(7):  # More than the number of cells before the question.
-            press("Shift+Enter")
-        question = page.locator(".hasim-unanswered")
-        question.wait_for()
-        press("Shift+Enter")
-        page.wait_for_selector(".hasim-unanswered:focus")
-        assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == [node]
-        if node == "node1":
-            assert not explained.is_visible()
-            question.get_by_role("button", name=right, exact=True).click()
-        else:  # Answer with the keyboard. "nowhere" is the first choice.
-            press("Tab")
-            press("Enter")
-        verdict = page.locator(".hasim-predict-cell").nth(index).locator(".hasim-predict [role=status]")
-        verdict.filter(has_text="✔").wait_for()
-        page.wait_for_function(
-            "(each) => each.getBoundingClientRect().bottom < innerHeight", arg=verdict.element_handle()
-        )
-        explained.wait_for()
-    verdict.click()  # Clicking the result must not ask again.
-    press("Shift+Enter")  # Skip the Markdown cell below the question.
-    press("Shift+Enter")
-    page.locator("[data-mime-type='application/vnd.jupyter.stdout']", has_text="1 packets transmitted").wait_for()
-
-
 @pytest.mark.browser
 @pytest.mark.exhaustive
 def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:

@@ -1,0 +1,47 @@
+// Recognizes the cells of a lesson by their source. The patterns accept only literal arguments, because the page hides
+// some of these cells and runs others without a key press.
+
+export type CellKind = "text" | "setup" | "step" | "question" | "exercise" | "shell" | "python";
+
+const PATTERNS: [CellKind, RegExp][] = [
+  [
+    "setup",
+    /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|short_test|open_sandbox|demo)\([\w"=, ]*\))?$/,
+  ],
+  ["step", /^your_turn\("[\w/-]+"\)$/],
+  ["exercise", /^(exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)$/],
+  ["question", /^%%predict /],
+  ["shell", /^%%(on|write) /],
+];
+const SIMULATED_QUESTION =
+  /^%%predict [\w .-]+(\n%%(on|write) [\w ./-]+\n.*|(\n(board|session)\.(fault|wait|settle|kill|power)\([\w"=, .[\]-]*\);?)+)$/s;
+
+export function classifyCode(source: string): CellKind {
+  return PATTERNS.find(([, pattern]) => pattern.test(source.trimEnd()))?.[0] ?? "python";
+}
+
+/** Whether a cell is a step, or a question whose code affects only the simulation. */
+export function canRunUnasked(source: string): boolean {
+  return classifyCode(source) === "step" || SIMULATED_QUESTION.test(source.trimEnd());
+}
+
+/** Whether a cell only defines the names that the exercises below it use. */
+export function definesOnlyNames(source: string): boolean {
+  return /^from hasim\.lab import [\w, ]+(; NUMBER = \d+)?$/.test(source.trimEnd());
+}
+
+export interface CellProgress {
+  kind: CellKind;
+  state: "new" | "open" | "finished";
+}
+
+/** Return the index of the step or question at which a lesson waits, or -1. It never waits before the cell `reached`. */
+export function findStop(cells: CellProgress[], reached: number): number {
+  const start = Math.max(
+    reached,
+    cells.findLastIndex(({ state }) => state !== "new"),
+  );
+  return cells.findIndex(
+    ({ kind, state }, index) => index >= start && (kind === "step" || kind === "question") && state !== "finished",
+  );
+}

@@ -1,0 +1,237 @@
+// Presents a notebook as a lesson. It hides the calls that create cards, opens a step or a question when the learner
+// reaches it, and withholds the rest of the lesson until that card is done or skipped.
+
+import type { Cell, CodeCell } from "@jupyterlab/cells";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import { createBox, createButton, createText } from "../dom";
+import { TEXTS } from "../texts";
+import { type CellProgress, canRunUnasked, classifyCode, definesOnlyNames, findStop } from "./cell_kinds";
+import type { Connection } from "./connection";
+import { getLanguage, isCodeCell, isRunning } from "./notebooks";
+
+const SKIPPED_KEY = "hasim_skipped";
+const ADDED_CELL_ID = /^[0-9a-f]{8}-[0-9a-f-]{27}$/; // Jupyter gives a new cell a UUID
+const ANIMATION_POLL_MS = 150;
+const SCROLL_MARGIN_PX = 4;
+
+const getSource = (cell: Cell) => cell.model.sharedModel.getSource();
+
+/** Whether a cell came with the lesson, and was not added by the learner. */
+export const isOriginal = (cell: Cell): boolean => !ADDED_CELL_ID.test(cell.model.id);
+
+/** Whether a cell shows a widget that is connected to the kernel. */
+export const isLive = (cell: Cell): boolean =>
+  !!cell.node.querySelector(".hasim-live:not(.jupyter-widgets-disconnected)");
+
+/** Read the progress from the saved outputs, which are available before the widgets are, and without a kernel. */
+export function readProgress(cell: Cell): CellProgress {
+  const { model } = cell;
+  if (!isCodeCell(model)) return { kind: "text", state: "new" };
+  const kind = classifyCode(getSource(cell));
+  if (isRunning(cell)) return { kind, state: "open" };
+  if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };
+  const outputs = Array.from({ length: model.outputs.length }, (_, index) => model.outputs.get(index));
+  if (outputs.some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed
+  const isOpen = outputs.some(({ data }) => String(data["text/html"]).includes('data-hasim-card="open"'));
+  return { kind, state: isOpen && !model.getMetadata(SKIPPED_KEY) ? "open" : "finished" };
+}
+
+export class LessonFlow {
+  /** Whether the notebook has a set-up cell. Elsewhere, a question withholds only the text directly below it. */
+  isLesson = false;
+  /** The step or question at which the lesson waits. */
+  stop: Cell | undefined;
+  /** The last cell that has been selected. The table of contents and the search can select a withheld one. */
+  private furthest: Cell | undefined;
+  private hasUserActed = false;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private sizeObserver: ResizeObserver | undefined;
+  private readonly controls = new WeakMap<Cell, HTMLElement>();
+  private readonly opened = new WeakSet<Cell>();
+
+  constructor(
+    private readonly panel: NotebookPanel,
+    private readonly connection: Connection,
+  ) {
+    const { content: notebook, context, sessionContext } = panel;
+    const schedule = () => this.scheduleUpdate();
+    context.model.contentChanged.connect(schedule, panel);
+    sessionContext.statusChanged.connect(schedule, panel);
+    notebook.activeCellChanged.connect(() => (this.isWithheld(notebook.activeCell) ? this.update() : schedule()));
+    notebook.outerNode.addEventListener("scroll", schedule, { passive: true });
+    for (const type of ["wheel", "touchmove", "click", "keydown"])
+      panel.node.addEventListener(type, (event) => this.onInput(event), { capture: true, passive: true });
+    panel.disposed.connect(() => this.sizeObserver?.disconnect());
+    this.update();
+  }
+
+  private get cells(): readonly Cell[] {
+    return this.panel.content.widgets;
+  }
+
+  isWithheld(cell: Cell | null | undefined): boolean {
+    return !!cell?.hasClass("hasim-withheld");
+  }
+
+  select(cell: Cell): void {
+    const notebook = this.panel.content;
+    notebook.deselectAll();
+    notebook.activeCellIndex = this.cells.indexOf(cell);
+    notebook.mode = "command";
+    cell.node.focus({ preventScroll: true });
+  }
+
+  /** Run a cell at the learner's request. */
+  async run(cell: Cell): Promise<void> {
+    this.select(cell);
+    this.keepInView(cell);
+    const first = this.cells.find(({ model }) => isCodeCell(model));
+    if (first && first !== cell && definesOnlyNames(getSource(first))) await this.execute(first);
+    await this.execute(cell);
+    // Otherwise Shift+Enter would run the commands a second time.
+    const next = this.cells[this.cells.indexOf(cell) + 1];
+    if (next && cell === this.panel.content.activeCell && readProgress(cell).state === "finished") this.select(next);
+  }
+
+  /** Keep as much of a growing cell in view as possible without hiding the top of `anchor`, until the learner scrolls. */
+  keepInView(cell: Cell, anchor = cell): void {
+    const scroller = this.panel.content.outerNode;
+    this.sizeObserver?.disconnect();
+    this.sizeObserver = new ResizeObserver(() => {
+      const [box, anchorBox, viewport] = [cell.node, anchor.node, scroller].map((node) => node.getBoundingClientRect());
+      if (!box.height) return;
+      const above = anchorBox.top - viewport.top - SCROLL_MARGIN_PX;
+      const distance = Math.min(above, box.bottom - viewport.bottom + SCROLL_MARGIN_PX);
+      if (distance > 0) scroller.scrollTop += distance;
+      else if (above < 0 && anchor === cell && box.height < viewport.height) scroller.scrollTop += above;
+    });
+    this.sizeObserver.observe(cell.node);
+  }
+
+  private onInput({ type, target }: Event): void {
+    this.hasUserActed = true;
+    this.scheduleUpdate();
+    const card = target instanceof Element && ["click", "keydown"].includes(type) && target.closest(".hasim-card");
+    const cell = card && this.cells.find(({ node }) => node.contains(card));
+    if (cell) this.keepInView(cell);
+    else if (target instanceof Node && this.panel.content.node.contains(target)) this.sizeObserver?.disconnect();
+  }
+
+  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. */
+  private async execute(cell: Cell): Promise<void> {
+    const { sessionContext } = this.panel;
+    try {
+      if (this.connection.status === "connecting") await sessionContext.ready;
+      await this.connection.ensureKernel();
+      if (isRunning(cell)) return;
+      cell.model.deleteMetadata(SKIPPED_KEY);
+      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext);
+    } catch (error) {
+      console.warn(error); // the cell was run again, or the kernel has ended, which the dock reports
+    }
+    this.scheduleUpdate();
+  }
+
+  private skip(cell: Cell): void {
+    this.connection.call("skip_card");
+    cell.model.setMetadata(SKIPPED_KEY, true);
+    this.select(cell);
+  }
+
+  private scheduleUpdate(delayMs = 30): void {
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      if (!this.panel.isDisposed) this.update();
+    }, delayMs);
+  }
+
+  update(): void {
+    const { cells, panel } = this;
+    const progress = cells.map(readProgress);
+    const first = cells.find(({ model }) => isCodeCell(model));
+    this.isLesson = !!first && isOriginal(first) && /^from hasim\.lab import .*$/.test(getSource(first));
+    panel.toggleClass("hasim-lesson", this.isLesson);
+    const reached = Math.max(this.furthest ? cells.indexOf(this.furthest) : 0, panel.content.activeCellIndex);
+    this.furthest = cells[reached];
+    let stop = findStop(progress, this.isLesson ? reached : 0);
+    const isPlaying = !!panel.node.querySelector('.hasim-dock:not(.hasim-disconnected) [data-hasim-playing="true"]');
+    if (isPlaying) {
+      this.scheduleUpdate(ANIMATION_POLL_MS);
+      const previous = this.stop ? cells.indexOf(this.stop) : -1;
+      if (previous >= reached) stop = previous; // the text would give away the end of the animation
+    }
+    this.stop = cells[stop];
+    cells.forEach((cell, index) => {
+      const { kind, state } = progress[index];
+      const isExplanation = index === stop + 1 && kind === "text" && progress[stop]?.state === "open";
+      cell.toggleClass(
+        "hasim-withheld",
+        stop >= 0 && (this.isLesson ? index > stop && isOriginal(cell) : isExplanation),
+      );
+      cell.toggleClass("hasim-shell", /^(%%predict .*\n)?%%(on|write) /.test(getSource(cell)));
+      if (this.isLesson && isOriginal(cell)) this.decorate(cell, { kind, state });
+    });
+    if (this.isLesson && !isPlaying && progress[stop]?.state === "new") this.openIfReached(stop, progress);
+  }
+
+  /** Open a card once the code above it has run and its place is on the screen. */
+  private openIfReached(index: number, progress: CellProgress[]): void {
+    const { cells, panel } = this;
+    const cell = cells[index];
+    const previous = progress
+      .slice(0, index)
+      .findLastIndex(({ kind }, other) => kind !== "text" && isOriginal(cells[other]));
+    const isReady =
+      panel.hasClass("hasim-connected") &&
+      this.connection.kernel?.status === "idle" &&
+      progress[previous]?.state === "finished";
+    if (!isReady || !this.hasUserActed || this.opened.has(cell) || !canRunUnasked(getSource(cell))) return;
+    const [box, viewport] = [cell.node, panel.content.outerNode].map((node) => node.getBoundingClientRect());
+    if (!box.height || box.top > viewport.bottom || box.bottom < viewport.top) return;
+    this.opened.add(cell);
+    this.keepInView(cell, cells[previous]);
+    void this.execute(cell);
+  }
+
+  /** Mark a cell for the style sheet, and give a code cell its buttons. */
+  private decorate(cell: Cell, { kind, state }: CellProgress): void {
+    const { dataset } = cell.node;
+    const shownState = isRunning(cell) ? "running" : state;
+    cell.toggleClass("hasim-stop", cell === this.stop);
+    if (dataset.hasimCell === kind && dataset.hasimState === shownState) return;
+    Object.assign(dataset, { hasimCell: kind, hasimState: shownState });
+    if (kind === "text") return void this.controls.get(cell)?.replaceChildren();
+    const texts = TEXTS[getLanguage(this.panel)];
+    const controls = this.controls.get(cell) ?? this.addControls(cell);
+    const label = kind === "setup" && state === "finished" ? texts.refresh : texts.run[kind];
+    const run = createButton("hasim-run", label, () => void this.run(cell));
+    run.title = "Shift+Enter";
+    controls.replaceChildren(run);
+    if (kind === "step" || kind === "question")
+      controls.append(
+        createBox(
+          "hasim-continues",
+          createText("", texts.continues[kind]),
+          createButton("hasim-skip", texts.skip, () => this.skip(cell)),
+        ),
+      );
+  }
+
+  private addControls(cell: Cell): HTMLElement {
+    const controls = createBox("hasim-cell-controls");
+    // Jupyter would select the cell and scroll it, which can move the button away from the pointer.
+    controls.onmousedown = (event) => {
+      event.preventDefault();
+      event.stopPropagation();
+    };
+    this.controls.set(cell, controls);
+    void cell.ready
+      .then(async () => {
+        cell.node.append(controls);
+        const { createMagicLabels } = await import("./magic_labels"); // Voila does not provide CodeMirror
+        if (!cell.isDisposed) cell.editor?.injectExtension(createMagicLabels(TEXTS[getLanguage(this.panel)].magics));
+      })
+      .catch(console.warn);
+    return controls;
+  }
+}

@@ -1,0 +1,33 @@
+// Shows the magics at the top of a cell as a label, such as "Shell on node1". The node and the commands stay editable.
+
+import { Decoration, EditorView, WidgetType } from "@codemirror/view";
+
+const MAGICS = /^(?:%%predict [\w .-]+\n)?(?:%%(on|write) )?/;
+
+class Label extends WidgetType {
+  constructor(private readonly text: string) {
+    super();
+  }
+
+  override eq(other: Label): boolean {
+    return other.text === this.text;
+  }
+
+  toDOM(): HTMLElement {
+    return Object.assign(document.createElement("span"), { textContent: this.text });
+  }
+}
+
+/** Create the editor extension. The magics reappear while the cursor is inside them. */
+export function createMagicLabels(labels: Record<string, string>) {
+  return EditorView.decorations.compute(["doc", "selection"], ({ doc, selection }) => {
+    const [{ length }, magic] = MAGICS.exec(doc.toString()) ?? [""];
+    const { head } = selection.main;
+    if (!length || (head > 0 && head < length)) return Decoration.none;
+    if (!magic) return Decoration.set(Decoration.replace({}).range(0, length));
+    return Decoration.set([
+      Decoration.line({ class: "hasim-magic-line" }).range(0),
+      Decoration.replace({ widget: new Label(labels[magic]) }).range(0, length),
+    ]);
+  });
+}

@@ -1,0 +1,51 @@
+"""Browser tests of how a lesson unfolds."""
+
+import pytest
+
+from scripts import browser
+from tests.lab.lab_page import LabPage
+
+pytestmark = pytest.mark.browser
+
+SOURCES = "[...window.jupyterapp.shell.currentWidget.model.cells].map((cell) => cell.sharedModel.getSource())"
+
+
+def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> None:
+    page, press = lab_page.page, lab_page.page.keyboard.press
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    sources, explanation = page.evaluate(SOURCES), page.get_by_text("This is called a failover")
+    page.get_by_role("button", name="Start", exact=True).click()
+    lab_page.wait_for_board()
+    lab_page.save_screenshot("flow-start")
+    page.locator(".jp-MarkdownCell p").nth(1).dblclick()
+    page.keyboard.type("crm_mon -1 dd\n")
+    assert page.evaluate(SOURCES) == sources
+    assert page.locator(".jp-MarkdownCell .cm-editor:visible").count() == 0
+
+    page.get_by_role("button", name="Run", exact=True).click()
+    page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-card")
+    lab_page.save_screenshot("flow-step")
+    page.click(".hasim-action-kill")
+    page.wait_for_selector(".hasim-stop[data-hasim-cell=question]")
+    for _ in range(5):  # More than the number of cells before the question.
+        press("Shift+Enter")
+    question = page.locator("[data-hasim-cell=question] .hasim-live .hasim-card").first
+    question.wait_for()
+    lab_page.save_screenshot("flow-question")
+    assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node1"]
+    assert not explanation.is_visible()
+    text = page.inner_text(".jp-Notebook")
+    assert [word for word in ("import", "your_turn", "%%") if word in text] == []
+    assert "Shell on node1" in text
+
+    question.get_by_role("button", name="node2", exact=True).press("Enter")
+    explanation.wait_for()
+    lab_page.save_screenshot("flow-answered")
+    for kind in ("step", "question"):
+        stop = page.locator(f".hasim-stop[data-hasim-cell={kind}]")
+        stop.scroll_into_view_if_needed()
+        stop.get_by_role("button", name="Skip").click()
+    page.get_by_text("has reached its migration threshold on both nodes").wait_for()
+    assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == []
+    lab_page.save_screenshot("flow-skipped")
