@@ -82,12 +82,14 @@ class Board:
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)
+        self.view = view = BoardView(controller, title or find_variable_name(session, session.name or session.scenario))
+        # Observers run in this order: a step is drawn, then saved, and then the result of saving is reported.
         if path := choose_autosave_path(autosave, session.header):
             controller.enable_autosave(path)
-        self.view = view = BoardView(controller, title or find_variable_name(session, session.name or session.scenario))
+            controller.observe(lambda _: view.show_autosave_notices(), "revision")
         controller.observe(self._on_refresh, "revision")
         controller.observe(lambda _: kernel.activate(view), "session")
-        controller.observe(lambda _: DOCK.send_state(), ["large", "terminal_open", "dialog", "investigating"])
+        controller.observe(lambda _: DOCK.send_state(), "large")
         controller.observe(lambda change: rebind_variables(change["old"].current, controller.session), "branches")
         register_magics()
         kernel.activate(view)
@@ -182,7 +184,7 @@ class Board:
         self.controller.redo()
 
     def why(self, name: str) -> None:
-        """Explain the state of the resource or node `name` in the Explain tab, unless `hidden` is set."""
+        """Explain the state of the resource or node `name` in a panel, unless `hidden` is set."""
         self.session.why(name)  # Raises for an unknown name.
         self.controller.explain(name)
 

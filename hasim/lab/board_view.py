@@ -1,28 +1,28 @@
 """The widget tree of a Board, and the handling of clicks and keys on its diagram."""
 
+from functools import cached_property
+from html import escape
 from typing import Any
 from uuid import uuid4
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.caption_subject import choose_caption_subject
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.overflow_menu import list_overflow_items
-from hasim.lab.model.score_subject import ScoreSubject
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import get_cell_id, wait_for_delivery
+from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SEARCH_KEY, handle_key
-from hasim.lab.panels.tabs import DIALOGS, BoardPanel, PanelArea
 from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
-from hasim.lab.widgets.outage_search import OutageSearchPanel
-from hasim.lab.widgets.splitter import Splitter
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
 from hasim.replay.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
@@ -43,53 +43,65 @@ class BoardView:
         self.cluster_widget = ClusterWidget(board=self.name)
         self.cluster_widget.add_class("hasim-diagram-pane")
         self.animator = ClusterAnimator(self.cluster_widget, controller.lang)
-        self._note, self._log = widgets.HTML(), widgets.HTML()
-        self._log.add_class("hasim-output")
+        self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
-        self._lecture_bar = LectureBar(controller)
-        self._autosave_bar = AutosaveBar(controller, controller.autosave) if controller.autosave else None
-        self.outage_search = OutageSearchPanel(controller)
+        self._autosave_bar: AutosaveBar | None = None
         self.plots = PlotsPanel(controller)
-        self.panels = PanelArea(controller, {"plots": self.plots, "outages": self.outage_search}, self._create_panel)
-        self._score_subject = ScoreSubject(controller)
-        self.cluster_widget.observe(self._on_scores, "scores")
-        controller.observe(self._on_selected, "selected")
-        controller.observe(lambda _: self._update_scores(), "ticks")
+        self.panels = PanelArea(controller, self._create_panel)
+        controller.observe(lambda _: self._update_scores(), ["scored", "ticks"])
         controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.
-        self.toolbar = Toolbar(controller)
+        self.toolbar = Toolbar(controller, self._toggle_terminal)
         controller.observe(lambda _: self.panels.refresh(), "revision")
-        controller.player.observe(lambda _: self.panels.refresh(), "playing")
-        self.widget = self._arrange_widgets()
+        pictures = [self.cluster_widget, self.plots.widget.add_class("hasim-plots-pane"), self.panels.widget]
+        layout = self.panels.widget.layout
+        self._pictures = widgets.Box(pictures, layout=layout).add_class("hasim-pictures")
+        self._status = widgets.HBox([self._log], layout=layout).add_class("hasim-status-bar")
+        self._lecture_rows = widgets.VBox(layout=layout).add_class("hasim-lecture-rows")
+        self.widget = widgets.VBox().add_class("hasim-controls").add_class(f"hasim-{self.name}")
+        self._arrange_rows()
         controller.observe(self._on_progress, "progress")
         controller.observe(self._on_tick, "ticks")
         controller.observe(self._on_branches_replaced, "branches")
-        self._all_rows = self.widget.children
-        controller.observe(self._on_mode_change, ["large", "expanded", "investigating"])
+        controller.observe(self._on_mode_change, ["large", "investigating", "panel"])
         controller.observe(self._on_investigating, "investigating")
-        controller.observe(self._on_explained, "explained")
         self._listener.observe(lambda _: self.refresh_if_stale(), "visible")
 
-    def _arrange_widgets(self) -> widgets.VBox:
-        splitter = Splitter(label=translate("board.splitter", self.controller.lang)).add_class("hasim-splitter")
-        split = widgets.VBox([self.cluster_widget, splitter, self.panels.widget]).add_class("hasim-split")
-        autosave = [self._autosave_bar.widget] if self._autosave_bar else []
-        self._note.add_class("hasim-note-bar")
-        status = widgets.HBox([self._log, *autosave]).add_class("hasim-status-bar")
-        rows = [self.toolbar.widget, self._note, self._lecture_bar.widget, split, status, self._listener]
-        return widgets.VBox(rows).add_class("hasim-controls").add_class(f"hasim-{self.name}")
+    @cached_property
+    def _note(self) -> widgets.HTML:
+        return widgets.HTML().add_class("hasim-note-bar")
+
+    @cached_property
+    def _lecture_bar(self) -> LectureBar:
+        return LectureBar(self.controller)
+
+    @cached_property
+    def _investigation_note(self) -> widgets.HTML:
+        text = escape(translate("board.investigating", self.controller.lang))
+        return widgets.HTML(text).add_class("hasim-investigation-note")
+
+    def _arrange_rows(self) -> None:
+        """Set the rows. An investigation omits those that would reveal the true state of the cluster."""
+        if self.controller.investigating:
+            rows = (self._investigation_note, self.panels.widget)
+        else:
+            rows = (self._lecture_rows, self._pictures)
+        self.widget.children = (self.toolbar.widget, *rows, self._status, self._listener)
 
     def _on_investigating(self, change: dict[str, bool]) -> None:
-        """Remove all rows but those that cannot reveal the true state of the cluster, or put them back."""
-        toolbar, *_, status, listener = self._all_rows
         if change["new"]:
             self.controller.large = self.controller.hidden = False
-            self.panels.open("terminal")
         else:
             self.animator.forget()
             self._on_refresh(None)
-        self.widget.children = (
-            (toolbar, self.panels.terminal_page, status, listener) if change["new"] else self._all_rows
-        )
+        self.controller.panel = "terminal" if change["new"] else ""
+        self._arrange_rows()
+
+    def show_autosave_notices(self) -> None:
+        """Add the autosave bar to the status line once it has something to report."""
+        autosave = self.controller.autosave
+        if autosave and not self._autosave_bar and (autosave.messages or autosave.resumable or autosave.error):
+            self._autosave_bar = AutosaveBar(self.controller, autosave)
+            self._status.children = (self._log, self._autosave_bar.widget)
 
     def _create_panel(self, key: str) -> BoardPanel:
         from hasim.lab.panels.registry import PANEL_CLASSES
@@ -110,29 +122,33 @@ class BoardView:
             selection = Selection.parse(pick)
             if selection.kind == "resource" and selection.names[0] in list_movable(controller.session):
                 controller.selected = selection.names[0]
-                self._score_subject.choose(selection.names[0])  # It may have been selected already.
-                self._update_scores()
             title = format_menu_title(controller, selection)
             self._listener.show_menu(pick, title, self._list_items(pick), lang)
 
     def run_menu_item(self, pick: str, key: str) -> None:
         """Run an item of a menu, if it still applies."""
         for item in self._list_items(pick):
-            if item.key == key and not item.disabled_reason:
+            if item.key == key:
                 self.controller.call_from_widget(item.action)
 
     def _list_items(self, pick: str) -> list[MenuItem]:
         if pick == OVERFLOW:
-            return list_overflow_items(self.controller, DIALOGS, self._open_panel)
+            return list_overflow_items(self.controller, MENU_PANELS, self._open_panel)
         return list_menu_items(self.controller, Selection.parse(pick))
 
     def _open_panel(self, key: str) -> None:
         self.panels.open(key)
         self.panels.focus()
 
-    def _on_explained(self, change: dict[str, str]) -> None:
-        if change["new"]:
-            self.panels.open("why")
+    def _toggle_terminal(self) -> None:
+        self._open_panel("" if self.controller.terminal_open else "terminal")
+
+    def _follow_link(self, panel: str) -> None:
+        """Open the explanation of the caption or of the status line."""
+        if panel == "why":
+            self.controller.explain(choose_caption_subject(self.controller.session, self.controller.selected))
+        else:
+            self.panels.open("commands")
 
     def _handle_input(self, message: dict[str, str]) -> None:
         """Handle a click or key press that the page reports."""
@@ -143,6 +159,8 @@ class BoardView:
                 self.run_menu_item(message["selection"], message["item"])
             elif "selection" in message:
                 self.open_menu(message["selection"])
+            elif "link" in message:
+                self._follow_link(message["link"])
             elif "key" in message:
                 self._handle_key(message["key"])
         except Exception as error:
@@ -153,8 +171,8 @@ class BoardView:
         if key in nodes:
             self.open_menu(f"node:{nodes[key]}")
         elif key == SEARCH_KEY:
-            self.panels.open("outages")
-            self.outage_search.toggle()
+            if search := self.panels.open("outages"):
+                search.toggle()
         elif key in PANEL_KEYS:
             self._open_panel(PANEL_KEYS[key])
         else:
@@ -165,14 +183,15 @@ class BoardView:
         note = controller.lecture.note
         if controller.branches.name == translate("exercise.trial_branch", lang):
             note = {lang: translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))}
-        update_traits(self._note, value=render_lecture_note(note))
+        if self._lecture_rows.children or note or controller.lecture.scenes or controller.hidden or controller.large:
+            update_traits(self._note, value=render_lecture_note(note))
+            self._lecture_rows.children = (self._note, self._lecture_bar.widget)
         previous = self.cluster_widget.number
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
                 self.animator.show_question(translate("lecture.placeholder", lang))
             elif not controller.investigating:
-                self._score_subject.follow_constraints()
                 with self.cluster_widget.hold_sync():
                     show = self.animator.show_present if controller.clock_running else self.animator.show
                     show(controller.session, self.title)
@@ -185,23 +204,13 @@ class BoardView:
 
     def _update_scores(self) -> None:
         """Show the scores of the chosen resource, unless they would reveal a hidden result."""
-        controller, resource = self.controller, self._score_subject.resource
+        controller, resource = self.controller, self.controller.scored
         if not resource:
             self.cluster_widget.scores = None
-            self.plots.show_scores("")
         elif not controller.has_hidden_steps:
             from hasim.views.score_overlay import build_score_overlay  # not needed for the first view
 
             self.cluster_widget.scores = build_score_overlay(controller.session.world, resource, controller.lang)
-            self.plots.show_scores(resource)
-
-    def _on_selected(self, change: dict[str, Any]) -> None:
-        self._score_subject.follow_selection(change)
-        self._update_scores()
-
-    def _on_scores(self, change: dict[str, Any]) -> None:
-        if not change["new"]:
-            self._score_subject.choose("")
 
     def _on_tick(self, _: object) -> None:
         if not (self.controller.hidden or self.controller.investigating):
@@ -217,13 +226,14 @@ class BoardView:
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:
         """Discard the panels if the new session may have other nodes."""
         controller = self.controller
-        self._score_subject = ScoreSubject(controller)
+        controller.scored = ""
         if has_same_start(change["old"].current.header, controller.session.header):
             return
-        controller.player.stop()
-        self.outage_search.close()
         self.panels.reset()
 
-    def _on_mode_change(self, change: dict[str, Any]) -> None:
-        self._listener.large = self.controller.large
-        (self.widget.add_class if change["new"] else self.widget.remove_class)(f"hasim-{change['name']}")
+    def _on_mode_change(self, _: object) -> None:
+        controller = self.controller
+        self._listener.large = controller.large
+        modes = {"large": controller.large, "investigating": controller.investigating}
+        for name, is_on in (modes | {"terminal-open": controller.terminal_open}).items():
+            (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")

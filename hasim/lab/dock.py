@@ -5,7 +5,7 @@ Front ends without the extension reject the messages, and show each Board in the
 
 from __future__ import annotations
 
-from typing import NotRequired, TypedDict
+from typing import TypedDict
 from weakref import WeakValueDictionary
 
 from IPython.core.getipython import get_ipython
@@ -14,7 +14,7 @@ from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import is_voila
 from hasim.lab.board_view import BoardView
-from hasim.lab.notebook import PAGE, send_to_page
+from hasim.lab.notebook import send_to_page
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
@@ -30,16 +30,14 @@ class DockedBoard(TypedDict):
     model: str
     lang: str
     cell: str
-    terminal: bool
 
 
 class DockState(TypedDict):
-    """The docked Boards. `front` and `focus` are keys of Boards."""
+    """The docked Boards. `front` is the key of the visible one."""
 
     boards: list[DockedBoard]
     front: str
     large: bool
-    focus: NotRequired[str]
 
 
 class BoardPlaceholder(TypedDict):
@@ -83,11 +81,6 @@ class BoardDock:
             kernel.activate(view)
             self._bring_to_front(view)
 
-    def focus_terminal(self, view: BoardView) -> None:
-        """Ask the page to focus a Board's terminal. The page does so only if the Board's cell was run alone."""
-        if PAGE.has_extension and not self.resuming:
-            send_to_page(COMM_TARGET, DockState({**self.get_state(), "focus": view.name}))
-
     def _bring_to_front(self, view: BoardView) -> None:
         if self._front != view.name:
             self._front = view.name
@@ -101,8 +94,6 @@ class BoardDock:
                 "model": view.widget.model_id,
                 "lang": view.controller.lang,
                 "cell": view.cell_id,
-                "terminal": view.controller.terminal_open
-                and not (view.controller.dialog or view.controller.investigating),
             }
             for key, view in self._views.items()
             if view.widget.comm is not None  # Skip closed Boards.

@@ -27,12 +27,11 @@ class InstanceData(TypedDict):
 
 
 class RestrictionData(TypedDict):
-    """A failure, ban or move constraint of a resource on a node."""
+    """The failures of a resource on a node where it no longer runs."""
 
     id: str
     note: str
     allowed: bool
-    is_move: bool
     selection: str
 
 
@@ -210,10 +209,7 @@ class DiagramLabels(TypedDict):
     events: str
     now: str
     link: str
-    clear: str
-    unmove: str
-    score_rule: str
-    hide_scores: str
+    why: str
 
 
 class AnimationData(TypedDict):
@@ -256,19 +252,9 @@ class ScoreData(TypedDict):
     terms: list[list[str]]
 
 
-class ConstraintData(TypedDict):
-    """A constraint in the legend of the scores."""
-
-    icon: str
-    text: str
-
-
 class ScoreOverlayData(TypedDict):
-    """The scores and constraints of one resource."""
+    """The scores of one resource."""
 
     title: str
     members: list[str]
     nodes: dict[str, ScoreData]
-    constraints: list[ConstraintData]
-    omitted: int
-    monitors: dict[str, CountdownData | None]

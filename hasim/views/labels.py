@@ -61,7 +61,7 @@ def label_instance(instance: InstanceView, lang: str) -> str:
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
-    """Return (ID, label) pairs for the resources that are inactive on `node` and have failed or are banned there."""
+    """Return (ID, label) pairs for the resources that are inactive on `node` and have failed there."""
     labels: dict[str, tuple[str, str]] = {}
     for resource in view.resources:
         if node in resource.roles:
@@ -73,9 +73,6 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
             labels[resource.id] = resource.id, translate("caption.threshold", lang)
         elif count:
             labels[resource.id] = resource.id, _label_failures(resource, count, lang)
-        elif constraint := resource.banned.get(node):  # Listed once for a whole group or clone.
-            name = resource.parents[0] if resource.parents else resource.id
-            labels[constraint] = name, translate("caption.banned", lang, constraint=constraint)
     return list(labels.values())
 
 

@@ -1,12 +1,12 @@
-"""The scores and constraints of one resource, as the localized JSON that the diagram draws."""
+"""The scores of one resource, as the localized JSON that the diagram draws."""
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, Final
+from collections.abc import Iterable
+from typing import Final
 
-from hasim.cib import INFINITY, Cib
+from hasim.cib import INFINITY
 from hasim.cluster import World
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
@@ -15,15 +15,10 @@ from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.explain.scores import describe_score_cause
 from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
-from hasim.views.cluster import Selection
-from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.constraints import iter_constraints
-from hasim.views.diagram_data import ConstraintData, ScoreData, ScoreOverlayData
-from hasim.views.mechanism_labels import serialize_countdown
+from hasim.views.diagram_data import ScoreData, ScoreOverlayData
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
 MAX_TERMS: Final = 3
-MAX_CONSTRAINTS: Final = 4
 _RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = deque(maxlen=1)
 
 
@@ -50,20 +45,11 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
     online = {node.name for node in decision.cluster.nodes if node.online}
     winners = [leaf for leaf in instances if not top.promotable or leaf.next_role is Role.PROMOTED]
     chosen = {leaf.assigned.name for leaf in winners if leaf.assigned}
-    lineage = {item.configured_id for item in top.walk()}
-    constraints = list(_list_constraints(current.cib, decision, lineage, lang))
     return {
         "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
         "members": members,
         "nodes": {
             node: _serialize_score(record, node in chosen, lang) for node, record in records.items() if node in online
-        },
-        "constraints": constraints[:MAX_CONSTRAINTS],
-        "omitted": max(0, len(constraints) - MAX_CONSTRAINTS),
-        "monitors": {
-            str(Selection("resource", key)): serialize_countdown(countdown, lang)
-            for key, countdown in build_cluster_view(world).mechanisms.monitors.items()
-            if key[0] == name
         },
     }
 
@@ -125,32 +111,3 @@ def _describe_term(cause: ScoreCause, lang: str) -> str:
     if cause.kind is CauseKind.COLOCATION and cause.score <= -INFINITY and cause.detail is None:
         return translate("diagram.scores.elsewhere", lang, resource=cause.resource, id=cause.id)
     return describe_score_cause(cause, lang)
-
-
-def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[ConstraintData]:
-    """Yield the colocations and orders that involve a resource. Locations appear as terms of the scores."""
-    for first, second, options in iter_constraints(cib, decision.cluster):
-        if (
-            second
-            and options["kind"] in ("colocation", "order")
-            and not options["implicit"]
-            and {first, second} & lineage
-        ):
-            yield {"icon": options["kind"], "text": _describe_constraint(first, second, options, lang)}
-
-
-def _describe_constraint(first: str, second: str, options: Mapping[str, Any], lang: str) -> str:
-    def qualify(name: str, option: str) -> str:
-        return name if options[option] in (None, "start", "Started") else f"{name}:{options[option]}"
-
-    if options["kind"] == "order":
-        return translate(
-            "diagram.order", lang, first=qualify(first, "first_action"), then=qualify(second, "then_action")
-        )
-    return translate(
-        "diagram.colocation.apart" if options["score"] < 0 else "diagram.colocation",
-        lang,
-        dependent=qualify(first, "rsc_role"),
-        primary=qualify(second, "with_rsc_role"),
-        score=_format_signed(options["score"]),
-    )

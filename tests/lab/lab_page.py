@@ -12,8 +12,6 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from hasim.i18n import translate
-from hasim.lab.panels.tabs import DIALOGS, TABS
 from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
@@ -47,10 +45,10 @@ DIAGRAM_IN_VIEW = """() => {
     && inner.left >= outer.left - 1 && inner.right <= outer.right + 1;
   const viewport = {top: 0, left: 0, bottom: innerHeight, right: innerWidth};
   return parts.length > 1 && parts.every((part) => contains(frame, part.getBoundingClientRect()))
-    && [frame, box('.hasim-action-more'), box('.hasim-panels')].every((each) => contains(viewport, each))
-    && box('.hasim-panels').height >= 150;
+    && [frame, box('.hasim-action-more'), box('.hasim-plots-pane')].every((each) => contains(viewport, each))
+    && box('.hasim-plots-pane').height >= 150;
 }"""
-"""JavaScript that returns whether the toolbar, the diagram, and the tabs are visible without scrolling."""
+"""JavaScript that returns whether the toolbar, the diagram, and the plots are visible without scrolling."""
 
 
 @dataclass(slots=True)
@@ -144,19 +142,25 @@ class LabPage:
         return self.page.wait_for_function("() => window.observed").json_value()
 
     def open_tab(self, name: str) -> None:
-        """Open a tab, a panel within a tab or a dialog, and wait for its content."""
-        if name in DIALOGS:
-            self.choose("overflow", name)
+        """Open a panel of the visible Board as a learner would, unless it is open, and wait for its content."""
+        page, content = self.page, f".hasim-page-{name} > .jupyter-widgets:visible"
+        page.wait_for_selector(".hasim-action-more[aria-haspopup]:visible, .hasim-investigating .hasim-page:visible")
+        if page.query_selector(content):
+            return
+        if name == "terminal":
+            page.click(".hasim-action-terminal:visible")
+        elif name == "commands":
+            page.click(".hasim-log:visible")
+        elif name == "why":
+            page.press(".hasim-action-more:visible", "w")
         else:
-            tab = next(tab for tab, panels in TABS.items() if name in (tab, *panels))
-            name = name if name in TABS[tab] else TABS[tab][0]
-            self._click_tab(".hasim-tabs", translate(f"tab.{tab}", self.lang))
-            if len(TABS[tab]) > 1:
-                self._click_tab(".hasim-subtabs", translate(f"panel.{name}", self.lang))
-        self.page.wait_for_selector(f".hasim-page-{name} > .jupyter-widgets:visible")
+            self.choose("overflow", name)
+        page.wait_for_selector(content)
 
-    def _click_tab(self, tabs: str, title: str) -> None:
-        self.page.locator(f"{tabs} > .lm-TabBar:visible").get_by_text(title, exact=True).click()
+    def close_panel(self) -> None:
+        """Close the open panel or the Board's terminal."""
+        self.page.click(":is(.hasim-panel-close, .hasim-terminal-open .hasim-action-terminal):visible")
+        self.page.wait_for_selector(".hasim-page:visible", state="detached")
 
     def choose(self, selection: str, item: str) -> None:
         """Choose a menu item. `selection` is an element of the diagram, or "overflow" for the overflow menu."""

@@ -18,7 +18,7 @@ from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
 from hasim.lab.lesson.step import StepPanel
-from hasim.lab.panels.tabs import PANELS
+from hasim.lab.panels.area import PANELS
 from hasim.lab.widgets.base import ClickableHtml
 from tests.support import ROOT
 from tests.support.lesson_kernel import open_kernel, read_code_cells

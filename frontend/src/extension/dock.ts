@@ -2,7 +2,6 @@
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import type { KernelMessage } from "@jupyterlab/services";
 import { Widget } from "@lumino/widgets";
 import { createButton, createElement, createNotice } from "../dom";
 import type { DockState } from "../generated/messages";
@@ -23,10 +22,6 @@ export class Dock {
   private hasState = false;
   private readonly frames = new Map<string, BoardFrame>();
   private readonly bar = createElement("div", "hasim-dock-bar");
-  /** The IDs of the unanswered execute requests. */
-  private readonly runningCells = new Set<string>();
-  /** The IDs of the cells that were last run together, followed by null after a key or a click. */
-  private lastRun: unknown[] = [];
 
   constructor(
     private readonly app: JupyterFrontEnd,
@@ -36,15 +31,9 @@ export class Dock {
   ) {
     area.sidebar.addWidget(new Widget({ node: this.bar }));
     area.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
-    for (const type of ["keydown", "pointerdown"])
-      panel.node.addEventListener(type, () => this.lastRun.push(null), { capture: true });
-    const trackKernel = () => connection.kernel?.anyMessage.connect((_, { msg }) => this.trackExecution(msg));
-    panel.sessionContext.kernelChanged.connect(trackKernel);
-    trackKernel();
     connection.subscribe(DOCK_TARGET, (state: DockState) => this.receive(state));
     connection.statusChanged.connect(() => this.render());
     connection.kernelEnded.connect(() => {
-      this.runningCells.clear();
       this.hasEnded = true;
       this.render();
     });
@@ -116,7 +105,6 @@ export class Dock {
       void frame.render(front.model).then(() => isReload && this.connection.call("resend_widgets"));
     }
     this.render();
-    if (state.focus) this.focusTerminal(state.focus, this.lastRun);
   }
 
   private render(): void {
@@ -140,7 +128,6 @@ export class Dock {
     if (items.map((item) => item.outerHTML).join("") !== this.bar.innerHTML) this.bar.replaceChildren(...items);
     area.reveal();
     area.setFullscreen(isLive && state.large);
-    area.setDrawer(isLive && !!front?.terminal);
   }
 
   /** Return a notice if the Board cannot be used, and otherwise a tab for each Board if there are several. */
@@ -173,29 +160,5 @@ export class Dock {
     event.preventDefault();
     event.stopPropagation();
     this.panel.content.activate();
-  }
-
-  /** Record the cells that are run together, as by Run All. */
-  private trackExecution({ header, parent_header: parent, metadata }: KernelMessage.IMessage): void {
-    if (header.msg_type === "execute_reply") this.runningCells.delete(parent.msg_id);
-    if (header.msg_type !== "execute_request" || !metadata?.cellId) return;
-    if (!this.runningCells.size) this.lastRun = [];
-    this.runningCells.add(header.msg_id);
-    this.lastRun.push(metadata.cellId);
-  }
-
-  /** Focus a Board's terminal once it is rendered, if its cell was run alone and the user has done nothing since. */
-  private focusTerminal(key: string, run: unknown[]): void {
-    const widget = this.frames.get(key)?.widget;
-    const cell = this.state.boards.find((board) => board.key === key)?.cell || run[0];
-    if (run !== this.lastRun || run.length !== 1 || run[0] !== cell || !widget?.isVisible) return;
-    const input = [...widget.node.querySelectorAll<HTMLElement>(".hasim-page-terminal textarea")].find(
-      (field) => field.offsetParent,
-    );
-    if (!input) return void requestAnimationFrame(() => this.focusTerminal(key, run));
-    input.focus({ preventScroll: true });
-    const notebook = this.panel.content;
-    const index = notebook.widgets.findIndex(({ model }) => model.id === cell);
-    if (index >= 0) notebook.scrollToItem(index, "start").catch(() => {}); // keep the task above the terminal
   }
 }

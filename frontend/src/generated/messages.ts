@@ -66,11 +66,6 @@ export interface CommandRow {
   text: string;
 }
 
-export interface ConstraintData {
-  icon: string;
-  text: string;
-}
-
 export interface CountdownData {
   text: string;
   fraction: number;
@@ -104,17 +99,13 @@ export interface DiagramLabels {
   events: string;
   now: string;
   link: string;
-  clear: string;
-  unmove: string;
-  score_rule: string;
-  hide_scores: string;
+  why: string;
 }
 
 export interface DockState {
   boards: DockedBoard[];
   front: string;
   large: boolean;
-  focus?: string;
 }
 
 export interface DockedBoard {
@@ -123,7 +114,6 @@ export interface DockedBoard {
   model: string;
   lang: string;
   cell: string;
-  terminal: boolean;
 }
 
 export interface EventData {
@@ -200,7 +190,7 @@ export interface InstanceData {
 export interface MenuMessage {
   selection: string;
   title: string;
-  items: ([string, string, string, boolean | null])[];
+  items: ([string, string, boolean | null])[];
   lang: string;
 }
 
@@ -271,7 +261,6 @@ export interface RestrictionData {
   id: string;
   note: string;
   allowed: boolean;
-  is_move: boolean;
   selection: string;
 }
 
@@ -321,14 +310,6 @@ export interface ScoreOverlayData {
   title: string;
   members: string[];
   nodes: Record<string, ScoreData>;
-  constraints: ConstraintData[];
-  omitted: number;
-  monitors: Record<string, CountdownData | null>;
-}
-
-export interface SplitterState {
-  label: string;
-  share: number;
 }
 
 export interface TerminalCompleteRequest {

@@ -4,7 +4,6 @@ import { render as cluster_view } from "./cluster_view";
 import { render as command_list } from "./command_list";
 import { render as input_listener } from "./input_listener";
 import { render as plot_panel } from "./plot_panel";
-import { render as splitter } from "./splitter";
 import { render as terminal } from "./terminal";
 import type { RenderView } from "./view";
 
@@ -17,6 +16,5 @@ export const VIEWS: Record<string, RenderView<any>> = {
   command_list,
   input_listener,
   plot_panel,
-  splitter,
   terminal,
 };

@@ -7,17 +7,21 @@ import type { ViewContext } from "./view";
 
 const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
-const ACTION = "[data-hasim-action]"; // a button that runs a menu item of the selection in `data-hasim-target`
+const LINK = "[data-hasim-link]"; // opens the panel that explains it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
-const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab], .hasim-stepper";
 
 /** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
 function labelFields(root: HTMLElement): void {
   root.querySelector(".hasim-action-more")?.setAttribute("aria-haspopup", "menu");
-  for (const page of root.querySelectorAll<HTMLElement>(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)"))
-    page.tabIndex = 0; // allow scrolling with the keyboard
+  for (const page of root.querySelectorAll<HTMLElement>(".hasim-page:not(.hasim-page-terminal)")) page.tabIndex = 0; // allow scrolling with the keyboard
+  const page = root.querySelector(".hasim-page");
+  const isTerminal = !!page?.matches(".hasim-page-terminal");
+  root.querySelector(".hasim-action-terminal")?.setAttribute("aria-pressed", String(isTerminal));
+  // Keep the focus out of what the panel covers.
+  for (const part of root.querySelectorAll(".hasim-caption, .hasim-viewport, .hasim-plots-pane"))
+    part.toggleAttribute("inert", !!page && isTerminal !== part.matches(".hasim-plots-pane"));
   for (const field of root.querySelectorAll<HTMLInputElement>(
     "select, textarea, input:not([type=hidden]), [role=slider]",
   )) {
@@ -36,12 +40,16 @@ function labelFields(root: HTMLElement): void {
   }
 }
 
-/** Keep the Board's fields labeled, and report whether it is in or near the viewport. */
+/** Keep the Board's fields labeled, focus a panel that was opened from it, and report whether it is in or near the viewport. */
 function observeBoard(root: HTMLElement, { model, signal }: ViewContext<InputListenerState>): void {
   let frameId = 0;
+  let page: HTMLElement | null = null;
   const relabel = () => {
     frameId = 0;
     labelFields(root);
+    const previous = page;
+    page = root.querySelector(".hasim-page[tabindex]");
+    if (page !== previous && root.contains(document.activeElement)) page?.focus({ preventScroll: true });
   };
   const mutationObserver = new MutationObserver(() => {
     if (!frameId) frameId = requestAnimationFrame(relabel);
@@ -102,8 +110,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     (findElement(selection) || findView())?.focus({ preventScroll: true });
   }
 
-  /** Move the focus out of a dialog that is about to close. Large mode hides the toolbar along with it. */
-  const leaveDialog = () => focus(model.get("large") ? "" : OVERFLOW);
+  /** Move the focus out of a panel that is about to close. Large mode has no toolbar. */
+  const leavePanel = () => focus(model.get("large") ? "" : OVERFLOW);
 
   function openMenu(message: MenuMessage) {
     closeMenu(false);
@@ -142,17 +150,20 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const isFocusLost = target === document.body && (focused !== null || findView()?.closest(".hasim-fullscreen"));
     isActive = !!isFocusLost || root.contains(target);
     if (!target || !isActive) return;
-    if (target.closest(ACTION) && event.key === "Enter") return event.stopImmediatePropagation(); // the notebook would edit a cell
+    const link = target.closest<HTMLElement>(LINK);
+    if (link && event.key === "Enter") {
+      consume(event); // the notebook would edit a cell
+      return link.click();
+    }
     const selectable = target.closest<HTMLElement>(SELECTABLE);
     if (selectable && (event.key === "Enter" || event.key === " ")) {
       consume(event);
       return model.send({ selection: selectable.dataset.hasimSelection });
     }
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
-    if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
     if (event.key === "Escape" && target.closest('[data-hasim-stepping="true"]')) return; // it also returns to the present
-    if (event.key === "Escape" && target.closest(".hasim-dialog")) leaveDialog();
+    if (event.key === "Escape" && target.closest(".hasim-panels")) leavePanel();
     consume(event);
     model.send({ key: event.key });
   }
@@ -164,10 +175,10 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     isActive = root.contains(target);
     if (!isActive) return;
     if (target?.closest(".hasim-action-more") && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
-    if (target?.closest(".hasim-dialog-close")) leaveDialog();
+    if (target?.closest(".hasim-panel-close, .hasim-terminal-close")) leavePanel();
     const clicked = target?.closest<HTMLElement>(CLICKABLE);
-    const shortcut = target?.closest<HTMLElement>(ACTION);
-    if (shortcut) model.send({ item: shortcut.dataset.hasimAction, selection: shortcut.dataset.hasimTarget });
+    const link = target?.closest<HTMLElement>(LINK);
+    if (link) model.send({ link: link.dataset.hasimLink });
     else if (clicked)
       model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
   }

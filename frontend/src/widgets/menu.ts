@@ -30,16 +30,12 @@ export function createMenu(
   box.setAttribute("role", "menu");
   box.setAttribute("aria-label", title);
   if (hasHeading) box.appendChild(createElement("div", "", title)).setAttribute("role", "presentation");
-  for (const [key, label, disabledReason, checked] of items) {
-    const item = box.appendChild(createButton("", label, () => disabledReason || onChoose(key)));
+  for (const [key, label, checked] of items) {
+    const item = box.appendChild(createButton("", label, () => onChoose(key)));
     item.dataset.hasimMenuItem = key;
     item.onmouseenter = () => item.focus();
     item.setAttribute("role", checked === null ? "menuitem" : "menuitemcheckbox");
     if (checked !== null) item.setAttribute("aria-checked", String(checked));
-    if (disabledReason) {
-      item.setAttribute("aria-disabled", "true");
-      item.append(createElement("small", "", disabledReason));
-    }
   }
   return box;
 }

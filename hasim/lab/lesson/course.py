@@ -17,6 +17,7 @@ from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
+from hasim.lab.model.score_subject import follow_constraints
 from hasim.lab.notebook import display_markdown, find_variable_name
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
@@ -86,7 +87,10 @@ def start_lesson(
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, pause_seconds)
     register_cell_hook()
-    return _display(follower.open_board(session, "session"))
+    board = follower.open_board(session, "session")
+    if not isinstance(lesson, Session) and "scores" in get_lesson(lesson).topics:
+        follow_constraints(board.controller)
+    return _display(board)
 
 
 def switch_cluster(session: Session) -> tuple[Session, Board]:

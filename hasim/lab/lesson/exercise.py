@@ -151,8 +151,7 @@ class ExercisePanel:
         self._has_own_board = board is None
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or isinstance(exercise, IncidentExercise)
-        self.board.view.outage_search.disable()
-        self.board.controller.tab = "terminal"
+        self.board.controller.can_search = False
         self._answers = self._create_choices() if isinstance(exercise, QuizExercise) else None
         resumed = self._has_own_board and self._resume()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
@@ -400,7 +399,6 @@ class ExercisePanel:
             self.board._ipython_display_()
         autosave = self.board.controller.autosave
         RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
-        DOCK.focus_terminal(self.board.view)
 
 
 def format_inputs(inputs: Iterable[Mapping[str, Any]]) -> str:

@@ -26,10 +26,9 @@ class ClusterImportPanel:
     def _open(self, imported: ImportedConfig) -> None:
         session = Session.from_header(imported.build_header(self.lang))
         if self.board is not None:
-            self.board.controller.open(session, imported_config=imported)
+            self.board.controller.open(session)
             return
         self.board = Board(session, lang=self.lang)
-        self.board.controller.imported_config = imported
         self.widget.children = (self.box.widget, self.board.view.widget)
 
     def _ipython_display_(self) -> None:

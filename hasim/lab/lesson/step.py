@@ -147,7 +147,7 @@ class StepPanel:
         inputs = self._step.list_inputs(session, controller.tools)
         if not (self._lesson.is_project and self._step.evaluate(simulate(session, *inputs), len(session.history)).done):
             self.restart()
-        controller.tab = "terminal"
+        controller.panel = "terminal"
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
         transcript = escape("\n".join([_apply_input(data | metadata, controller) for data in inputs]))
         self._solution_html = f'<pre style="margin:4px 0;line-height:1.4;white-space:pre-wrap">{transcript}</pre>'

@@ -68,7 +68,7 @@ class Autosave:
         if earlier is not None:
             earlier.close()
         _autosaves_by_path[path] = self
-        self._has_unsaved_ticks = False
+        self._has_unsaved_changes = False
         state.observe(self._on_refresh, "revision")
         self._read_existing()
         self.watch_branches()
@@ -140,18 +140,19 @@ class Autosave:
         self._watched.clear()
 
     def _on_change(self) -> None:
-        if self._state.is_ticking:  # Each tick would rewrite the file.
-            self._has_unsaved_ticks = True
+        # Each tick would rewrite the file, and saving during a step would delay its first frame.
+        if self._state.is_ticking or self._state.is_in_step:
+            self._has_unsaved_changes = True
         else:
             self.save()
 
     def _on_refresh(self, _: object) -> None:
-        if self._has_unsaved_ticks and self._watched:
+        if self._has_unsaved_changes and self._watched:
             self.save()
 
     def save(self) -> None:
         """Write the file, unless it already starts with the same inputs and has more."""
-        self._has_unsaved_ticks = False
+        self._has_unsaved_changes = False
         if _is_replay(self._state.session, self._state.branches):
             return
         saved = replace(

@@ -7,7 +7,7 @@ from hasim.session import Session
 
 
 class BranchError(ValueError):
-    """Raised when a branch cannot be created, renamed or deleted. The message is translated."""
+    """Raised when a branch cannot be created or deleted. The message is translated."""
 
 
 class BranchSet:
@@ -61,16 +61,6 @@ class BranchSet:
     def switch(self, name: str) -> Session:
         """Switch to a branch. Raises KeyError for an unknown name."""
         self._sessions[name]
-        self.name = name
-        return self.current
-
-    def rename(self, name: str) -> Session:
-        """Rename the current branch. Raises BranchError if the name is empty or in use."""
-        name = self._validate_name(name)
-        self.current.name = name
-        self._sessions = {
-            name if old_name == self.name else old_name: session for old_name, session in self._sessions.items()
-        }
         self.name = name
         return self.current
 

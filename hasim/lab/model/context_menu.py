@@ -20,7 +20,6 @@ class MenuItem:
     key: str
     label: str
     action: Callable[[], None]
-    disabled_reason: str = ""
     checked: bool | None = None
 
 
@@ -99,6 +98,8 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     constrained = {item.get("rsc") for item in cib.constraints.children if item.id.startswith("cli-")}
     if moved := next((name for name in (resource, top_level_id) if name in constrained), None):
         yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
+    toggle = partial(controller.toggle_scores, resource)
+    yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
 
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:

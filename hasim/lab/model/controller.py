@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from hasim.cluster import Simulation
 from hasim.cluster.settle import is_busy
@@ -15,17 +15,12 @@ from hasim.i18n import format_list, translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.clock import RealTimeClock
-from hasim.lab.model.history import NotableEventIndex, can_split_wait, split_wait
 from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
-from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
-
-if TYPE_CHECKING:
-    from hasim.importers import ImportedConfig
 
 
 class BoardController(ObservableBoardState):
@@ -37,15 +32,12 @@ class BoardController(ObservableBoardState):
         """The command syntax that clicks use: crm or pcs."""
         self.pause_seconds = 0.0
         """The simulated time that `pause` lets pass."""
-        self.notable_events = NotableEventIndex(lang)
-        self.player = TimerLoop()
+        self.can_search = True
+        """Whether the outage search is available. It would solve some exercises."""
         self.clock = RealTimeClock(self)
         self.lecture = Lecture(self)
         self.prediction_log = PredictionLog(self._save_predictions)
         self.autosave: Autosave | None = None
-        self.imported_config: ImportedConfig | None = None
-        """The configuration that the session was imported from, if any."""
-        self.observe(lambda _: self.player.interrupt(), "revision")
 
     def enable_autosave(self, path: str) -> None:
         """Save the branches and predictions to a file after each change."""
@@ -55,12 +47,11 @@ class BoardController(ObservableBoardState):
         if self.autosave:
             self.autosave.save()
 
-    def open(self, session: Session, *, imported_config: ImportedConfig | None = None, note: str = "") -> None:
+    def open(self, session: Session, *, note: str = "") -> None:
         """Switch to an unrelated session, after archiving the autosave file of the current one."""
         if self.autosave:
             self.autosave.archive()
         self.prediction_log.reset()
-        self.imported_config = imported_config
         note = note or translate("save.opened", self.lang, count=len(session.history))
         self.replace_branches(BranchSet(session, self.lang), note)
 
@@ -69,22 +60,22 @@ class BoardController(ObservableBoardState):
         if not self.hidden:
             if name in list_movable(self.session):
                 self.selected = name
-            self.explained = ""  # Notify the observers even if the name is unchanged.
-            self.explained = name
+            self.explained, self.panel = name, "why"
+
+    def toggle_scores(self, resource: str) -> None:
+        """Show or hide the scores of a resource in the diagram."""
+        self.scored = "" if self.scored == resource else resource
 
     def dismiss(self) -> None:
-        """Close the dialog. In large mode, also hide the tabs or, if they are already hidden, leave large mode."""
-        if self.large and not self.expanded:
+        """Close the open panel or, if there is none, leave large mode."""
+        if not self.panel:
             self.large = False
-        self.dialog, self.expanded = "", False
+        self.panel = ""
 
     def close_terminal(self) -> None:
         """Hide the terminal. Its shells and their scrollback are kept."""
-        if self.investigating:
-            return
-        if self.tab == "terminal":
-            self.tab = "plots"
-        self.terminal_open = False
+        if self.terminal_open and not self.investigating:
+            self.panel = ""
 
     def pause(self, *, keep_undone: bool = True) -> None:
         """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types.
@@ -215,52 +206,12 @@ class BoardController(ObservableBoardState):
         """Reapply the last undone click or cell."""
         self.run_step(translate("board.redo.command", self.lang), self.session.redo)
 
-    def reset(self) -> None:
-        """Return to the initial state."""
-        self.run_step(translate("board.reset.command", self.lang), self.session.reset)
-
     def seek(self, position: int) -> None:
         """Go to the state after `position` inputs. Later inputs can be redone until a new one is applied."""
         last = len(self.session.history) + len(self.session.redo_stack)
         position = min(max(position, 0), last)
         note = translate("panel.history.to", self.lang, moment=position, last=last)
-        self.run_step(note, lambda: self.session.seek(position))
-
-    def seek_by(self, offset: int) -> None:
-        """Go forward by `offset` inputs, or back if it is negative."""
-        self.seek(len(self.session.history) + offset)
-
-    def seek_notable(self, forward: bool, kind: str = "") -> None:
-        """Go to the nearest notable event. `kind` is a key of `NOTABLE_KINDS`, or "" for any."""
-        self.run_step("", lambda: self._seek_notable(forward, kind))
-
-    def _seek_notable(self, forward: bool, kind: str) -> None:
-        position = self.notable_events.find_nearest(self.session, forward, kind)
-        if position is None:
-            self.outcome.lines = [translate("notable_event.none", self.lang)]
-            return
-        last = len(self.session.history) + len(self.session.redo_stack)
-        self.session.seek(position)
-        before = self.session.history[-2].world if position > 1 else self.session.initial_world
-        events = self.notable_events.get_events(before, self.session.history[-1])
-        self.outcome.lines = [translate("panel.history.to", self.lang, moment=position, last=last)]
-        self.outcome.printed = "\n".join(
-            f"{translate(f'notable_event.{event_kind}', self.lang)}: {'; '.join(texts)}"
-            for event_kind, texts in events.items()
-        )
-
-    def toggle_replay(self) -> None:
-        """Start or stop redoing the undone inputs one by one."""
-
-        def redo_input() -> bool:
-            self.seek_by(1)
-            return self.session.can_redo
-
-        if self.player.playing:
-            self.player.stop()
-        else:
-            self.clock_running = False
-            self.player.play("play", redo_input)
+        self.run_step(note, lambda: self.session.seek(position), keep_panel=True)
 
     def toggle_clock(self) -> None:
         """Start or pause the simulated clock. Like any input, starting it discards the undone inputs."""
@@ -285,30 +236,16 @@ class BoardController(ObservableBoardState):
         """Replace the history of the current branch with that of a checkpoint."""
         self.run_step("", lambda: self.session.restore(checkpoint))
 
-    def split_last_wait(self) -> None:
-        """Start a branch in which the last wait is split into one wait per event."""
-
-        def action() -> None:
-            if not can_split_wait(self.session):
-                self.outcome = StepOutcome([translate("panel.history.no_events", self.lang)])
-                return
-            branch = self.branches.fork(name)
-            split_wait(branch)
-            self._activate(branch)
-
-        name = translate("panel.history.expanded.name", self.lang, moment=len(self.session.history))
-        self.run_step(translate("panel.history.expanded", self.lang, name=name), action)
-
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
         """Add a branch, switch to it and apply `inputs` as one animation."""
-        self.run_step("", lambda: self._activate(self.branches.add(name, branch)))
+        self.run_step("", lambda: self._activate(self.branches.add(name, branch)), keep_panel=True)
 
         def action() -> None:
             for session_input in inputs:
                 self.session.apply(session_input.action)
                 self.show_progress()
 
-        self.run_step(note, action, grouped=True)
+        self.run_step(note, action, grouped=True, keep_panel=True)
 
     def discard_branch(self, name: str, previous: str) -> None:
         """Delete the branch `name` and switch to `previous`, ignoring branches that no longer exist."""
@@ -319,24 +256,20 @@ class BoardController(ObservableBoardState):
             if previous in self.branches.names:
                 self._activate(self.branches.switch(previous))
 
-        self.run_step(translate("panel.history.switched", self.lang, name=previous), action)
+        self.run_step(translate("panel.history.switched", self.lang, name=previous), action, keep_panel=True)
 
     def switch_branch(self, name: str) -> None:
         """Switch to another branch."""
         self.run_step(
             translate("panel.history.switched", self.lang, name=name),
             lambda: self._activate(self.branches.switch(name)),
+            keep_panel=True,
         )
-
-    def rename_branch(self, name: str) -> None:
-        """Rename the current branch."""
-        note = translate("panel.history.renamed", self.lang, old=self.branches.name, new=name.strip())
-        self.run_step(note, lambda: self._activate(self.branches.rename(name)))
 
     def delete_branch(self) -> None:
         """Delete the current branch and switch to the oldest remaining one."""
         note = translate("panel.history.deleted", self.lang, name=self.branches.name)
-        self.run_step(note, lambda: self._activate(self.branches.delete()))
+        self.run_step(note, lambda: self._activate(self.branches.delete()), keep_panel=True)
 
     def _activate(self, branch: Session) -> None:
         super()._activate(branch)

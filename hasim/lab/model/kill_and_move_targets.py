@@ -31,6 +31,14 @@ def find_kill_node(session: Session, resource: str) -> str | None:
     return next((target.node for target in promoted or targets), None)
 
 
+def choose_move_target(session: Session, resource: str) -> str:
+    """Return a node on which the resource does not run, preferring one that is online."""
+    definition, view, running = read_resources(session.world).get(resource), session.view(), session.running()
+    names = [leaf.configured_id for leaf in definition.leaves()] if definition else [resource]
+    active = {node for name in names for node in running.get(name, ())}
+    return min(session.nodes, key=lambda node: (node in active, view is None or view.nodes.get(node) != "online"))
+
+
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
     options, resources = list_movable(session), read_resources(session.world)

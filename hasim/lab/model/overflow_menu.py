@@ -9,21 +9,22 @@ from hasim.lab.model.controller import BoardController
 
 
 def list_overflow_items(
-    controller: BoardController, dialogs: Iterable[str], open_dialog: Callable[[str], None]
+    controller: BoardController, panels: Iterable[str], open_panel: Callable[[str], None]
 ) -> list[MenuItem]:
-    """Return the items of the overflow menu: commands, toggles, and one item per dialog."""
-    session, lang = controller.session, controller.lang
-    no_redo = "" if session.can_redo else translate("disabled.redo", lang)
-    no_undo = "" if session.can_undo else translate("disabled.undo", lang)
-    switches = {"auto": "board.auto", "hidden": "lecture.hidden", "large": "lecture.projector"}
+    """Return the items of the overflow menu: the commands that currently apply, the panels, and the modes."""
+    lang, items = controller.lang, []
+    if controller.session.can_redo:
+        items.append(MenuItem("redo", translate("board.redo", lang), controller.redo))
+    if not controller.auto:
+        items.append(MenuItem("next", translate("board.next", lang), controller.step))
+        items.append(MenuItem("settle", translate("board.settle", lang), controller.settle))
+    modes = {"hidden": "lecture.hidden", "large": "lecture.projector"}
     return [
-        MenuItem("redo", translate("board.redo", lang), controller.redo, disabled_reason=no_redo),
-        MenuItem("reset", translate("board.reset", lang), controller.reset, disabled_reason=no_undo),
-        MenuItem("next", translate("board.next", lang), controller.step),
-        MenuItem("settle", translate("board.settle", lang), controller.settle),
+        *items,
+        *(MenuItem(key, translate(f"panel.{key}", lang), partial(open_panel, key)) for key in panels),
+        MenuItem("clock", translate("menu.clock", lang), controller.toggle_clock, checked=controller.clock_running),
         *(
             MenuItem(name, translate(key, lang), partial(controller.toggle, name), checked=getattr(controller, name))
-            for name, key in switches.items()
+            for name, key in modes.items()
         ),
-        *(MenuItem(key, translate(f"panel.{key}", lang) + "…", partial(open_dialog, key)) for key in dialogs),
     ]

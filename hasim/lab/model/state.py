@@ -36,31 +36,32 @@ class ObservableBoardState(HasTraits):
     """Whether the Board offers only what an administrator has: terminals, power switches, and time."""
     large = Bool()
     """Whether the Board fills the window in large type."""
-    expanded = Bool()
-    """Whether the toolbar and the tabs are shown in large mode, which normally hides them."""
-    tab = Unicode("plots")
-    """The selected tab: "plots", "terminal", "explain", "configuration" or "history"."""
-    terminal_open = Bool()
-    """Whether the Terminal tab has been opened and not closed. Under a notebook, it stays open beside other tabs."""
-    dialog = Unicode()
-    """The panel that is shown in place of the tabs, or ""."""
+    panel = Unicode()
+    """The key of the open panel, or "". A step closes any panel but the terminal, because it covers the plots."""
+    scored = Unicode()
+    """The resource whose scores the diagram shows, or ""."""
     selected = Unicode()
-    """The resource that the toolbar acts on and whose scores the diagram shows, or ""."""
+    """The resource that the toolbar acts on, or ""."""
     explained = Unicode()
-    """The resource or node that the Explain tab shows instead of the selected resource, or ""."""
+    """The resource or node that is explained instead of the selected resource, or ""."""
 
     def __init__(self, session: Session, lang: str) -> None:
         super().__init__(session=session, branches=BranchSet(session, lang))
         self.lang = lang
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
-        self._in_step = self._has_paused_gc = False
+        self._has_paused_gc = False
+        self.is_in_step = False
+        """Whether `run_step` is calling its action. A refresh will follow."""
         self.is_ticking = False
         """Whether the current change comes from the running clock and not from the user."""
         self.observe(lambda _: setattr(self, "explained", ""), "selected")
-        self.observe(lambda _: setattr(self, "expanded", False), "large")
-        self.observe(lambda _: setattr(self, "terminal_open", self.terminal_open or self.tab == "terminal"), "tab")
         self.observe(self._on_mode_change, ["hidden", "large"])
+
+    @property
+    def terminal_open(self) -> bool:
+        """Whether the Board's terminal is shown."""
+        return self.panel == "terminal"
 
     @property
     def is_stale(self) -> bool:
@@ -93,8 +94,10 @@ class ObservableBoardState(HasTraits):
             self.is_ticking = False
         return refresh
 
-    def refresh(self) -> None:
-        """Notify the widgets that they must show the current state."""
+    def refresh(self, *, keep_panel: bool = False) -> None:
+        """Notify the widgets that they must show the current state, and uncover the plots if it has changed."""
+        if self.is_stale and not (keep_panel or self.is_ticking or self.terminal_open):
+            self.panel = ""
         self._shown_world = self.session.world
         self.revision += 1
 
@@ -121,13 +124,16 @@ class ObservableBoardState(HasTraits):
         """Log an unexpected exception and return the message for the user."""
         return translate("board.error", self.lang, error=report_error(error))
 
-    def run_step(self, note: str, action: Callable[[], object], *, grouped: bool = False) -> None:
+    def run_step(
+        self, note: str, action: Callable[[], object], *, grouped: bool = False, keep_panel: bool = False
+    ) -> None:
         """Call `action`, then show its outcome or its error.
 
         `note` is logged in place of a command. With `grouped`, one undo reverts all inputs of the step.
+        `keep_panel` is for moving through the history, which is done from a panel.
         """
         self.outcome = StepOutcome([note] if note else [])
-        was_in_step, self._in_step = self._in_step, True
+        was_in_step, self.is_in_step = self.is_in_step, True
         if gc.isenabled():  # With many nodes, a full collection would delay the first frame by 150 ms.
             self._has_paused_gc = True
             gc.disable()
@@ -143,9 +149,9 @@ class ObservableBoardState(HasTraits):
         except Exception as error:
             self.outcome.error = self.handle_error(error)
         finally:
-            self._in_step = was_in_step
+            self.is_in_step = was_in_step
             self._resume_gc()
-        self.refresh()
+        self.refresh(keep_panel=keep_panel)
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:
         """Replace all branches, after restoring a saved session or opening another one."""
@@ -163,5 +169,7 @@ class ObservableBoardState(HasTraits):
     def _on_mode_change(self, change: dict[str, object]) -> None:
         if change["name"] == "hidden":
             self._last_revealed_world = self.session.world
-        if not self._in_step:  # A step already ends with a refresh.
+        elif not self.investigating:
+            self.panel = ""
+        if not self.is_in_step:  # A step already ends with a refresh.
             self.refresh()

@@ -1,4 +1,4 @@
-"""A timer loop for replaying inputs and for background work."""
+"""A timer loop for the real-time clock and for background work."""
 
 import asyncio
 from collections.abc import Callable
@@ -19,7 +19,6 @@ class TimerLoop(HasTraits):
         super().__init__()
         self.interval = interval
         self._task: asyncio.Task[None] | None = None
-        self._ticking = False
 
     def play(self, name: str, tick: Tick) -> None:
         """Call `tick` every `interval` seconds. Raises RuntimeError if no event loop is running."""
@@ -28,17 +27,10 @@ class TimerLoop(HasTraits):
         self.playing = name
 
     async def _run(self, tick: Tick) -> None:
-        while self._tick(tick):
+        while tick():
             await asyncio.sleep(self.interval)
         self._task = None
         self.stop()
-
-    def _tick(self, tick: Tick) -> bool:
-        self._ticking = True
-        try:
-            return tick()
-        finally:
-            self._ticking = False
 
     def stop(self) -> None:
         """Stop the playback, if there is one."""
@@ -46,8 +38,3 @@ class TimerLoop(HasTraits):
             self._task.cancel()
             self._task = None
         self.playing = ""
-
-    def interrupt(self) -> None:
-        """Stop the playback, unless this method is called from the playback itself."""
-        if self.playing and not self._ticking:
-            self.stop()

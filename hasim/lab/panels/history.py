@@ -1,4 +1,4 @@
-"""The panel for navigating the history: a slider, playback, jumps to notable events, and branches."""
+"""The panel for navigating the history: a slider, the list of inputs, and branches."""
 
 from collections.abc import Callable
 from html import escape
@@ -8,7 +8,7 @@ import ipywidgets as widgets
 from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.history import NOTABLE_KINDS, NotableEventIndex, can_split_wait, describe_input
+from hasim.lab.model.history import describe_input
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options, update_traits
 from hasim.session import Session, Step
 from hasim.views.palette import THEME
@@ -20,21 +20,14 @@ MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-si
 ROW = "padding:1px 6px;border-left:5px solid {edge};color:{ink};{mono}"
 
 
-def render_history(session: Session, lang: str, index: NotableEventIndex) -> str:
-    """Render the inputs around the current position, newest first, because the tab may fit only a few."""
+def render_history(session: Session, lang: str) -> str:
+    """Render the inputs around the current position, newest first, because the panel may fit only a few."""
     steps = (*session.history, *session.redo_stack)
     now = len(session.history)
     first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + CONTEXT_INPUTS)
     begin = [_render_row(0, translate("panel.history.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
     worlds = [session.initial_world, *(step.world for step in steps)]
-    index.prune(steps)
-    rows = []
-    for i in range(first, last):
-        notable = index.get_events(worlds[i], steps[i])
-        text = _describe_with_time(steps[i], worlds[i], lang) + "".join(
-            f"  ● {translate(f'notable_event.{kind}', lang)}" for kind in notable
-        )
-        rows.append(_render_row(i + 1, text, now, lang))
+    rows = [_render_row(i + 1, _describe_with_time(steps[i], worlds[i], lang), now, lang) for i in range(first, last)]
     end = ["<div>…</div>"] if last < len(steps) else []
     note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.history.note", lang))}</div>'
     body = "".join([*end, *reversed(rows), *begin, note])
@@ -65,9 +58,7 @@ class HistoryPanel:
         self._controller, self._lang = controller, lang
         self._following = False
         self._list = widgets.HTML()
-        self.widget = widgets.VBox(
-            [self._create_slider_row(), self._create_jump_row(), self._create_branch_row(), self._list]
-        )
+        self.widget = widgets.VBox([self._create_slider_row(), self._create_branch_row(), self._list])
 
     def _button(self, key: str, on_click: Callable[[], None], icon: str = "") -> widgets.Button:
         button = create_button(translate(f"panel.history.{key}", self._lang), on_click, icon=icon)
@@ -81,21 +72,7 @@ class HistoryPanel:
         )  # fmt: skip
         self._slider.add_class("hasim-history-slider")
         self._slider.observe(self._on_slider_change, "value")
-        self._play = self._button("play", self._controller.toggle_replay, "play")
-        self._unfold = self._button("expand", self._controller.split_last_wait, "search-plus")
-        return widgets.HBox([self._slider, self._play, self._unfold])
-
-    def _create_jump_row(self) -> widgets.HBox:
-        controller, lang = self._controller, self._lang
-        kinds = [
-            (translate("notable_event.any", lang), ""),
-            *((translate(f"notable_event.{kind}", lang), kind) for kind in NOTABLE_KINDS),
-        ]
-        self._kind = widgets.Dropdown(options=kinds, layout=_width("16em"))
-        self._kind.add_class("hasim-history-filter")
-        earlier = self._button("previous", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
-        later = self._button("next", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
-        return widgets.HBox([create_label(translate("panel.history.jump", lang)), self._kind, earlier, later])
+        return widgets.HBox([self._slider])
 
     def _create_branch_row(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
@@ -104,8 +81,7 @@ class HistoryPanel:
         self._branch.add_class("hasim-branches")
         self._name = widgets.Text(placeholder=translate("panel.history.name", lang), layout=widgets.Layout(width="8em"))
         self._name.add_class("hasim-branch")
-        self._fork = self._button("fork", lambda: self._with_name(controller.fork_branch), "code-fork")
-        rename = self._button("rename", lambda: self._with_name(controller.rename_branch))
+        self._fork = self._button("fork", self._on_fork, "code-fork")
         self._delete = self._button("delete", controller.delete_branch, "times")
         return widgets.HBox(
             [
@@ -114,7 +90,6 @@ class HistoryPanel:
                 self._delete,
                 self._name,
                 self._fork,
-                rename,
             ]
         )
 
@@ -130,22 +105,16 @@ class HistoryPanel:
             update_traits(self._branch, value=controller.branches.name)
         finally:
             self._following = False
-        no_wait = "" if can_split_wait(controller.session) else translate("panel.history.no_events", lang)
-        set_disabled(self._unfold, no_wait, tip=translate("panel.history.expand.tip", lang))
         only_branch = translate("panel.history.only_branch", lang, name=controller.branches.name)
         set_disabled(self._delete, only_branch if len(controller.branches.names) == 1 else "")
-        is_playing = bool(controller.player.playing)
-        label = translate("panel.history.stop" if is_playing else "panel.history.play", lang)
-        update_traits(self._play, description=label, icon="stop" if is_playing else "repeat")
-        set_disabled(self._play, "" if future or is_playing else translate("disabled.redo", lang))
-        update_traits(self._list, value=render_history(controller.session, lang, controller.notable_events))
+        update_traits(self._list, value=render_history(controller.session, lang))
 
     def _on_slider_change(self, event: dict[str, int]) -> None:
         if not self._following:
             self._controller.seek(event["new"])
 
-    def _with_name(self, act: Callable[[str], None]) -> None:
-        act(self._name.value)
+    def _on_fork(self) -> None:
+        self._controller.fork_branch(self._name.value)
         self._name.value = ""
 
     def _on_branch_change(self, event: dict[str, str]) -> None:

@@ -96,7 +96,7 @@ class PlotsPanel(ObservingView):
     def shows_overview(self) -> bool:
         """Whether the Board shows the placement and the fail counts. An open terminal does not replace them."""
         controller = self._controller
-        return self._kind.value == OVERVIEW and controller.tab in ("plots", "terminal") and not controller.dialog
+        return self._kind.value == OVERVIEW and controller.panel in ("", "terminal")
 
     def show_scores(self, resource: str) -> None:
         """Add the scores of a resource to the overview while there are no failures. "" removes them."""

@@ -3,18 +3,17 @@
 from collections.abc import Callable, Mapping
 
 from hasim.lab.model.controller import BoardController
-from hasim.lab.panels.compare_branches import CompareBranchesPanel
+from hasim.lab.panels.area import BoardPanel
 from hasim.lab.panels.configuration import ConfigurationPanel
 from hasim.lab.panels.events import EventsPanel
 from hasim.lab.panels.explanation import ExplanationPanel
 from hasim.lab.panels.history import HistoryPanel
-from hasim.lab.panels.lecture_script import LectureScriptPanel
 from hasim.lab.panels.logs import LogsPanel
-from hasim.lab.panels.save_open import ImportConfigPanel, SaveOpenPanel
+from hasim.lab.panels.save_open import SaveOpenPanel
 from hasim.lab.panels.shortcuts import ShortcutsPanel
-from hasim.lab.panels.tabs import BoardPanel
 from hasim.lab.panels.terminal import TerminalPanel
 from hasim.lab.widgets.equivalent_commands import EquivalentCommandsPanel
+from hasim.lab.widgets.outage_search import OutageSearchPanel
 
 PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "terminal": TerminalPanel,
@@ -24,9 +23,7 @@ PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "events": EventsPanel,
     "logs": LogsPanel,
     "commands": EquivalentCommandsPanel,
-    "compare": CompareBranchesPanel,
+    "outages": lambda controller, _: OutageSearchPanel(controller),
     "save": SaveOpenPanel,
-    "import": ImportConfigPanel,
-    "script": LectureScriptPanel,
     "keys": ShortcutsPanel,
 }

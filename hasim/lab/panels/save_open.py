@@ -1,4 +1,4 @@
-"""Panels for saving a session as a file, link or report, opening a session, and importing a configuration."""
+"""The panel for saving a session as a file, link or report, and for opening a session."""
 
 from html import escape
 from typing import Any
@@ -9,11 +9,9 @@ from hasim.cib import CibError
 from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
-from hasim.importers import ImportedConfig
 from hasim.lab.model.autosave import describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
-from hasim.lab.widgets.config_upload import ConfigUpload
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.autosave_journal import drop_partial_line
 from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
@@ -151,25 +149,3 @@ class SaveOpenPanel:
 
     def _show_error(self, reason: str) -> None:
         update_traits(self._note, value=self._sheet(translate("save.unreadable", self._lang, error=reason), "alert"))
-
-
-class ImportConfigPanel:
-    """A panel for pasting a configuration to import."""
-
-    def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self.box = ConfigUpload(lang, self._open)
-        self.widget = self.box.widget
-        if controller.imported_config is not None:
-            self.box.show_notes(controller.imported_config)
-
-    def refresh(self) -> None:
-        """Do nothing: the findings do not depend on the state of the session."""
-
-    def _open(self, config: ImportedConfig) -> None:
-        controller = self._controller
-        controller.open(
-            Session.from_header(config.build_header(self._lang)),
-            imported_config=config,
-            note=translate("import.command", self._lang),
-        )

@@ -10,7 +10,6 @@ import ipywidgets as widgets
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.panels.tabs import TABS
 from hasim.lab.widgets.base import PANEL_STYLE
 
 
@@ -24,14 +23,12 @@ class KeyboardShortcut:
 
 
 PANEL_KEYS: Final[Mapping[str, str]] = {
-    "i": "plots",
     "m": "terminal",
     "w": "why",
     "f": "configuration",
     "t": "inputs",
     "e": "events",
     "j": "logs",
-    "c": "compare",
     "?": "keys",
 }
 """The shortcut keys that open panels."""
@@ -49,12 +46,6 @@ SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
     KeyboardShortcut(("s",), "shortcut.settle", lambda controller: controller.settle()),
     KeyboardShortcut(("u",), "shortcut.undo", lambda controller: controller.undo()),
     KeyboardShortcut(("r",), "shortcut.redo", lambda controller: controller.redo()),
-    KeyboardShortcut(("a",), "shortcut.auto", _toggle("auto")),
-    KeyboardShortcut(("ArrowLeft",), "shortcut.back", lambda controller: controller.seek_by(-1)),
-    KeyboardShortcut(("ArrowRight",), "shortcut.forward", lambda controller: controller.seek_by(1)),
-    KeyboardShortcut(("[",), "shortcut.previous_event", lambda controller: controller.seek_notable(False)),
-    KeyboardShortcut(("]",), "shortcut.next_event", lambda controller: controller.seek_notable(True)),
-    KeyboardShortcut(("p",), "shortcut.play", lambda controller: controller.toggle_replay()),
     KeyboardShortcut(("l",), "shortcut.clock", lambda controller: controller.toggle_clock()),
     KeyboardShortcut((SEARCH_KEY,), "shortcut.outage_search"),
     KeyboardShortcut(("PageDown",), "shortcut.script_next", lambda controller: controller.lecture.advance()),
@@ -82,15 +73,8 @@ class ShortcutsPanel:
 
     def __init__(self, _: BoardController, lang: str) -> None:
         rows = [(" ".join(shortcut.keys), translate(shortcut.message, lang)) for shortcut in SHORTCUTS]
-        rows += [
-            (
-                key,
-                translate(
-                    "shortcut.panel", lang, panel=translate(f"tab.{panel}" if panel in TABS else f"panel.{panel}", lang)
-                ),
-            )
-            for key, panel in PANEL_KEYS.items()
-        ]
+        for key, panel in PANEL_KEYS.items():
+            rows.append((key, translate("shortcut.panel", lang, panel=translate(f"panel.{panel}", lang))))
         rows += [("1 … 9", translate("shortcut.node", lang)), ("Tab, Enter", translate("shortcut.tab", lang))]
         cells = [(SafeHtml(f"<kbd>{escape(keys)}</kbd>"), text) for keys, text in rows]
         table = render_table((), cells, cell_style="padding-right:1.2em")

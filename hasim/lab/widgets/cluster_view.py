@@ -30,7 +30,7 @@ class ClusterWidget(FrontendWidget):
     view_data: AnimationData | None = create_json_trait()
     present: PresentData | None = create_json_trait()
     scores: ScoreOverlayData | None = create_json_trait()
-    """The result of `build_score_overlay`. The page clears it when the user hides the scores."""
+    """The result of `build_score_overlay`."""
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)

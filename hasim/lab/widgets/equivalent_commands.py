@@ -101,13 +101,14 @@ class CommandList(FrontendWidget):
 
 
 class EquivalentCommandsPanel:
-    """A panel that shows the last command in crm, pcs and low-level syntax."""
+    """A panel that shows the output of the last step, and its command in crm, pcs and low-level syntax."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
         self._label = create_label("")
         self.commands = CommandList(lang).add_class("hasim-equivalents")
-        self.widget = widgets.VBox([self._label, self.commands])
+        self._output = widgets.HTML()
+        self.widget = widgets.VBox([self._label, self.commands, self._output])
 
     def refresh(self) -> None:
         """Show the equivalents of the last command."""
@@ -116,3 +117,5 @@ class EquivalentCommandsPanel:
         self.commands.show(commands)
         label = translate("panel.commands.last" if commands else "panel.commands.none", self._lang)
         update_traits(self._label, value=escape(label))
+        printed = escape(self._controller.outcome.printed)
+        update_traits(self._output, value=printed and f'<pre class="hasim-printed">{printed}</pre>')

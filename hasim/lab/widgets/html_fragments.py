@@ -4,6 +4,7 @@ from base64 import b64encode
 from collections.abc import Mapping
 from html import escape
 
+from hasim.i18n import translate
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.views.palette import THEME
 
@@ -32,7 +33,8 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
     warning = f'<strong role="alert">{escape(outcome.warning)}</strong>' if outcome.warning and not hidden else ""
     text = "\n".join(filter(None, (warning, *map(escape, outcome.lines), printed and f"<samp>{printed}</samp>")))
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
-    return (f'<pre class="{classes}" lang="{lang}" tabindex="0">{text}</pre>' if text else "") + error
+    link = f'tabindex="0" data-hasim-link="commands" title="{escape(translate("panel.commands", lang))}"'
+    return (f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>' if text else "") + error
 
 
 LINK_STYLE = (

@@ -10,11 +10,11 @@ from hasim.lab.widgets.frontend_widget import FrontendWidget
 
 
 class MenuMessage(TypedDict):
-    """A menu to open. Each item consists of the `MenuItem` fields key, label, disabled_reason and checked."""
+    """A menu to open. Each item consists of the `MenuItem` fields key, label and checked."""
 
     selection: str
     title: str
-    items: list[tuple[str, str, str, bool | None]]
+    items: list[tuple[str, str, bool | None]]
     lang: str
 
 
@@ -28,7 +28,7 @@ class InputListener(FrontendWidget):
     visible = traitlets.Bool(True).tag(sync=True)
 
     def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:
-        """Create the listener. `on_input` receives a dict with either "key", or "selection" and an optional "item"."""
+        """Create the listener. `on_input` receives "key", "link", or "selection" and an optional "item"."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = self.layout.margin = "0px"
         self.on_msg(lambda _, content, __: self._handle_message(on_input, content))
@@ -39,5 +39,5 @@ class InputListener(FrontendWidget):
 
     def show_menu(self, selection: str, title: str, items: Sequence[MenuItem], lang: str) -> None:
         """Open a menu next to a selection."""
-        rows = [(item.key, item.label, item.disabled_reason, item.checked) for item in items]
+        rows = [(item.key, item.label, item.checked) for item in items]
         self.send({"menu": MenuMessage(selection=selection, title=title, items=rows, lang=lang)})

@@ -26,8 +26,6 @@ class OutageSearchPanel:
         self.search: BackgroundSearch | None = None
         self.replay_branch = ""
         """The branch on which a finding is being replayed, or ""."""
-        self.enabled = True
-        """Whether the button and its shortcut are available."""
         self._home = ""
         self._box: SearchResultsBox | None = None
         self.button = create_button(translate("outage_search.find", controller.lang), self.toggle, icon="search")
@@ -36,16 +34,16 @@ class OutageSearchPanel:
         self._start = widgets.VBox([self._hint, self.button])
         self.widget = widgets.VBox([self._start]).add_class("hasim-outages")
 
-    def disable(self) -> None:
-        """Disable the search, for exercises in which the learner must find the outage."""
-        self.enabled = False
-        self.refresh()
+    def dispose(self) -> None:
+        """Stop the search and close the widgets."""
+        self.close()
+        dispose(self.widget)
 
     def toggle(self) -> None:
         """Start a search from the current state, or stop the running one."""
         if self.search is not None and self.search.is_running:
             self.search.stop()
-        elif self.enabled and not self._controller.hidden:
+        elif self._controller.can_search and not self._controller.hidden:
             self.start()
 
     def start(self) -> None:
@@ -81,7 +79,7 @@ class OutageSearchPanel:
     def refresh(self) -> None:
         """Update the button and the results."""
         lang = self._controller.lang
-        reason = "" if self.enabled else translate("disabled.search", lang)
+        reason = "" if self._controller.can_search else translate("disabled.search", lang)
         set_disabled(self.button, reason)
         update_traits(self._hint, value=escape(reason or translate("outage_search.find.tip", lang)))
         if self.replay_branch not in ("", self._controller.branches.name):

@@ -12,7 +12,7 @@ from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.kill_and_move_targets import choose_resource, find_kill_node, list_movable
+from hasim.lab.model.kill_and_move_targets import choose_move_target, choose_resource, find_kill_node, list_movable
 from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options, update_traits
 from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError
@@ -21,37 +21,48 @@ from hasim.views.session_protocol import find_scheduler_input
 
 
 class Toolbar(ObservingView):
-    """A toolbar for killing, cleaning up or moving the selected resource, with undo, clock and menu buttons."""
+    """A toolbar for killing, cleaning up or moving the selected resource, with undo, terminal and menu buttons."""
 
-    def __init__(self, controller: BoardController) -> None:
+    def __init__(self, controller: BoardController, toggle_terminal: ClickHandler) -> None:
         super().__init__(controller)
-        lang = controller.lang
         self._is_refreshing = False
-        self._resource = widgets.Dropdown(description=translate("toolbar.resource", lang)).add_class("hasim-unlabeled")
+        self._target = controller.session.nodes[0]
+        # Each layout and style is a model that the page must load, so the controls share them.
+        self._layout, self._style = widgets.Layout(), widgets.ButtonStyle()
+        self._resource = self._create_dropdown("resource")
         self._resource.observe(self._on_resource_chosen, "value")
-        self._node = widgets.Dropdown(description=translate("toolbar.target", lang)).add_class("hasim-unlabeled")
-        self._kill = create_button(translate("toolbar.kill", lang), self._on_kill, style="danger", icon="bolt")
-        self._cleanup = create_button(
-            translate("toolbar.cleanup", lang), lambda: controller.call_from_widget(controller.cleanup, self._selected)
+        self._kill = self._create_button("toolbar.kill", self._on_kill, button_style="danger", icon="bolt")
+        self._cleanup = self._create_button(
+            "toolbar.cleanup", lambda: controller.call_from_widget(controller.cleanup, self._selected)
         )
-        self._move = create_button(translate("toolbar.move", lang), self._on_move)
-        self._undo = create_button(translate("board.undo", lang), controller.undo, icon="undo")
-        self._play = create_button("", controller.toggle_clock)
+        self._move = self._create_button("toolbar.move", self._on_move)
+        self._undo = self._create_button("board.undo", controller.undo, icon="undo")
+        self._terminal = self._create_button("panel.terminal", toggle_terminal, icon="terminal")
         # The page handles this button, because it opens and closes the menu.
-        more = widgets.Button(
-            description=translate("toolbar.more", lang), tooltip=translate("toolbar.more", lang), icon="ellipsis-h"
+        self._more = self._create_button("toolbar.more", lambda: None, icon="ellipsis-h")
+        self.widget = widgets.HBox(layout=self._layout).add_class("hasim-toolbar")
+        for trait in ("investigating", "selected", "clock_running"):
+            self._observe(controller, trait, self.refresh)
+
+    def _create_button(self, key: str, on_click: ClickHandler, **traits: str) -> widgets.Button:
+        text = translate(key, self._controller.lang, node=self._target)
+        button = widgets.Button(description=text, tooltip=text, layout=self._layout, style=self._style, **traits)
+        button.on_click(lambda _: on_click())
+        return button.add_class(f"hasim-action-{key.partition('.')[2]}")
+
+    def _create_dropdown(self, name: str) -> widgets.Dropdown:
+        dropdown = widgets.Dropdown(
+            description=translate(f"toolbar.{name}", self._controller.lang), layout=self._layout
         )
-        controls = {
-            "resource": self._resource, "kill": self._kill, "cleanup": self._cleanup, "move": self._move,
-            "target": self._node, "undo": self._undo, "play": self._play, "more": more,
-        }  # fmt: skip
-        self.widget = widgets.HBox([control.add_class(f"hasim-action-{key}") for key, control in controls.items()])
-        self.widget.add_class("hasim-toolbar")
-        self._all_controls = self.widget.children
-        self._observe(controller, "investigating", self.refresh)
-        self._observe(controller, "selected", self.refresh)
-        self._observe(controller, "clock_running", self._update_play_button)
-        self._update_play_button()
+        return dropdown.add_class("hasim-unlabeled").add_class(f"hasim-action-{name}")
+
+    @cached_property
+    def _pause(self) -> widgets.Button:
+        return self._create_button("toolbar.pause", self._controller.toggle_clock, icon="pause")
+
+    @cached_property
+    def _node(self) -> widgets.Dropdown:
+        return self._create_dropdown("node")
 
     @cached_property
     def _investigation_controls(self) -> tuple[widgets.Widget, ...]:
@@ -62,8 +73,7 @@ class Toolbar(ObservingView):
             "board.power_off": lambda: controller.call_from_widget(controller.power, self._node.value, False),
             "toolbar.wait": lambda: controller.wait(60),
         }
-        buttons = (create_button(translate(key, controller.lang), action) for key, action in actions.items())
-        return (self._node, *buttons, self._undo, self._play)
+        return (self._node, *(self._create_button(key, action) for key, action in actions.items()))
 
     @property
     def _selected(self) -> str:
@@ -81,7 +91,7 @@ class Toolbar(ObservingView):
     def _on_move(self) -> None:
         cib = self._controller.session.cib()
         resource = find_top_level_id(cib, self._selected) if cib is not None else self._selected
-        node = str(self._node.value)
+        node = self._target
         self._controller.call_from_widget(self._controller.move, resource, node, self._needs_force(resource, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
@@ -100,49 +110,49 @@ class Toolbar(ObservingView):
         moved = scheduled.decision.cluster.resource(name) if scheduled else None
         return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
 
-    def _update_play_button(self) -> None:
-        key, lang = "pause" if self._controller.clock_running else "play", self._controller.lang
-        tip = translate(f"toolbar.{key}.tip", lang)
-        update_traits(self._play, description=translate(f"toolbar.{key}", lang), icon=key, tooltip=tip)
-
     def refresh(self) -> None:
         """Update the controls, except those that would reveal a hidden result."""
         controller, lang = self._controller, self._controller.lang
         no_undo = "" if controller.session.can_undo else translate("disabled.undo", lang)
         set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
-        self.widget.children = self._investigation_controls if controller.investigating else self._all_controls
-        self._node.description = translate("toolbar.node" if controller.investigating else "toolbar.target", lang)
+        time = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
             set_options(self._node, tuple(controller.session.machines))
-            set_disabled(self._node, "")
+            self.widget.children = (*self._investigation_controls, *time)
             return
+        self.widget.children = (
+            self._resource,
+            self._kill,
+            self._cleanup,
+            self._move,
+            *time,
+            self._terminal,
+            self._more,
+        )
         if controller.hidden or self._is_refreshing:
             return
         self._is_refreshing = True
         try:
-            self._update_dropdowns()
+            self._update_targets()
         finally:
             self._is_refreshing = False
         no_resource = "" if self._selected else translate("disabled.resource", lang)
-        for control in (self._resource, self._cleanup, self._node):
+        for control in (self._resource, self._cleanup):
             set_disabled(control, no_resource)
         set_disabled(self._move, no_resource, tip=translate("toolbar.move.tip", lang))
         is_killable = find_kill_node(controller.session, self._selected) is not None
         no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
         set_disabled(self._kill, no_resource or no_process)
 
-    def _update_dropdowns(self) -> None:
+    def _update_targets(self) -> None:
         controller, session = self._controller, self._controller.session
         resources = list_movable(session)
         if tuple(self._resource.options) != resources or self._selected not in resources:
             controller.selected = choose_resource(session, self._selected) or ""
         set_options(self._resource, resources)
         update_traits(self._resource, value=self._selected or None)
-        set_options(self._node, tuple(session.nodes))
-        active_nodes = session.running().get(self._selected, ())
-        if not controller.is_ticking or self._node.value in active_nodes:  # Preserve a selection in progress.
-            target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
-            update_traits(self._node, value=target)
+        self._target = choose_move_target(session, self._selected)
+        update_traits(self._move, description=translate("toolbar.move", controller.lang, node=self._target))
 
 
 NOTE_STYLE = (
@@ -229,6 +239,7 @@ class LectureBar(ObservingView):
         navigation = [self._back, self._next, self._reveal, self._resume, self._position]
         self.widget = widgets.HBox([*navigation, self._both, self._text])
         self.widget.add_class("hasim-lecture")
+        self.refresh()
 
     def _leave_large_mode(self) -> None:
         self._controller.large = False

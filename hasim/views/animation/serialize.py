@@ -119,28 +119,20 @@ def _serialize_node(
 
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
-    """Serialize a node's rows for failures and bans. A move constraint always has a row, from which it is cleared."""
+    """Serialize a node's rows for the resources that have failed there."""
     allowed = {
         item.id
         for item in view.resources
         if node in item.fail_counts and node not in item.banned and not item.has_reached_threshold(node)
     }
-    moves = {
-        translate("caption.banned" if move.is_ban else "diagram.preferred", lang, constraint=move.id): move
-        for move in view.move_constraints
-        if move.node == node
-    }
-    rows = [(name, note, name in allowed) for name, note in list_restrictions(view, node, lang) if note not in moves]
-    rows += [(move.resource, note, not move.is_ban) for note, move in moves.items()]
     return [
         {
             "id": name,
             "note": note,
-            "allowed": is_allowed,
-            "is_move": note in moves,
+            "allowed": name in allowed,
             "selection": str(cluster.Selection("resource", (name, node))),
         }
-        for name, note, is_allowed in rows
+        for name, note in list_restrictions(view, node, lang)
     ]
 
 
@@ -199,8 +191,5 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "events": translate("diagram.step.events", lang),
         "now": translate("diagram.step.now", lang),
         "link": translate("diagram.link", lang, number="#"),
-        "clear": translate("diagram.clear", lang),
-        "unmove": translate("board.unmove", lang),
-        "score_rule": translate("diagram.scores.rule", lang),
-        "hide_scores": translate("diagram.scores.hide", lang),
+        "why": translate("panel.why", lang),
     }

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from hasim.lab.panels.tabs import DIALOGS, PANELS
+from hasim.lab.panels.area import DIALOGS, PANELS
 from scripts import browser
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
 from tests.lab.terminal_pane import PaneDriver

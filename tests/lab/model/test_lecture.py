@@ -9,8 +9,8 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.model.lecture import parse_scenes
+from hasim.lab.panels.area import PANELS
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCUTS
-from hasim.lab.panels.tabs import PANELS
 from hasim.replay.inputs import SessionError
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_widget_states

@@ -7,7 +7,7 @@ from ipywidgets.widgets import widget
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
-from hasim.lab.panels.tabs import PANELS
+from hasim.lab.panels.area import PANELS
 from hasim.session import Session
 from tests.lab.board_inspection import get_widget_states
 

@@ -126,7 +126,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from hasim.export.report import render_report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
-from hasim.lab.panels.tabs import PANELS
+from hasim.lab.panels.area import PANELS
 from hasim.lab import Board
 from hasim.session import Session
 from tests.lab.board_inspection import request_plot

@@ -27,6 +27,8 @@ export function createCaption({ onSelect, onReplay, signal }: CaptionOptions) {
   let count = 0;
   let labels = { now: "", start: "" };
   const headline = createElement("div", "hasim-headline");
+  const whyLink = createButton("hasim-why-link", "");
+  whyLink.dataset.hasimLink = "why"; // handled by input_listener.ts
   const logLine = createElement("samp", "hasim-log-line");
   const clock = createElement("time", "hasim-clock");
   const counter = createElement("span", "hasim-step-counter");
@@ -107,9 +109,17 @@ export function createCaption({ onSelect, onReplay, signal }: CaptionOptions) {
     },
 
     /** Show the text of a frame or the headline of the result, unless a question replaces it. */
-    showFrame(frame: { clock: string; text: string; question: string; translation: string; position: number }) {
+    showFrame(frame: {
+      clock: string;
+      text: string;
+      question: string;
+      link: string;
+      translation: string;
+      position: number;
+    }) {
       text.setAttribute("aria-live", "off"); // the cluster view announces only the result
       headline.replaceChildren(frame.question ? createElement("strong", "hasim-question", frame.question) : frame.text);
+      if (frame.link && !frame.question) headline.append(" ", Object.assign(whyLink, { textContent: frame.link }));
       if (frame.translation) headline.append(createElement("p", "", frame.translation));
       logLine.textContent = "";
       showPosition(frame.position, frame.clock);

@@ -2,7 +2,7 @@
 // Selectable elements have `data-hasim-selection`, and containers that forward clicks to one have
 // `data-hasim-default-selection`. input_listener.ts handles their mouse and keyboard events.
 
-import { createBox, createButton, createElement, createText } from "../../dom";
+import { createBox, createElement, createText } from "../../dom";
 import type {
   CountdownData,
   DeviceData,
@@ -33,8 +33,6 @@ export interface RenderContext {
   scores: ScoreOverlayData | null;
   /** Whether the scores apply to this frame. */
   hasScores: boolean;
-  /** Called when the user closes the score legend. */
-  hideScores: () => void;
   /** Whether this is the last frame and the animation has ended. */
   isResult: boolean;
   /** Whether the kernel is still computing further frames. */
@@ -77,7 +75,7 @@ function createResource(
 ) {
   const origin = context.moved[key];
   const isPromoted = ["Promoted", "Master"].includes(role);
-  const monitor = context.frame.monitors[selection] || (context.hasScores ? context.scores?.monitors[selection] : null);
+  const monitor = context.frame.monitors[selection];
   const flags: Record<string, unknown> = {
     clone,
     promoted: isPromoted,
@@ -115,21 +113,14 @@ function createResources(node: NodeData, context: RenderContext) {
   return container;
 }
 
-/** Create the row of a resource that has failed on a node or is banned from it. A move constraint has a button that clears it. */
-function createRestriction(
-  { id, note, allowed, selection, is_move: isMove }: RestrictionData,
-  { labels }: RenderContext,
-) {
+/** Create the row of a resource that has failed on a node and no longer runs there. */
+function createRestriction({ id, note, allowed, selection }: RestrictionData) {
   const row = createBox(
     `hasim-restriction ${allowed ? "allowed" : ""}`,
     createText("", allowed ? id : `⊘ ${id}`),
     createText("hasim-resource-note", note),
   );
-  makeSelectable(row, selection, `${id}: ${note}`);
-  if (!isMove) return row;
-  const clear = addTooltip(createButton("hasim-clear-move", labels.clear), `${labels.unmove}: ${id}`);
-  Object.assign(clear.dataset, { hasimAction: "unmove", hasimTarget: selection });
-  return createBox("hasim-move-constraint", row, clear);
+  return makeSelectable(row, selection, `${id}: ${note}`);
 }
 
 const createFact = ({ icon, tone, text, countdown }: FactData) =>
@@ -210,7 +201,7 @@ function createNode(node: NodeData, context: RenderContext): HTMLElement {
     `hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`),
     createResources(node, context),
-    ...node.restrictions.map((restriction) => createRestriction(restriction, context)),
+    ...node.restrictions.map(createRestriction),
     ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)),
     footer,
     createNodeMessages(node, context),
@@ -319,24 +310,6 @@ function createInactive({ frame, labels, scores }: RenderContext) {
   return items.length && createBox("hasim-inactive", createText("", labels.inactive), ...items);
 }
 
-/** Create the score legend, which lists the constraints of the selected resource. */
-function createLegend({ scores, labels, hideScores }: RenderContext) {
-  if (!scores) return null;
-  const close = Object.assign(createElement("button", "hasim-legend-close", "×"), {
-    type: "button",
-    title: labels.hide_scores,
-    onclick: hideScores,
-  });
-  close.setAttribute("aria-label", labels.hide_scores);
-  return createBox(
-    "hasim-legend",
-    createBox("", createElement("b", "", `${scores.title}: `), labels.score_rule),
-    ...scores.constraints.map(({ icon, text }) => createBox("hasim-constraint", createIcon(icon), text)),
-    createText("", scores.omitted > 0 && `+${scores.omitted}`),
-    close,
-  );
-}
-
 /** Create the diagram of one frame. */
 export function createDiagram(context: RenderContext): HTMLElement {
   const { frame, labels } = context;
@@ -364,6 +337,5 @@ export function createDiagram(context: RenderContext): HTMLElement {
     createNodes(context),
     footer,
     createInactive(context),
-    createLegend(context),
   );
 }

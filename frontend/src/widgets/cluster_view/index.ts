@@ -46,12 +46,6 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   const isLarge = () => root.closest(".hasim-large") !== null;
   const renderer = createRenderer(viewport);
 
-  function hideScores() {
-    model.set("scores", null);
-    model.save_changes();
-    root.focus({ preventScroll: true });
-  }
-
   /** Return the RenderContext of a frame or event. The scores apply only to the last frame of a completed step. */
   function createContext(frame: SceneData, isResult: boolean): RenderContext {
     const isIncomplete = data.incomplete;
@@ -64,7 +58,6 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
       slots: reserved,
       scores: model.get("scores"),
       hasScores,
-      hideScores,
       isResult,
       isIncomplete,
     };
@@ -119,6 +112,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
       clock: frame.clock,
       text: (isResult && data.summary) || frame.text || data.summary || hint,
       question: data.question,
+      link: isResult && (data.summary || frame.client?.served === false) ? data.labels.why : "",
       translation: isResult ? data.translation : "",
       position: isResult ? events.length : locateFrame(data.frames, index),
     });

@@ -6,12 +6,13 @@ import type { SceneData } from "../../generated/messages";
 export type Scale = { density: number; size: number };
 type TryScale = (scale: Scale) => boolean;
 
-/** The levels of detail, from highest to lowest. `minFontRatio` is a fraction of the default font size. */
+/** The levels of detail, from highest to lowest. `minFontRatio` is a fraction of the smallest legible font size. */
 export const DENSITIES = [
-  { name: "full", minFontRatio: 0.72, minFontSizePx: 11 },
-  { name: "compact", minFontRatio: 0.58, minFontSizePx: 11 },
-  { name: "minimal", minFontRatio: 0.3, minFontSizePx: 0 },
+  { name: "full", minFontRatio: 1 },
+  { name: "compact", minFontRatio: 1 },
+  { name: "minimal", minFontRatio: 0.4 },
 ];
+const MIN_FONT_SIZE_PX = 11;
 const DEFAULT_FONT_SIZE_PX = 15;
 const FONT_SIZE_TOLERANCE_PX = 0.5;
 const LARGE_MODE_LINES = 18; // lines of text per window height
@@ -40,10 +41,7 @@ export const getMaxFontSize = (isLargeMode: boolean, windowHeight: number) =>
   isLargeMode ? Math.round(windowHeight / LARGE_MODE_LINES) : DEFAULT_FONT_SIZE_PX;
 
 export const getMinFontSize = (density: number, maxSize: number) =>
-  Math.max(
-    DENSITIES[density].minFontSizePx,
-    DENSITIES[density].minFontRatio * Math.max(DEFAULT_FONT_SIZE_PX, 0.52 * maxSize),
-  );
+  DENSITIES[density].minFontRatio * Math.max(MIN_FONT_SIZE_PX, maxSize / 2); // 20 px on a projector with 720 lines
 
 /**
  * Return the most detailed and largest scale that fits and does not exceed `limit`, or else the smallest scale.

@@ -1,0 +1,98 @@
+"""The Board's open panel. A panel is created on first use and refreshed only while it is open."""
+
+from collections.abc import Callable
+from functools import cached_property
+from html import escape
+from typing import Any, Final, Protocol
+
+import ipywidgets as widgets
+
+from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.errors import report_error
+from hasim.lab.widgets.base import create_button, dispose, update_traits
+from hasim.lab.widgets.html_fragments import render_alert
+
+MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "outages", "save", "keys")
+"""The panels that the toolbar's menu lists."""
+PANELS: Final = ("terminal", "why", "commands", *MENU_PANELS)
+
+
+class BoardPanel(Protocol):
+    """The interface of a panel. It can also have the methods ``focus`` and ``dispose``."""
+
+    widget: widgets.Widget
+
+    def refresh(self) -> None:
+        """Update the panel from the session."""
+
+
+class PanelArea:
+    """A container for the controller's `panel`. The terminal covers the diagram, and other panels cover the plots."""
+
+    def __init__(self, controller: BoardController, create: Callable[[str], BoardPanel]) -> None:
+        self._controller, self._create = controller, create
+        self._panels: dict[str, BoardPanel] = {}
+        self._pages: dict[str, widgets.VBox] = {}
+        self.widget = widgets.VBox().add_class("hasim-panels")
+        controller.observe(lambda _: self.refresh(), ["panel", "selected", "explained"])
+
+    @cached_property
+    def _header(self) -> widgets.HBox:
+        close = create_button(translate("why.close", self._controller.lang), self._controller.dismiss, icon="times")
+        return widgets.HBox([widgets.HTML(), close.add_class("hasim-panel-close")]).add_class("hasim-panel-header")
+
+    @cached_property
+    def _message(self) -> widgets.HTML:
+        return widgets.HTML().add_class("hasim-page-message")
+
+    def open(self, key: str) -> Any:
+        """Show a panel. Return it, or None if it could not be created."""
+        self._controller.panel = key
+        return self._panels.get(key)
+
+    def focus(self) -> None:
+        """Move the keyboard focus into the open panel if it is meant for typing. The page focuses the others."""
+        if focus := getattr(self._panels.get(self._controller.panel), "focus", None):
+            focus()
+
+    def reset(self) -> None:
+        """Discard the panels that depend on the cluster."""
+        for key in self._panels.keys() - {"save", "keys"}:
+            self._pages[key].children = ()
+            panel = self._panels.pop(key)
+            if hasattr(panel, "dispose"):
+                panel.dispose()
+            else:
+                dispose(panel.widget)
+
+    def refresh(self) -> None:
+        """Show and update the open panel, if any."""
+        key = self._controller.panel
+        if not key:
+            self.widget.children = ()
+            return
+        if key not in self._pages:
+            self._pages[key] = widgets.VBox().add_class("hasim-page").add_class(f"hasim-page-{key}")
+        page = self._pages[key]
+        page.children = (self._refresh_panel(key),)
+        if key == "terminal":  # It has its own header.
+            self.widget.children = (page,)
+        else:
+            self._header.children[0].value = f"<b>{escape(translate(f'panel.{key}', self._controller.lang))}</b>"
+            self.widget.children = (self._header, page)
+
+    def _refresh_panel(self, key: str) -> widgets.Widget:
+        """Update a panel and return its widget, or a message that says why it is unavailable."""
+        lang = self._controller.lang
+        if self._controller.hidden and key != "keys":
+            update_traits(self._message, value=escape(translate("disabled.hidden", lang)))
+            return self._message
+        try:
+            if key not in self._panels:
+                self._panels[key] = self._create(key)
+            self._panels[key].refresh()
+        except Exception as error:
+            update_traits(self._message, value=render_alert(translate("panel.error", lang, error=report_error(error))))
+            return self._message
+        return self._panels[key].widget
