@@ -60,29 +60,26 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
     assert board.session.view("node2").nodes["node1"] == "online"  # type: ignore[union-attr]
 
 
-def test_forced_move_creates_ban_and_unmove_clears_it(board: Board) -> None:
-    board.move("web", "node2", force=True)
-    assert where(board, "httpd") == ["node2"]
-    assert get_restrictions(board) == {
-        "node1": ["web: banned by cli-ban-web-on-node1"],
-        "node2": ["web: pinned by cli-prefer-web"],
-    }
-    board.unmove("web")
-    assert get_restrictions(board) == {}
-    assert where(board, "httpd") == ["node2"]
-
-
 @pytest.mark.parametrize("resource", ["web", "httpd"])
-def test_move_constraint_can_be_cleared_from_its_row(board: Board, resource: str) -> None:
-    board.move(resource, "node2")
-    assert get_restrictions(board) == {"node2": [f"{resource}: pinned by cli-prefer-{resource}"]}
-    (row,) = board.view.cluster_widget.view_data["frames"][-1]["nodes"][1]["restrictions"]
-    board.view.run_menu_item(row["selection"], "unmove")
+def test_move_constraints_are_not_drawn_and_are_cleared_from_the_menu(board: Board, resource: str) -> None:
+    board.move(resource, "node2", force=True)
+    assert "cli-ban" in board.session.run("node1", "cibadmin -Q").stdout
     assert get_restrictions(board) == {}
+    board.view.run_menu_item("resource:httpd@node2", "unmove")
+    assert "cli-" not in board.session.run("node1", "cibadmin -Q").stdout
+
+
+def test_move_button_names_an_online_node_without_the_resource() -> None:
+    text = "primitive app Dummy\ngroup all app\nproperty stonith-enabled=false"
+    board = Board(Session.from_config(text, nodes=["a", "b", "c"]))
+    board.controller.selected = "all"
+    assert board.view.toolbar._move.description == "Move to b"
+    board.standby("b")
+    assert board.view.toolbar._move.description == "Move to c"
 
 
 def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
-    board.view.run_menu_item("overflow", "auto")
+    board.auto = False
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
     assert get_items(board)["node1"]["httpd"] == "down, not yet detected"
@@ -96,14 +93,10 @@ def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     assert where(board, "httpd") == ["node1"]
 
 
-def test_overflow_menu_resets_and_redoes(board: Board) -> None:
-    def list_disabled() -> dict[str, str]:
-        return {item.key: item.disabled_reason for item in board.view._list_items("overflow") if item.disabled_reason}
-
-    assert list_disabled() == {"redo": "Nothing to redo", "reset": "Nothing to undo"}
+def test_overflow_menu_offers_redo_only_after_undo(board: Board) -> None:
     board.standby("node1")
-    board.view.run_menu_item("overflow", "reset")
-    assert (board.session.history, where(board, "httpd"), list(list_disabled())) == ((), ["node1"], ["reset"])
+    assert "redo" not in [item.key for item in board.view._list_items("overflow")]
+    board.undo()
     board.view.run_menu_item("overflow", "redo")
     assert where(board, "httpd") == ["node2"]
 
@@ -139,7 +132,7 @@ def test_error_is_shown_and_traceback_is_logged(
 def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
     old_panel = board.view.panels.open("logs")
     board.open(Session.from_config("primitive app Dummy\nproperty cluster-name=c", nodes=["a", "b"]))
-    assert (board.view.toolbar._node.options, board.controller.selected) == (("a", "b"), "app")
+    assert (board.view.toolbar._target in ("a", "b"), board.controller.selected) == (True, "app")
     assert board.view.panels.open("logs")._node.options == ("a", "b")
     assert old_panel.widget.comm is None
 
@@ -195,7 +188,7 @@ def test_actions_do_not_leak_widgets(board: Board) -> None:
 def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -> None:
     with pytest.raises(ValueError, match="Did you mean 'web'"):
         board.kill("wbe", "a")
-    board.view.toolbar._node.value = "node1"
+    board.view.toolbar._target = "node1"
     board.view.toolbar._on_move()
     assert "crm resource move web node1" in board.view._log.value
     assert board.session.history == ()

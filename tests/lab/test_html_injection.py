@@ -133,7 +133,6 @@ def test_demo_script(pages: list[str]) -> None:
     board = demo([{"note": {"en": PAYLOAD, TAG: PAYLOAD}, "at": "node1", "run": f"echo '{TAG}'"}], lang="en")
     board.controller.lecture.bilingual = True
     board.controller.lecture.next_scene()
-    board.view.panels.open("script")
 
 
 def test_session_file_and_report(pages: list[str]) -> None:

@@ -68,7 +68,7 @@ def test_repeated_actions_do_not_leak_objects(board: Board) -> None:
     """Count objects instead of bytes, because object counts are more reproducible."""
 
     def clicks(count: int) -> tuple[int, int]:
-        for panel in islice(cycle(("plots", "inputs", "compare", "script", "why")), count // 2):
+        for panel in islice(cycle(("terminal", "inputs", "events", "logs", "why")), count // 2):
             board.view.panels.open(panel)
             board.kill("httpd", "node1")
             board.undo()

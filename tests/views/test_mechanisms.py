@@ -172,7 +172,7 @@ def test_drbd_state_is_shown() -> None:
     assert "DRBD r0: Primary, UpToDate, Connecting" in list_facts(session, "node1")
 
 
-def test_overlay_shows_scores_and_constraints() -> None:
+def test_overlay_shows_scores() -> None:
     lines = ["property stonith-enabled=false", f"primitive db {DUMMY}", f"primitive app {DUMMY}"]
     lines += ["location home db 100: node2", "colocation together inf: app db", "order first Mandatory: db app"]
     world = start("\n".join(lines)).world
@@ -183,7 +183,6 @@ def test_overlay_shows_scores_and_constraints() -> None:
         "chosen": True,
         "terms": [["+100", "location constraint home"]],
     }
-    assert {item["text"] for item in overlay["constraints"]} == {"app runs with db (INF)", "first db, then app"}
     assert build_score_overlay(world, "app", "en")["nodes"]["node1"]["total"] == "−INF"
     assert build_score_overlay(world, "unknown", "en") is None
 

@@ -125,7 +125,7 @@ class ConfigurationPanel:
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(
-            description=translate("tab.configuration", lang), layout=widgets.Layout(width="auto")
+            description=translate("panel.configuration", lang), layout=widgets.Layout(width="auto")
         )
         self._text.add_class("hasim-unlabeled")
         self._preview = create_button(translate("panel.configure.preview", lang), self._try, icon="search")

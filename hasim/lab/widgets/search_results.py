@@ -100,6 +100,7 @@ class SearchButtonCallbacks(Protocol):
 
     def replay(self, finding: OutageFinding, note: str) -> None: ...
     def leave_replay(self) -> None: ...
+    def close(self) -> None: ...
 
 
 class _FindingRow:
@@ -134,9 +135,10 @@ class SearchResultsBox:
         self._table.layout = widgets.Layout(width="auto", margin="2px")
         self._table.add_class("hasim-outages-table")
         self._table.observe(lambda _: self.refresh(), "value")
+        close = create_button(translate("outage_search.discard", self.lang), control.close, icon="times")
         self._found = widgets.VBox()
         self._found.add_class("hasim-outages-results")
-        buttons = widgets.HBox([self._stop, self._table])
+        buttons = widgets.HBox([self._stop, self._table, close])
         self._all = widgets.VBox([self._state, buttons, self._effects, self._found])
         self._back = self.create_button("back", self._return, "undo")
         self._visit = widgets.VBox([self._seen, self._back])

@@ -38,7 +38,8 @@ def list_files(folder: str) -> list[str]:
 
 
 def get_status_text(board: Board) -> str:
-    assert board.view._autosave_bar is not None
+    if board.view._autosave_bar is None:
+        return ""
     return str(board.view._autosave_bar._text.value)
 
 

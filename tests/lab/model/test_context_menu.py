@@ -33,7 +33,8 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
 
 
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
-    assert keys(board, "resource:httpd@node1") == ["why", "kill:httpd", "cleanup", "move:node2", "force:node2"]
+    expected = ["why", "kill:httpd", "cleanup", "move:node2", "force:node2", "scores"]
+    assert keys(board, "resource:httpd@node1") == expected
     board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
     assert "unmove" in keys(board, "resource:httpd@node2")

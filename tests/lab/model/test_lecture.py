@@ -57,7 +57,7 @@ def test_undo_reverts_whole_scene_and_updates_position(board: Board) -> None:
     board.undo()
     assert board.controller.lecture.position == 2
     assert len(board.session.history) == 2
-    board.controller.reset()
+    board.controller.seek(0)
     assert board.controller.lecture.position == 1
 
 
@@ -97,9 +97,9 @@ def test_previous_scene_first_reverts_off_script_steps(board: Board) -> None:
 def test_redoing_step_clears_off_script_state(board: Board) -> None:
     for _ in range(3):
         board.controller.lecture.next_scene()
-    board.controller.seek_by(-1)
+    board.controller.seek(len(board.session.history) - 1)
     assert (board.controller.lecture.position, board.controller.lecture.is_off_script) == (2, True)
-    board.controller.seek_by(1)
+    board.controller.seek(len(board.session.history) + 1)
     assert (board.controller.lecture.position, board.controller.lecture.is_off_script) == (3, False)
 
 
@@ -125,9 +125,9 @@ def test_escape_closes_panel_then_leaves_large_mode(board: Board) -> None:
     board.large = True
     assert DOCK.get_state()["large"]
     board.view._handle_input({"key": "w"})
-    assert "hasim-expanded" in board.view.widget._dom_classes
+    assert board.controller.panel == "why"
     board.view._handle_input({"key": "Escape"})
-    assert (board.large, board.controller.expanded) == (True, False)
+    assert (board.large, board.controller.panel) == (True, "")
     board.view._handle_input({"key": "Escape"})
     assert not DOCK.get_state()["large"]
 
@@ -136,7 +136,6 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
     """No widget state contains the result, so it cannot be found by inspecting the DOM."""
     board.controller.lecture.next_scene()
     assert "httpd" in get_items(board)["node1"]
-    board.view.panels.open("script")
     board.view.panels.open("keys")
     before, seen = get_widget_states(board), board.view.cluster_widget.view_data
     plot_revision = board.view.plots.plot.revision
@@ -190,12 +189,12 @@ def test_failed_kill_is_reported_only_after_reveal(board: Board) -> None:
 
 
 def test_toolbar_does_not_reveal_hidden_placement(board: Board) -> None:
-    target = board.view.toolbar._node
+    target = board.view.toolbar._move
     board.hidden = True
     board.standby("node1")
-    assert target.value == "node2"
+    assert target.description == "Move to node2"
     board.hidden = False
-    assert target.value == "node1"
+    assert target.description == "Move to node1"
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -203,7 +202,6 @@ def test_notes_use_board_language(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
     board.controller.lecture.next_scene()
     assert {"en": "Here is", "ja": "これが"}[lang] in board.view._note.value
-    assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.view.panels.open("script")._list.value
 
 
 def test_session_file_without_notes_is_split_into_scenes(start: Session, tmp_path: Path) -> None:
@@ -218,29 +216,15 @@ def test_session_file_without_notes_is_split_into_scenes(start: Session, tmp_pat
     assert [len(scene.inputs) for scene in board.controller.lecture.scenes] == [3, 1]
 
 
-def test_script_panel_loads_and_validates_file(start: Session) -> None:
-    board = Board(start.fork(""))
-    assert board.view._lecture_bar.widget.layout.display == "none"
-    panel = board.view.panels.open("script")
+def test_invalid_script_file_is_rejected(board: Board) -> None:
     head = '{"hasim": 1, "scenario": "tutorial"}\n'
-    load(panel, head + '{"note": "hello", "settle": true}\n')
-    assert len(board.controller.lecture.scenes) == 1
-    assert board.view._lecture_bar.widget.layout.display is None
     for text, why in (
         ("nonsense", "not JSON"),
         ('{"hasim": 1, "scenario": "bare"}\n', "scenario"),
-        (head + '{"at": "node9", "run": "true"}\n', "node9"),
         (head + '{"note": 3, "settle": true}\n', "note"),
     ):
-        load(panel, text)
-        assert why in panel._error.value
-        assert len(board.controller.lecture.scenes) == 1
-    load(panel, head)
-    assert panel._error.value == ""
-
-
-def load(panel: Any, text: str) -> None:
-    panel._on_upload({"new": ({"name": "script.jsonl", "content": memoryview(text.encode())},)})
+        with pytest.raises(SessionError, match=why):
+            board.controller.lecture.loads(text)
 
 
 def test_failing_scene_shows_error(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -276,7 +260,7 @@ def test_every_key_works_and_is_listed(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
     listed = board.view.panels.open("keys").widget.value
     for key in HANDLED_KEYS:
-        if key in ("p", "l", "x"):
+        if key in ("l", "x"):
             continue  # These keys need an event loop.
         assert key in DIGITS or f">{key}<" in listed or f"{key} " in listed or f" {key}" in listed
         board.view._handle_input({"key": key})
@@ -285,14 +269,14 @@ def test_every_key_works_and_is_listed(start: Session, lang: str) -> None:
 
 def test_shortcuts_trigger_board_actions(board: Board) -> None:
     board.standby("node1")
-    for key, done in (("u", 0), ("r", 2), ("ArrowLeft", 1), ("ArrowRight", 2)):
+    for key, done in (("u", 0), ("r", 2)):
         board.view._handle_input({"key": key})
         assert len(board.session.history) == done
     board.view._handle_input({"key": "t"})
     board.view._handle_input({"key": "?"})
-    assert (board.controller.tab, board.view.panels.current) == ("history", "keys")
+    assert board.controller.panel == "keys"
     board.view._handle_input({"key": "Escape"})
-    assert board.view.panels.current == "inputs"
+    assert board.controller.panel == ""
     board.view._handle_input({"key": "+"})
     assert board.large
     board.view._handle_input({"key": "h"})

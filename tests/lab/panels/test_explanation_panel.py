@@ -49,13 +49,14 @@ def test_panel_refreshes_only_while_open(start: Session) -> None:
     board = Board(start.fork("test"))
     asked: list[str] = []
     board.why("httpd")
-    assert board.controller.tab == "explain"
+    assert board.controller.panel == "why"
     panel = board.view.panels.open("why")
     assert "httpd runs on node1" in panel._answer.value
     board.standby("node1")
+    board.why("httpd")
     assert "httpd runs on node2" in panel._answer.value
     assert "node1 is in standby" in panel._answer.value
-    board.view.panels.open("plots")
+    board.controller.dismiss()
     panel.refresh = lambda: asked.append("refresh")
     board.undo()
     assert asked == []
@@ -170,6 +171,7 @@ def test_remedy_powers_on_target_node(start: Session) -> None:
     view._node.value = "node2"
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
+    board.why("httpd")
     assert "httpd is already running or about to start on node2" in strip_tags(view._page.value)
 
 

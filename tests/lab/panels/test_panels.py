@@ -1,4 +1,4 @@
-"""Tests for the Board's tabs and for navigation in the History tab."""
+"""Tests for the Board's panels and for navigation in the history."""
 
 import json
 
@@ -7,6 +7,7 @@ from ipywidgets.widgets import widget
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
+from hasim.lab.model.user_actions import create_run_action
 from hasim.lab.panels.area import PANELS
 from hasim.session import Session
 from tests.lab.board_inspection import get_widget_states
@@ -44,7 +45,7 @@ def test_branches_have_independent_undo_history(board: Board) -> None:
     board.undo()
     board.undo()
     assert board.session.history == ()
-    panel._branch.value = "main"
+    board.view.panels.open("inputs")._branch.value = "main"
     assert board.session is main
     assert len(main.redo_stack) == 2
     board.redo()
@@ -66,16 +67,37 @@ def test_node_menu_cuts_and_heals_any_link_in_large_cluster() -> None:
     assert not board.session.world.network.cuts
 
 
-def test_tab_widget_and_controller_stay_in_sync(board: Board) -> None:
-    tabs = board.view.panels._tabs
-    assert (board.controller.tab, tabs.titles) == (
-        "plots",
-        ("Plots", "Terminal", "Explain", "Configuration", "History"),
-    )
-    tabs.selected_index = 3
-    assert board.controller.tab == "configuration"
-    board.controller.tab = "explain"
-    assert (tabs.selected_index, board.view.panels.current) == (2, "why")
+def test_only_branch_cannot_be_deleted(board: Board) -> None:
+    first = board.session
+    board.controller.fork_branch("one")
+    board.controller.delete_branch()
+    assert (board.session, board.controller.branches.names) == (first, ("main",))
+    board.controller.delete_branch()
+    assert "only branch" in board.controller.outcome.error
+
+
+@pytest.mark.parametrize(("key", "remaining"), [("inputs", ""), ("terminal", "terminal")])
+def test_step_closes_a_panel_that_covers_the_plots(board: Board, key: str, remaining: str) -> None:
+    board.view.panels.open(key)
+    board.kill("httpd")
+    assert board.controller.panel == remaining
+
+
+def test_new_board_has_few_widget_models(start: Session) -> None:
+    before = set(widget._instances)
+    Board(start.fork(""))
+    assert len(set(widget._instances) - before) <= 45
+
+
+@pytest.mark.parametrize(
+    ("line", "subject"),
+    [("pkill -9 httpd", "httpd"), ("crm resource stop httpd", "httpd"), ("crm node standby node2", "node2")],
+)
+def test_why_link_explains_what_the_last_step_changed(board: Board, line: str, subject: str) -> None:
+    board.controller.selected = "vip"
+    board.controller.run_actions(lambda: create_run_action("node1", line))
+    board.view._handle_input({"link": "why"})
+    assert (board.controller.panel, board.controller.explained) == ("why", subject)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -83,10 +105,11 @@ def test_tab_widget_and_controller_stay_in_sync(board: Board) -> None:
 def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, lang: str, scenario: str) -> None:
     session = start.fork("") if scenario == "tutorial" else Session("bare", dialect="1.1")
     board = Board(session, lang=lang)
+    disabled = []
     for key in PANELS:
         panel = board.view.panels.open(key)
         assert board.view.panels._pages[key].children == (panel.widget,), key
-    disabled = [state for state in map(json.loads, get_widget_states(board)) if state.get("disabled")]
+        disabled += [state for state in map(json.loads, get_widget_states(board)) if state.get("disabled")]
     assert disabled
     assert [state["description"] for state in disabled if not state["tooltip"]] == []
 
@@ -103,7 +126,7 @@ def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
         click()
         before = len(widget._instances)
         click()
-        board.view.panels.open("plots")
+        board.controller.dismiss()
         board.view.panels.open(key)
         return len(widget._instances) - before
 

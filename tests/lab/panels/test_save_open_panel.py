@@ -36,8 +36,8 @@ def open_panel(board: Board, key: str) -> Any:
 
 
 def test_download_contains_current_session(board: Board) -> None:
-    panel = open_panel(board, "save")
     board.power("node1", False)
+    panel = open_panel(board, "save")
     assert read_download(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
 
 
@@ -53,7 +53,7 @@ def test_link_restores_session_on_another_board(board: Board) -> None:
     assert other.session.nodes == board.session.nodes
     assert kernel.get_session() is other.session
     board.undo()
-    assert panel._link.layout.display == "none"  # The link is stale after the undo.
+    assert open_panel(board, "save")._link.layout.display == "none"  # The link is stale after the undo.
 
 
 def test_oversized_link_shows_error(board: Board) -> None:
@@ -114,12 +114,13 @@ def test_binary_upload_shows_error(board: Board) -> None:
     assert 'role="alert"' in panel._note.value
 
 
-def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
-    panel = open_panel(board, "import")
+def test_imported_cluster_fails_over() -> None:
+    panel = import_cluster(lang="en")
     panel.box._text.value = LIVE_CIB
     panel.box._on_paste()
+    board = panel.board
     assert board.session.nodes == ("alpha", "beta")
-    notes = board.view.panels.open("import").box._notes.value
+    notes = panel.box._notes.value
     assert "ocf:heartbeat:SAPInstance" in notes
     (node,) = board.session.running()["sap"]
     board.power(node, False)
@@ -130,11 +131,9 @@ def test_imported_cluster_replaces_session_and_fails_over(board: Board) -> None:
     assert view.failcounts["sap"]
 
 
-def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
-    session = board.session
-    panel = open_panel(board, "import")
+def test_static_import_offers_forecast() -> None:
+    panel = import_cluster(lang="en")
     panel.box.load(STATIC_CIB)
-    assert board.session is session
     assert panel.box._ask.layout.display is None
     assert panel.box._node.value == "alpha"
     places = panel.box._taken.forecast().before["a"]
@@ -148,8 +147,8 @@ def test_static_import_keeps_session_and_offers_forecast(board: Board) -> None:
 
 
 @pytest.mark.parametrize(("text", "message"), [("totem {\n}\n", "corosync.conf"), ("<cib", "XML"), (" ", "")])
-def test_invalid_configuration_shows_error(board: Board, text: str, message: str) -> None:
-    panel = open_panel(board, "import")
+def test_invalid_configuration_shows_error(text: str, message: str) -> None:
+    panel = import_cluster(lang="en")
     panel.box._text.value = text
     panel.box._on_paste()
     assert 'role="alert"' in panel.box._notes.value

@@ -45,17 +45,13 @@ def test_pasted_lines_settle_and_form_single_undo_step(board: Board, panel: Term
     assert board.session.history == ()
 
 
-def test_terminal_is_updated_beside_other_tabs_until_closed(board: Board, panel: TerminalPanel) -> None:
+def test_terminal_is_updated_until_closed(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[0]
     send(pane, "submit", text="crm_mon")
-    board.view.panels.open("why")
     board.standby("node1")
     assert "Started node2" in pane.state["screen"]
     send(pane, "close")
-    assert (board.controller.terminal_open, board.controller.tab) == (False, "explain")
-    board.view.panels.open("terminal")
-    send(pane, "close")
-    assert (board.controller.terminal_open, board.controller.tab) == (False, "plots")
+    assert not board.controller.terminal_open
 
 
 def test_empty_line_does_not_settle(board: Board, panel: TerminalPanel) -> None:

@@ -39,24 +39,26 @@ def run_search(board: Board, count: int) -> None:
 
     async def search() -> None:
         board.view._handle_input({"key": "x"})
-        assert board.view.outage_search.search is not None
-        assert board.view.outage_search.search.analysis is None  # The handler returns before the search starts.
+        assert board.view.panels.open("outages").search is not None
+        assert (
+            board.view.panels.open("outages").search.analysis is None
+        )  # The handler returns before the search starts.
         await wait_until(lambda: len(get_findings(board)) >= count)
-        board.view.outage_search.toggle()
-        assert not board.view.outage_search.search.is_running
+        board.view.panels.open("outages").toggle()
+        assert not board.view.panels.open("outages").search.is_running
 
     asyncio.run(search())
 
 
 def get_findings(board: Board) -> list[Any]:
     """Return the text and the button of each displayed finding."""
-    box = board.view.outage_search._box
+    box = board.view.panels.open("outages")._box
     return [each.children for each in box._found.children] if box is not None else []
 
 
 def get_status_text(board: Board) -> str:
-    assert board.view.outage_search._box is not None
-    return str(board.view.outage_search._box._state.value)
+    assert board.view.panels.open("outages")._box is not None
+    return str(board.view.panels.open("outages")._box._state.value)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -80,8 +82,8 @@ def test_finding_is_replayed_on_temporary_branch(board: Board) -> None:
     assert "node1" in board.view.animator.animation.summary
     board.undo()  # The replay is a single undo step.
     assert ["node1"] == board.session.running()["vip"]
-    assert board.view.outage_search._box is not None
-    board.view.outage_search._box._back.click()
+    assert board.view.panels.open("outages")._box is not None
+    board.view.panels.open("outages")._box._back.click()
     assert board.session is before
     assert ("main",) == board.controller.branches.names
 
@@ -96,7 +98,7 @@ def test_finding_is_replayed_from_state_at_search_time(board: Board) -> None:
 
 def test_stopped_search_can_be_resumed(board: Board) -> None:
     run_search(board, 1)
-    background = board.view.outage_search.search
+    background = board.view.panels.open("outages").search
     assert background is not None
     assert background.analysis is not None
     done = background.analysis.failover_table
@@ -114,7 +116,7 @@ def test_stopped_search_can_be_resumed(board: Board) -> None:
 
 def test_failover_table_can_be_shown(board: Board) -> None:
     run_search(board, 1)
-    box = board.view.outage_search._box
+    box = board.view.panels.open("outages")._box
     assert box is not None
     box._table.value = True
     assert "<td>node1 loses power</td><td>to node2, 3 s</td>" in box._effects.value
@@ -124,12 +126,12 @@ def test_search_is_unavailable_while_result_is_hidden(board: Board) -> None:
     run_search(board, 1)
     page = board.view.panels._pages["outages"]
     board.view.panels.open("outages")
-    assert board.view.outage_search.widget in page.children
+    assert board.view.panels.open("outages").widget in page.children
     board.hidden = True
-    assert board.view.outage_search.widget not in page.children
-    board.view.outage_search.close()
+    assert board.view.panels.open("outages").widget not in page.children
+    board.view.panels.open("outages").close()
     board.view._handle_input({"key": "x"})
-    assert board.view.outage_search.search is None
+    assert board.view.panels.open("outages").search is None
 
 
 def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -139,9 +141,12 @@ def test_search_error_is_shown_in_status(board: Board, monkeypatch: pytest.Monke
     monkeypatch.setattr("hasim.lab.model.background_search.OutageSearch", broken)
 
     async def search() -> None:
-        board.view.outage_search.toggle()
+        board.view.panels.open("outages").toggle()
         await wait_until(
-            lambda: board.view.outage_search.search is not None and board.view.outage_search.search.is_finished
+            lambda: (
+                board.view.panels.open("outages").search is not None
+                and board.view.panels.open("outages").search.is_finished
+            )
         )
         await asyncio.sleep(0)
 
@@ -153,9 +158,12 @@ def test_search_without_services_is_inconclusive() -> None:
     board = Board(Session("bare"))
 
     async def search() -> None:
-        board.view.outage_search.toggle()
+        board.view.panels.open("outages").toggle()
         await wait_until(
-            lambda: board.view.outage_search.search is not None and not board.view.outage_search.search.is_running
+            lambda: (
+                board.view.panels.open("outages").search is not None
+                and not board.view.panels.open("outages").search.is_running
+            )
         )
 
     asyncio.run(search())
@@ -167,11 +175,11 @@ def test_cluster_without_single_point_of_failure_passes() -> None:
     board = Board(Session.from_header(parse_config(REDUNDANT_CLUSTER).build_header()))
 
     async def search() -> None:
-        board.view.outage_search.toggle()
-        background = board.view.outage_search.search
+        board.view.panels.open("outages").toggle()
+        background = board.view.panels.open("outages").search
         assert background is not None
         await wait_until(lambda: background.analysis is not None and background.analysis.trace_search.injection_count)
-        board.view.outage_search.toggle()
+        board.view.panels.open("outages").toggle()
 
     asyncio.run(search())
     assert translate("check.verdict.pass", "en") in get_status_text(board)
