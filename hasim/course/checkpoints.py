@@ -16,7 +16,7 @@ from hasim.cib import Element
 from hasim.cluster import World
 from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
 from hasim.replay.inputs import Action, RunAction, SettleAction, WaitAction, parse_input
-from hasim.replay.sandbox import Sandbox
+from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
@@ -114,6 +114,15 @@ class Checkpoints:
                 return False
         return not expected or summarize_state(trial.world) == summarize_state(expected[-1].world)
 
+    def try_inputs(self, session: Session, start: int, end: int) -> Session | None:
+        """Apply the inputs between two positions to a fork. Return it if it behaves as recorded, however configured."""
+        if summarize_status(session.world) != summarize_status(self.get(start).world):
+            return None
+        trial, expected = simulate(session, *self._inputs[start:end], settle=False), self.get(end)
+        pairs = zip(trial.history[len(session.history) :], expected.history[start:], strict=True)
+        has_same_exits = all(step.result.exit == recorded.result.exit for step, recorded in pairs)
+        return trial if has_same_exits and summarize_status(trial.world) == summarize_status(expected.world) else None
+
     def find_position(self, session: Session, *, with_undone: bool = False) -> int | None:
         """Return how many of the recorded commands and faults a session has applied, or None if it has own changes.
 
@@ -156,6 +165,18 @@ def _is_read_only(before: World, step: Step) -> bool:
 
 def summarize_state(world: World) -> object:
     """Return a comparable summary of what a lesson's text relies on. It excludes times, logs, and process ids."""
+    attributes = {node: view.attributes for node, view in read_statuses(world).items()}
+    return summarize_status(world), summarize_configuration(world), attributes
+
+
+def summarize_configuration(world: World) -> object:
+    """Return a comparable summary of each node's copy of the cluster configuration."""
+    copies = {node: get_node_cib(world, node) for node in world.nodes}
+    return {node: _summarize_element(cib.configuration) for node, cib in copies.items() if cib is not None}
+
+
+def summarize_status(world: World) -> object:
+    """Return a comparable summary of the machines, the network, the membership, the placement, and the failures."""
     machines = {
         name: (
             machine.power,
@@ -164,13 +185,11 @@ def summarize_state(world: World) -> object:
         )
         for name, machine in world.machines.items()
     }
-    copies = {node: get_node_cib(world, node) for node in world.nodes}
-    configurations = {node: _summarize_element(cib.configuration) for node, cib in copies.items() if cib is not None}
     statuses = {
-        node: (view.dc, view.quorate, view.nodes, view.settled, view.failcounts, view.attributes)
+        node: (view.dc, view.quorate, view.nodes, view.settled, view.failcounts)
         for node, view in read_statuses(world).items()
     }
-    return machines, world.network, find_running(world), configurations, statuses
+    return machines, world.network, find_running(world), statuses
 
 
 def _summarize_element(element: Element) -> object:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -510,6 +511,19 @@ class TaskExercise:
             return ExerciseError(translate(key, lang, name=self.name, goal=label, reason=error))
         reason = f"{type(error).__name__}: {error}"
         return ExerciseError(translate("author.goal_failed", lang, name=self.name, goal=label, reason=reason))
+
+
+def list_observations(task: TaskExercise, session: Session, result: ExerciseResult, lang: str) -> list[str]:
+    """Return what was observed for each goal, without advice. It is "" if the goal is met or would repeat another."""
+    observations: list[str] = []
+    for goal, (_, is_met) in zip(task.goals, result.goals, strict=False):
+        text = ""
+        with suppress(*_LEARNER_ERRORS):
+            if goal.explain and not is_met:
+                count = 2 if goal.reproduce and goal.reproduce(session) else 1  # A test is described before its result.
+                text = "".join(re.split(r"(?<=\. )|(?<=。)", goal.explain(session, lang))[:count]).strip()
+        observations.append("" if any(text in earlier for earlier in observations) else text)
+    return observations
 
 
 def _explain_goals(unmet: list[TaskGoal], session: Session, lang: str) -> str:

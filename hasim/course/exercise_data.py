@@ -15,7 +15,7 @@ from hasim.i18n import Message
 from hasim.session import Session
 
 _Answer = Callable[[Session, Session], str]
-_SEPARATE_KEYS = ("misconceptions", "solution", "pcs_solution", "alternatives")
+_SEPARATE_KEYS = ("misconceptions", "solution", "pcs_solution", "alternatives", "live")
 
 
 def load_task(name: str, *, misconceptions: Mapping[str, SessionPredicate], **arguments: Any) -> TaskExercise:

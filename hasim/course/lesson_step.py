@@ -34,6 +34,8 @@ class LessonStep:
         The node that runs the solution. Defaults to the first node.
     pcs_solution : str or list, optional
         The solution in a lesson that uses pcs, if it differs.
+    terminal : bool, optional
+        Whether the step has a terminal. By default, it has one if the solution runs a command or writes a file.
 
     Raises
     ------
@@ -55,6 +57,7 @@ class LessonStep:
     hints: tuple[Message, ...]
     node: str
     pcs_solution: Solution
+    terminal: bool | None
 
     def __init__(
         self,
@@ -65,6 +68,7 @@ class LessonStep:
         *,
         node: str = "",
         pcs_solution: Solution = "",
+        terminal: bool | None = None,
     ) -> None:
         if not isinstance(solution, str | list | tuple):
             raise TypeError(f"solution must be a string of commands or a list, not {type(solution).__name__}")
@@ -75,6 +79,7 @@ class LessonStep:
             hints=tuple(convert_text(hint, "hints") for hint in ([hints] if isinstance(hints, str) else hints)),
             node=node,
             pcs_solution=pcs_solution or solution,
+            terminal=terminal,
         )
 
     def list_inputs(self, session: Session, tools: str = "crm") -> list[dict[str, Any]]:

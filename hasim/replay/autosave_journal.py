@@ -24,7 +24,9 @@ from hasim.replay.inputs import (
 
 FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
-LEARNER_KEYS = ("answer", FIRST_ANSWER_KEY, "attempt", "verdict")
+ATTEMPT_KEY = "attempt"
+"""The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
+LEARNER_KEYS = ("answer", FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

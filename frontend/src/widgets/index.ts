@@ -1,4 +1,4 @@
-import { render as advance_cell } from "./advance_cell";
+import { render as card } from "./card";
 import { render as clickable_html } from "./clickable_html";
 import { render as cluster_view } from "./cluster_view";
 import { render as command_list } from "./command_list";
@@ -10,7 +10,7 @@ import type { RenderView } from "./view";
 /** The views, by the `view` attribute of their `FrontendWidget` class. */
 // biome-ignore lint/suspicious/noExplicitAny: each view declares the state of its own model
 export const VIEWS: Record<string, RenderView<any>> = {
-  advance_cell,
+  card,
   clickable_html,
   cluster_view,
   command_list,

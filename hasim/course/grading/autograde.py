@@ -11,7 +11,7 @@ from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult, TaskExercise
 from hasim.course.registry import add_exercises, find_attempted_exercise
 from hasim.i18n import translate
-from hasim.replay.autosave_journal import FIRST_ANSWER_KEY, drop_partial_line
+from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, drop_partial_line
 from hasim.replay.inputs import (
     SOLUTION_KEY,
     SessionInput,
@@ -167,7 +167,8 @@ def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session,
         remark=translate("grade.no-answer", lang) if result.done is None else "",
         is_quiz=not isinstance(exercise, TaskExercise),
         is_first_answer=bool(first_answer),
-        uses_solution=any(SOLUTION_KEY in step.input.metadata for step in session.history),
+        uses_solution=SOLUTION_KEY in session.header.get(ATTEMPT_KEY, {})
+        or any(SOLUTION_KEY in step.input.metadata for step in session.history),
     )
 
 

@@ -1,40 +1,44 @@
-"""`exercise`: a panel with an exercise's description, controls, result and Board."""
+"""`exercise`: the card and the Board of an exercise."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
 from enum import IntEnum
-from html import escape
-from textwrap import indent
+from functools import partial
+from itertools import takewhile
 from typing import Any
-
-import ipywidgets as widgets
 
 from hasim.course import Exercise, ExerciseError, ExerciseResult, QuizExercise, load_exercises
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.exercise import Inputs
+from hasim.course.exercise import Inputs, TaskExercise, list_observations
 from hasim.course.incidents.exercise import IncidentExercise
 from hasim.course.notebooks import language
 from hasim.course.registry import add_exercises
+from hasim.course.solutions import parse_solution
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
+from hasim.data import load_toml
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
-from hasim.lab.notebook import display_markdown
+from hasim.lab.lesson.task_card import TaskCard, render_inputs
 from hasim.lab.record import RECORD
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
-from hasim.lab.widgets.static_copy import StaticCopy
-from hasim.replay.autosave_journal import FIRST_ANSWER_KEY, has_same_start
-from hasim.replay.inputs import SessionError, format_session_file, parse_input, parse_session_file
+from hasim.lab.widgets.card import (
+    CardAction,
+    render_checklist,
+    render_hint,
+    render_instruction,
+    render_note,
+    render_verdict,
+)
+from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, has_same_start
+from hasim.replay.inputs import SOLUTION_KEY, SessionError, format_session_file, parse_input, parse_session_file
 from hasim.session import Session
-from hasim.views.palette import THEME
 
-DONE, OPEN, HINT = THEME.ok, THEME.error, THEME.accent
 RESULT_KEY = "verdict"
 """The session header key that stores the last result for display. Grading ignores it."""
 
@@ -59,7 +63,7 @@ def exercise(
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
-    answer, and the result from the autosave. Each attempt that passes Check, and the first answer to a quiz, is
+    answer, and the result from the autosave. Each attempt that passes, and the first answer to a quiz, is
     saved in the notebook for ``hasim grade``. Nothing that the learner does later changes it.
 
     Parameters
@@ -69,7 +73,7 @@ def exercise(
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     hints : bool, default True
-        Whether to show hints about misconceptions. If False, the Board has terminals but no diagram, plots, or
+        Whether to offer hints and the solution. If False, the Board has terminals but no diagram, plots, or
         explanations. The goals are listed either way.
     exam : int, default 1
         The seed for exam tasks.
@@ -133,7 +137,7 @@ def keep_first_answer(quiz: Exercise, header: Mapping[str, Any], answer: str) ->
 
 
 class ExercisePanel:
-    """A panel with an exercise's description, answer choices (for a quiz), buttons, result and Board."""
+    """The card and the Board of a task or a quiz."""
 
     _TRIAL_BRANCH_KEY = "exercise.trial_branch"
 
@@ -152,30 +156,19 @@ class ExercisePanel:
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or isinstance(exercise, IncidentExercise)
         self.board.controller.can_search = False
-        self._answers = self._create_choices() if isinstance(exercise, QuizExercise) else None
+        self._choices = exercise.list_choices(self.session) if isinstance(exercise, QuizExercise) else ()
         resumed = self._has_own_board and self._resume()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
-        if self._answers is not None:
-            self._answers.value = self.answer if self.answer in dict(self._answers.options).values() else None
-            self._answers.observe(lambda event: self._on_answer(str(event["new"] or "")), "value")
-        self._page, self._copy = widgets.HTML(), StaticCopy()
-        buttons = [self._create_button("check", self.check, "check")]
-        if isinstance(exercise, QuizExercise):
-            buttons.append(self._create_button("play", self._check_and_play, "play"))
-        if self._has_own_board:
-            buttons.append(self._create_button("restart", self.restart, "refresh"))
-        self.buttons = widgets.HBox(buttons, layout={"flex_flow": "row wrap"})
-        """The row of action buttons."""
+        self._table = load_toml("exercises").get(exercise.name, {})
+        self._is_live = bool(self._table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
         self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
-        self._checked = self.session.fork()
-        self._watch = self._create_button("watch", self.watch_trial, "play")
-        self._return = self._create_button("return", self.leave_trial, "arrow-left")
-        self._watching_note = widgets.HTML(escape(translate("exercise.watching", lang))).add_class("hasim-trial-note")
-        self._watching = widgets.VBox([self._watching_note, self._return])
-        self.board.controller.observe(lambda _: self._show_buttons(), "revision")
-        parts = [self._answers, self.buttons, self._page, self._watch, self._watching]
-        self.widget = widgets.VBox([part for part in parts if part is not None])
-        self.widget.add_class("hasim-exercise")
+        self._trial_html = render_note(translate("exercise.watching", lang))
+        self._checked, self._shows_hint = self.session.fork(), False
+        self._observations: list[str] = []
+        self.card = TaskCard("exercise", self.board.view, lang)
+        self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
+        if self._is_live and self.session.history and not (self.result or self._is_watching):
+            self._update_result()
         self._show(translate("exercise.restored", lang) if resumed else "")
 
     @property
@@ -204,38 +197,41 @@ class ExercisePanel:
         """Return whether a saved session with this header belongs to this exercise."""
         return has_same_start(header, self.session.header)
 
-    def _create_choices(self) -> widgets.ToggleButtons:
-        quiz = self.exercise
-        assert isinstance(quiz, QuizExercise)
-        options = [(quiz.format_choice(choice, self.lang), choice) for choice in quiz.list_choices(self.session)]
-        return widgets.ToggleButtons(
-            options=options, value=None, layout=widgets.Layout(width="auto"), style={"button_width": "auto"}
-        )
-
-    def _create_button(self, key: str, callback: Callable[[], object], icon: str) -> widgets.Button:
-        widget = create_button(translate(f"exercise.{key}", self.lang), lambda: self._handle_click(callback), icon=icon)
-        widget.add_class(f"hasim-exercise-{key}")
-        return widget
+    def _create_action(self, key: str, callback: Callable[[], object], *, enabled: object = True) -> CardAction:
+        label = translate(f"exercise.{key}", self.lang)
+        return CardAction(key, label, partial(self._handle_click, callback) if enabled else None)
 
     def _handle_click(self, callback: Callable[[], object]) -> None:
-        """Activate this Board and run `callback`, displaying errors that ipywidgets would swallow."""
+        DOCK.activate(self.board.view)
+        self._report_errors(callback)
+
+    def _report_errors(self, callback: Callable[[], object]) -> None:
+        """Run `callback`, displaying errors that ipywidgets would swallow."""
         try:
-            DOCK.activate(self.board.view)
             callback()
         except ExerciseError as error:
-            self._set_html(render_line(translate("author.for_instructor", self.lang, reason=error), HINT))
+            self._show(translate("author.for_instructor", self.lang, reason=error))
         except Exception as error:
-            self._set_html(render_line(self.board.controller.handle_error(error), OPEN))
+            self._show(self.board.controller.handle_error(error))
 
-    def _on_answer(self, answer: str) -> None:
-        # Store the answer in the session header for grading.
+    @property
+    def _is_watching(self) -> bool:
+        return self.board.controller.branches.name == self._trial_branch
+
+    def _follow_cluster(self) -> None:
+        if self._is_live and not (self.result or self._is_watching) and self.session.world is not self._checked.world:
+            self._update_result()
+        self._render()
+
+    def select(self, answer: str) -> None:
+        """Select an answer to a quiz. It is stored in the session header for grading."""
         self.session.set_metadata("answer", answer)
         self._copy_first_answer()
         self._clear_result()
 
     def _clear_result(self) -> None:
         """Clear the displayed and the saved result."""
-        self.result = None
+        self.result, self._shows_hint = None, False
         self.session.set_metadata(RESULT_KEY, None)
         self._show()
 
@@ -247,14 +243,61 @@ class ExercisePanel:
     def check(self) -> ExerciseResult:
         """Evaluate the cluster or the selected answer, then show, log and return the result."""
         self.leave_trial()
-        self.result = self._evaluate()
-        self.session.set_metadata(RESULT_KEY, serialize_result(self.result) if self.result.done is not None else None)
-        self._freeze_attempt(self.result)
-        self._checked = self.session.fork()
-        if self.result.done is not None:
-            self._log_attempt(solved=self.result.done)
+        result = self._update_result()
+        if not result:
+            self._record_result(result)
         self._show()
-        return self.result
+        return result
+
+    def _update_result(self) -> ExerciseResult:
+        """Evaluate the attempt. Only a success is recorded, because unfinished work is not a mistake."""
+        result = self._evaluate()
+        self._shows_hint &= self.result is not None and self.result.hint == result.hint
+        self.result, self._checked = result, self.session.fork()
+        self._observations = self._list_observations(result) if self.feedback is FeedbackLevel.ALL else []
+        if result:
+            self._record_result(result)
+        return result
+
+    def _record_result(self, result: ExerciseResult) -> None:
+        self.session.set_metadata(RESULT_KEY, serialize_result(result) if result.done is not None else None)
+        self._freeze_attempt(result)
+        if result.done is not None:
+            self._log_attempt(solved=result.done)
+
+    def _list_observations(self, result: ExerciseResult) -> list[str]:
+        if isinstance(self.exercise, IncidentExercise):  # The later goals would reveal the cause.
+            return [*("" for _ in takewhile(lambda goal: goal[1], result.goals)), result.hint]
+        if isinstance(self.exercise, TaskExercise):
+            return list_observations(self.exercise, self.session, result, self.lang)
+        return []
+
+    def show_hint(self) -> None:
+        """Check the cluster, and show the hint for its current state."""
+        self.check()
+        self._shows_hint = True
+        self._render()
+
+    def _list_solution(self) -> Inputs:
+        solution = self._table.get(f"{self.board.controller.tools}_solution", self._table.get("solution", ()))
+        return tuple(
+            data for entry in parse_solution(solution, self.session.nodes) for data in (entry, {"settle": True})
+        )
+
+    def show_solution(self) -> None:
+        """Play the sample solution on a copy of the initial cluster. The gradebook reports that it was shown."""
+        self.leave_trial()
+        self._record_help(SOLUTION_KEY, True)
+        self._log_attempt(solved=False)
+        start, inputs = self.session.fork(), self._list_solution()
+        start.reset()
+        del start.header["exercise"]  # The copy is neither saved nor graded.
+        self._open_trial(start.fork(), inputs, translate("exercise.showing", self.lang))
+        self._trial_html += render_inputs(inputs, self.lang)
+        self._render()
+
+    def _record_help(self, key: str, value: int) -> None:
+        self.session.set_metadata(ATTEMPT_KEY, {**self.session.header.get(ATTEMPT_KEY, {}), key: value})
 
     def _evaluate(self) -> ExerciseResult:
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
@@ -264,8 +307,8 @@ class ExercisePanel:
 
     @property
     def was_helped(self) -> bool:
-        """Whether a hint has revealed the solution."""
-        return False
+        """Whether the solution has been shown."""
+        return SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
 
     def _log_attempt(self, *, solved: bool) -> None:
         if folder := get_autosave_folder():
@@ -282,7 +325,7 @@ class ExercisePanel:
         if name in controller.branches.names:  # The learner has left an earlier replay through the History tab.
             controller.switch_branch(name)
             self.leave_trial()
-        self._home_branch, self._watching_note.value = controller.branches.name, render_line(note, HINT)
+        self._home_branch, self._trial_html = controller.branches.name, render_note(note)
         controller.replay_on_branch(name, start, [parse_input(dict(entry), start.machines) for entry in inputs], note)
 
     def leave_trial(self) -> None:
@@ -293,13 +336,8 @@ class ExercisePanel:
             others = [name for name in branches.names if name != self._trial_branch] or branches.names
             home = self._home_branch if self._home_branch in others else others[0]
             self.board.controller.discard_branch(self._trial_branch, home)
-
-    def _show_buttons(self) -> None:
-        is_watching = self.board.controller.branches.name == self._trial_branch
-        can_watch = self.result is not None and self.result.trial and self.feedback is FeedbackLevel.ALL
-        update_traits(self.buttons.layout, display="none" if is_watching else None)
-        update_traits(self._watching.layout, display=None if is_watching else "none")
-        update_traits(self._watch.layout, display=None if can_watch and not is_watching else "none")
+        if "exercise" not in self.session.header:  # The learner has renamed or forked a copy.
+            self.board.controller.switch_branch(branches.names[0])
 
     def _freeze_attempt(self, result: ExerciseResult) -> None:
         """Keep a passed task or the first answer to a quiz in the notebook's record."""
@@ -317,15 +355,6 @@ class ExercisePanel:
         """Store the first answer in the session, so that it also counts if only the session file is submitted."""
         if self.is_graded and (first := get_first_answer(self.exercise)):
             self.session.set_metadata(FIRST_ANSWER_KEY, first)
-
-    def _check_and_play(self) -> None:
-        """Simulate a quiz. This reveals the answer, so a graded quiz must be answered first."""
-        if self.is_graded and not get_first_answer(self.exercise):
-            if not self.answer:
-                self._show(translate("exercise.answer_first", self.lang))
-                return
-            self.check()
-        self.play()
 
     def play(self) -> None:
         """Rewind and apply a quiz's inputs to show what happens."""
@@ -348,8 +377,8 @@ class ExercisePanel:
 
     def _clear_answer(self) -> None:
         """Clear the answer and the result."""
-        if self._answers is not None:
-            self._answers.value = None
+        if self.answer:
+            self.session.set_metadata("answer", "")
         self._clear_result()
 
     def _rewind(self) -> None:
@@ -357,41 +386,118 @@ class ExercisePanel:
         self.board.controller.seek(0)
 
     def _show(self, remark: str = "") -> None:
-        result = ExerciseResult(None) if self.result is None else self.result
-        is_question = isinstance(self.exercise, QuizExercise)
-        html = render_result(result, is_question=is_question, lang=self.lang, feedback=self.feedback)
-        html += self._render_frozen_attempt()
-        self._show_buttons()
-        self._set_html(html + (render_line(remark, HINT) if remark else ""))
-        attempt = RECORD.get_attempt(identify_attempt(self.exercise)) if self.is_graded else ""
-        if not attempt and self.result is None:
-            html = f"<em>{translate('exercise.unchecked', self.lang)}</em>"
-        self._copy.update(f'<div lang="{self.lang}" style="{PANEL_STYLE}">{html}{_render_solution(attempt)}</div>')
+        """Update everything after an action of the card. Subclasses add the outputs around it."""
+        self._render(remark)
 
-    def _render_frozen_attempt(self) -> str:
-        """Render a line that says which attempt counts."""
-        exercise, lang = self.exercise, self.lang
-        if not self.is_graded:
-            return ""
-        if not isinstance(exercise, QuizExercise):
-            has_passed = RECORD.get_attempt(identify_attempt(exercise))
-            return render_line(translate("exercise.passed", lang), DONE) if has_passed else ""
-        if first := get_first_answer(exercise):
-            return render_line(
-                translate("exercise.first_answer", lang, answer=exercise.format_choice(first, lang)), HINT
+    def _render(self, remark: str = "") -> None:
+        exercise, lang, result = self.exercise, self.lang, self.result
+        title, text = exercise.title.render(lang), exercise.text.render(lang)
+        if self._is_watching:
+            self.card.show(
+                "done" if result else "open",
+                render_instruction(title),
+                feedback=self._trial_html + render_note(remark),
+                actions=self._list_trial_actions(),
+                has_terminal=True,
             )
-        return render_line(translate("exercise.first_counts", lang), HINT)
+            return
+        if isinstance(exercise, QuizExercise):
+            self._render_quiz(exercise, remark)
+            return
+        attempt = RECORD.get_attempt(identify_attempt(exercise)) if self.is_graded else ""
+        is_assisted = self.is_graded and SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
+        keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
+        notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
+        self.card.show(
+            "done" if result else "open",
+            render_instruction(title, "" if result else text),
+            feedback=notes if result else self._render_goals() + notes,
+            details=self.card.render_transcript(self._checked.history) if result else self._render_hints(),
+            verdict=self._render_verdict(),
+            actions=self._list_actions(),
+            has_terminal=not result,
+            saved="" if result else _render_attempt(attempt, lang),
+        )
 
-    def _set_html(self, html: str) -> None:
-        page = f'<div class="hasim-verdict" role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>'
-        update_traits(self._page, value=page if html else "")
+    def _render_goals(self) -> str:
+        if self.result is not None and self.feedback:
+            return render_checklist(self.result.goals, self._observations, self.lang)
+        # A ticket or an exam task states its own requirements, and needs the room for the terminal.
+        if self.feedback is not FeedbackLevel.ALL or type(self.exercise) is not TaskExercise:
+            return ""
+        return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)
 
-    def _format_description(self) -> str:
-        return f"**{self.exercise.title.render(self.lang)}**\n\n{self.exercise.text.render(self.lang)}"
+    def _render_hints(self) -> str:
+        result = self.result
+        if result is None or self.feedback is not FeedbackLevel.ALL or result.hint in ("", *self._observations):
+            return ""
+        is_only_feedback = not (self._is_live or any(self._observations))
+        return render_hint(result.hint, self.lang) if self._shows_hint or is_only_feedback else ""
+
+    def _render_verdict(self) -> str:
+        if (result := self.result) is None:
+            return ""
+        if not result and self.session.world is not self._checked.world:
+            return render_note(translate("exercise.outdated", self.lang))
+        key = "exercise.done" if result else "exercise.incomplete"
+        text = translate(key, self.lang, met=result.goals_met, count=len(result.goals))
+        return render_note(text) if self._is_live and not result else render_verdict(text, bool(result))
+
+    def _list_actions(self) -> list[CardAction]:
+        actions, result = [], self.result
+        if not (self._is_live or (result and self._has_own_board)):
+            actions.append(self._create_action("check", self.check))
+        if self.feedback is FeedbackLevel.ALL and not result:
+            actions.append(self._create_hint_action())
+            if self._has_own_board and self._list_solution():
+                tip = translate("exercise.show.tip", self.lang) if self.is_graded else ""
+                actions.append(self._create_action("show", self.show_solution)._replace(tip=tip))
+            if result is not None and result.trial:
+                actions.append(self._create_action("watch", self.watch_trial))
+        return actions + [self._create_action("restart", self.restart)] * self._has_own_board
+
+    def _create_hint_action(self) -> CardAction:
+        result = self.result if self.session.world is self._checked.world else None
+        is_shown = result is not None and (self._render_hints() or result.hint in self._observations)
+        return self._create_action("next_hint", self.show_hint, enabled=not is_shown)
+
+    def _list_trial_actions(self) -> list[CardAction]:
+        return [self._create_action("return", self.leave_trial)]
+
+    def _render_quiz(self, quiz: QuizExercise, remark: str) -> None:
+        lang, result, feedback, verdict = self.lang, self.result, "", ""
+        if result is not None and result.done is not None:
+            verdict = render_verdict(
+                translate("exercise.correct" if result else "exercise.incorrect", lang), result.done
+            )
+            feedback = render_checklist(result.goals, (), lang) if self.feedback else ""
+        if self.is_graded:
+            first = get_first_answer(quiz)
+            key = "exercise.first_answer" if first else "exercise.first_counts"
+            feedback += render_note(translate(key, lang, answer=first and quiz.format_choice(first, lang)))
+        actions = [
+            CardAction(
+                f"choice:{choice}",
+                quiz.format_choice(choice, lang),
+                partial(self.select, choice),
+                choice == self.answer,
+            )
+            for choice in self._choices
+        ]
+        actions.append(self._create_action("check", self.check, enabled=self.answer and not verdict))
+        if verdict:  # The simulation reveals the answer.
+            actions.append(self._create_action("play", self.play))
+        self.card.show(
+            "done" if verdict else "open",
+            render_instruction(quiz.title.render(lang), quiz.text.render(lang)),
+            feedback=feedback + render_note(remark),
+            details=self._render_hints(),
+            verdict=verdict,
+            actions=actions,
+        )
 
     def _display_panel(self) -> None:
-        display_markdown(self._format_description())
-        self._copy.display(self.widget)
+        self.card.display()
 
     def _ipython_display_(self) -> None:
         self._display_panel()
@@ -401,27 +507,10 @@ class ExercisePanel:
         RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
 
 
-def format_inputs(inputs: Iterable[Mapping[str, Any]]) -> str:
-    """Return a transcript of the commands, written files and faults among session inputs."""
-    lines = []
-    for data in inputs:
-        match data:
-            case {"at": node, "run": line}:
-                lines.append(f"{node}# {line}")
-            case {"at": node, "write": path, "text": text}:
-                lines.append(f"{node}:{path}\n{indent(str(text).rstrip(), '    ')}")
-            case {"fault": kind, "node": where} | {"fault": kind, "host": where}:
-                lines.append(f"({kind} {where})")
-            case {"fault": kind, "between": [first, second]}:
-                lines.append(f"({kind} {first}, {second})")
-    return "\n".join(lines)
-
-
-def _render_solution(attempt: str) -> str:
+def _render_attempt(attempt: str, lang: str) -> str:
     """Render the transcript of a frozen attempt as HTML."""
-    with suppress(SessionError):
-        if transcript := escape(format_inputs(data for _, data in parse_session_file(attempt)[1])):
-            return f'<pre style="margin:4px 0;font-family:monospace;white-space:pre-wrap">{transcript}</pre>'
+    with suppress(SessionError, KeyError, TypeError):  # The notebook may have been edited by hand.
+        return render_inputs((data for _, data in parse_session_file(attempt)[1]), lang)
     return ""
 
 
@@ -437,35 +526,3 @@ def parse_result(data: Any) -> ExerciseResult | None:
         return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]))
     except (TypeError, KeyError, ValueError):
         return None
-
-
-def render_result(
-    result: ExerciseResult, *, is_question: bool, lang: str, feedback: FeedbackLevel = FeedbackLevel.ALL
-) -> str:
-    """Render a result as HTML. `feedback` controls whether the goals and the hint are included."""
-    if result.done is None:
-        return escape(translate("exercise.choose", lang)) if is_question else ""
-    if is_question:
-        heading = translate("exercise.correct" if result.done else "exercise.incorrect", lang)
-        rows = [render_line(text, DONE if met else OPEN) for text, met in result.goals]
-    else:
-        key = "exercise.done" if result.done else "exercise.incomplete"
-        heading = translate(key, lang, met=result.goals_met, count=len(result.goals))
-        rows = [_render_goal(text, met, lang) for text, met in result.goals]
-    hint = (
-        render_line(translate("exercise.hint", lang, hint=result.hint), HINT)
-        if result.hint and feedback is FeedbackLevel.ALL
-        else ""
-    )
-    rows = rows if feedback else []
-    return f"<b>{'✔' if result.done else '✘'} {escape(heading)}</b>{''.join(rows)}{hint}"
-
-
-def _render_goal(text: str, met: bool, lang: str) -> str:
-    word = translate("exercise.met" if met else "exercise.open", lang)
-    return render_line(f"{'✔' if met else '✘'} {text} ({word})", DONE if met else OPEN)
-
-
-def render_line(text: str, color: str) -> str:
-    """Render a line of feedback as HTML with a colored left border."""
-    return f'<div style="border-left:4px solid {color};margin:4px 0;padding:2px 10px">{escape(text)}</div>'

@@ -21,7 +21,7 @@ import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
-from hasim.course.checkpoints import FOLDER, SUFFIX, Checkpoints, RecordedCell, parse_cells
+from hasim.course.checkpoints import FOLDER, SUFFIX, Checkpoints, RecordedCell, parse_cells, summarize_configuration
 from hasim.course.notebooks import detect_command_language
 from hasim.host_files import read_text
 from hasim.i18n import translate
@@ -29,6 +29,7 @@ from hasim.lab import kernel
 from hasim.lab.board import Board
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
+from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import CELL, get_cell_id, impersonate_cell, rebind_variables
 from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
@@ -63,8 +64,8 @@ class LessonFollower:
         self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         """The Board on which each added cell first ran, by cell id."""
         self._last_index = 0
-        self._after_solution: int | None = None
-        """The index of the cell that follows the step that the learner has just solved."""
+        self._accepted: dict[tuple[int, int], object] = {}
+        """The configuration that the learner's correct answers have led to, by opening cell and position."""
         self._running_index: int | None = 0 if is_lesson else None
         self.on_leave: Callable[[], None] | None = None
         """Called once when the learner leaves the open "Your turn" step."""
@@ -102,7 +103,7 @@ class LessonFollower:
                 self.leave_step()
             self._last_index = index
             self.define_names(index)
-            self._prepare(index, is_unedited and not self.is_project)
+            self._prepare(index, is_unedited and not self.is_project, may_ask=True)
         elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
             DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
         self.schedule_checkpoints()
@@ -113,15 +114,23 @@ class LessonFollower:
         if callback is not None:
             callback()
 
-    def complete_step(self) -> None:
-        """Close the open "Your turn" step, which the learner has solved."""
-        self._after_solution = self._last_index + 1
-        self.leave_step()
+    def bind_step(self) -> tuple[Callable[[Session], None], Callable[[], Session | None]]:
+        """Return two functions for the running step: one accepts a solution, and one returns the checkpoint, if any."""
+        index = self._running_index
+        if index is None or not self._cells[index].uses_lesson_cluster:
+            return lambda _: None, lambda: None
+        opening = self._find_opening(index)
+        start, end = self._count_inputs(opening, index), self._count_inputs(opening, index + 1)
+        return partial(self._accept, opening, end), lambda: self._get_checkpoints(opening).get(start)
 
-    @property
-    def has_checkpoint(self) -> bool:
-        """Whether the running cell has a known starting state."""
-        return self._running_index is not None
+    def _accept(self, opening: int, position: int, session: Session) -> None:
+        self._accepted[opening, position] = summarize_configuration(session.world)
+
+    def _find_opening(self, index: int) -> int:
+        return max(other for other in range(index) if self._cells[other].header)
+
+    def _count_inputs(self, opening: int, stop: int) -> int:
+        return sum(len(cell.inputs) for cell in self._cells[opening:stop])
 
     def bind_cell(self) -> Callable[[], None]:
         """Return a function that prepares the cluster for the running cell again, for work that waits for a click."""
@@ -137,10 +146,10 @@ class LessonFollower:
             return self._last_index + 1
         return matches[0] if len(matches) == 1 else None
 
-    def _prepare(self, index: int, restore: bool) -> None:
+    def _prepare(self, index: int, restore: bool, *, may_ask: bool = False) -> None:
         if not self._cells[index].uses_lesson_cluster:
             return
-        opening = max(other for other in range(index) if self._cells[other].header)
+        opening = self._find_opening(index)
         if opening not in self._boards:
             cell = self._cells[opening]
             with impersonate_cell(cell.id if self._uses_ids else ""):
@@ -148,7 +157,7 @@ class LessonFollower:
         board = self._boards[opening]
         DOCK.add(board.view)
         kernel.activate(board.view)
-        if restore:
+        if restore and not self._can_keep_cluster(opening, index, may_ask=may_ask):
             self._restore(opening, index, index + 1)
         _get_namespace().update(session=board.session, board=board)
 
@@ -168,18 +177,48 @@ class LessonFollower:
             self._checkpoints[opening] = Checkpoints(session, inputs)
         return self._checkpoints[opening]
 
+    def _is_accepted(self, opening: int, position: int) -> bool:
+        accepted = self._accepted.get((opening, position))
+        return accepted is not None and accepted == summarize_configuration(self._boards[opening].session.world)
+
+    def _can_keep_cluster(self, opening: int, index: int, *, may_ask: bool) -> bool:
+        """Return whether a cell works on a cluster whose configuration may differ from that of the sample solutions."""
+        from hasim.lab.magics import predict  # The set-up cell does not need it.
+
+        session, source = self._boards[opening].session, self._cells[index].source.lstrip()
+        start, end = self._count_inputs(opening, index), self._count_inputs(opening, index + 1)
+        is_question, checkpoints = source.startswith("%%predict"), self._get_checkpoints(opening)
+        if os.environ.get(predict.PREDICT_ENV_VAR) == "off":
+            may_ask = False
+        if not has_same_start(session.header, self._cells[opening].header):
+            return False
+        if not self._is_accepted(opening, start):
+            # A question is checked again when it is answered.
+            return may_ask and is_question and checkpoints.can_continue(session, start, start)
+        if may_ask and (is_question or source.startswith("your_turn(")):  # The cell applies no input by itself.
+            return checkpoints.try_inputs(session, start, start) is not None
+        if (trial := checkpoints.try_inputs(session, start, end)) is None:
+            return False
+        if is_question:
+            question = predict.parse_question(source.splitlines()[0].removeprefix("%%predict"), self._lang)
+            expected = predict.list_correct_choices(question, checkpoints.get(start), checkpoints.get(end))
+            if predict.list_correct_choices(question, session, trial) != expected:
+                return False
+        self._accept(opening, end, trial)
+        return True
+
     def _restore(self, opening: int, first: int, stop: int) -> None:
         """Return a cluster to the state before the cell `first`, unless the cells up to `stop` work on it as it is."""
         board, checkpoints = self._boards[opening], self._get_checkpoints(opening)
         controller = board.controller
-        follows_solution, self._after_solution = first == self._after_solution, None
-        start, end = (sum(len(cell.inputs) for cell in self._cells[opening:index]) for index in (first, stop))
+        start, end = self._count_inputs(opening, first), self._count_inputs(opening, stop)
         if not has_same_start(board.session.header, self._cells[opening].header):  # The learner has opened a file.
             board.open(checkpoints.get(start))
             self._show_notice(board, "")
             return
         if checkpoints.can_continue(board.session, start, end):
             return
+        follows_solution = self._is_accepted(opening, start)
         main, experiment = translate("panel.history.main_branch", self._lang), ""
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name
@@ -188,9 +227,7 @@ class LessonFollower:
         has_only_waited = checkpoints.find_position(session) == checkpoints.count_commands(start)
         if not (experiment and checkpoints.can_continue(session, start, end)):
             if checkpoints.find_position(session, with_undone=True) is None:
-                names = (translate("lesson.experiment", self._lang, number=number) for number in count(1))
-                name = next(name for name in names if name not in controller.branches.names)
-                controller.keep_branch(name, copy(session))
+                name = keep_experiment(controller)
                 experiment = experiment or name
             board.view.animator.forget()
             controller.restore(checkpoints.get(start))
@@ -242,6 +279,14 @@ class LessonFollower:
     def compute_checkpoint(self) -> bool:
         """Compute one more state of the lesson, and return False if all of them are known."""
         return any(self._get_checkpoints(index).advance() for index, cell in enumerate(self._cells) if cell.header)
+
+
+def keep_experiment(controller: BoardController) -> str:
+    """Keep a copy of the current session as a new branch, and return its name."""
+    names = (translate("lesson.experiment", controller.lang, number=number) for number in count(1))
+    name = next(name for name in names if name not in controller.branches.names)
+    controller.keep_branch(name, copy(controller.session))
+    return name
 
 
 def register_cell_hook() -> None:

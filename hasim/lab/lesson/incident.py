@@ -9,28 +9,30 @@ from secrets import randbelow
 from typing import Any, Final
 from uuid import uuid4
 
-import ipywidgets as widgets
-
 from hasim.course.conditions import Table
-from hasim.course.exercise import ExerciseResult, ExerciseSetup
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.incidents.definition import HINT_STAGES, ID_PREFIX, list_incident_ids, read_definition
 from hasim.course.incidents.exercise import IncidentExercise
 from hasim.course.incidents.library import Incident
 from hasim.course.lessons import get_lesson
 from hasim.course.navigation import format_title
 from hasim.course.notebooks import language
+from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.lab.board import Board
-from hasim.lab.lesson.exercise import HINT, ExercisePanel, FeedbackLevel, format_inputs, render_line
+from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
+from hasim.lab.lesson.task_card import format_inputs, render_inputs
 from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.notebook import display_markdown
 from hasim.lab.record import RECORD
-from hasim.lab.widgets.base import update_traits
-from hasim.replay.inputs import parse_input
+from hasim.lab.widgets.card import (
+    CardAction,
+    render_note,
+)
+from hasim.replay.autosave_journal import ATTEMPT_KEY
+from hasim.replay.inputs import SOLUTION_KEY, parse_input
 from hasim.replay.steps import SETUP_KEY
 
-ATTEMPT_KEY: Final = "attempt"
-"""The session header key that stores the number of hints shown."""
 MAX_EVIDENCE_LINES: Final = 5
 
 
@@ -97,15 +99,8 @@ class IncidentPanel(ExercisePanel):
     ) -> None:
         self.lang, self._seed, self._has_hints, self._resumes_any = lang, seed, hints, resumes_any
         self.hint_count, self._debrief, self._display_id, self._title = 0, "", "", title
-        self._hint = self._create_button("next_hint", self.show_hint, "lightbulb-o")
-        self._replay = self._create_button("replay", self.replay_history, "history")
-        self._step = self._create_button("next_step", self.replay_next_step, "step-forward")
         task = IncidentExercise(definition, _choose_seed() if seed is None else seed)
         super().__init__(task, lang, feedback=FeedbackLevel.ALL if hints else FeedbackLevel.GOALS, is_graded=is_graded)
-        check, restart = self.buttons.children
-        variant = [self._create_button("variant", self.open_new_session, "random")] if seed is None else []
-        self.buttons.children = (check, self._hint, self._replay, restart, *variant)
-        self._watching.children = (widgets.HBox([self._step, self._return]), self._watching_note)
 
     def _create_board(self) -> Board:
         """Create a Board on empty servers, because the variant is unknown until its autosave file has been read."""
@@ -152,25 +147,27 @@ class IncidentPanel(ExercisePanel):
 
     @property
     def was_helped(self) -> bool:
-        """Whether a hint has revealed the cause."""
-        return "cause" in HINT_STAGES[: self.hint_count]
+        """Whether the cause or the solution has been shown."""
+        return super().was_helped or "cause" in HINT_STAGES[: self.hint_count]
 
     def show_hint(self) -> None:
         """Show the next hint. Asking for the cause counts as a miss, even if the learner never clicks Check."""
         self.leave_trial()
         if self._has_hints and self.hint_count < len(HINT_STAGES):
             self.hint_count += 1
-            self.session.set_metadata(ATTEMPT_KEY, {"hints": self.hint_count})
+            self._record_help("hints", self.hint_count)
+            if self.hint_count == len(HINT_STAGES):
+                self._record_help(SOLUTION_KEY, True)
             if HINT_STAGES[self.hint_count - 1] == "cause":
                 self._log_attempt(solved=False)
             self._show()
 
     def _evaluate(self) -> ExerciseResult:
-        result, self._debrief = super()._evaluate(), ""
-        if result and self._has_hints:
-            self.board.controller.investigating = False
-            self.board.controller.close_terminal()  # It would cover the debrief.
-        return result
+        self._debrief = ""
+        return super()._evaluate()
+
+    def _list_solution(self) -> Inputs:
+        return self.exercise.get_solution(self.board.controller.tools)
 
     def replay_history(self) -> None:
         """Show the healthy cluster on a temporary branch, from which `replay_next_step` leads to the incident."""
@@ -186,8 +183,7 @@ class IncidentPanel(ExercisePanel):
         actions = [index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"}]
         first, end, *_ = *actions, len(inputs), len(inputs)
         key = "incident.replay.history" if first < self.exercise.trigger_index else "incident.replay.trigger"
-        note = f"{translate(key, self.lang)}\n{format_inputs(inputs[start:end])}"
-        self._watching_note.value = render_line(note, HINT)
+        self._trial_html = render_note(translate(key, self.lang)) + render_inputs(inputs[start:end], self.lang)
         self.board.controller.run_step("", lambda: list(map(self.session.apply, inputs[start:end])), grouped=True)
 
     def _find_replay_position(self) -> int:
@@ -199,38 +195,45 @@ class IncidentPanel(ExercisePanel):
             position += 1
         return position
 
-    def leave_trial(self) -> None:
-        """Return to the learner's cluster, even from a renamed or forked replay."""
-        super().leave_trial()
-        if "exercise" not in self.session.header:
-            self.board.controller.switch_branch(self.board.controller.branches.names[0])
+    def _render(self, remark: str = "") -> None:
+        is_revealed = self._has_hints and (self.result or self.was_helped or self._is_watching)
+        self.board.controller.investigating = not is_revealed
+        super()._render(remark)
 
-    def _show_buttons(self) -> None:
-        controller, stages = self.board.controller, HINT_STAGES[self.hint_count :]
-        is_watching = controller.branches.name == self._trial_branch
-        controller.investigating = not (self._has_hints and (self.result or self.was_helped or is_watching))
-        super()._show_buttons()
-        shown = {self._hint: stages and not self.result, self._replay: self.result, self._step: self.result}
-        for button, is_shown in shown.items():
-            update_traits(button.layout, display=None if is_shown and self._has_hints else "none")
-        self._step.disabled = self._find_replay_position() >= len(self.exercise.setup.inputs)
-        if stages:
-            label = translate(f"incident.hint.{stages[0]}", self.lang)
-            self._hint.description = translate("exercise.hint", self.lang, hint=label)
+    def _render_hints(self) -> str:
+        hints = (render_markdown(self._format_hint(stage)) for stage in HINT_STAGES[: self.hint_count])
+        return "".join(f'<div class="hasim-card-hint">{hint}</div>' for hint in hints) if self._has_hints else ""
 
-    def format_help(self) -> str:
-        """Return the debrief after a pass, or else the hints shown so far (latest first), as Markdown."""
-        if not self._has_hints:
+    def _create_hint_action(self) -> CardAction:
+        stages = HINT_STAGES[self.hint_count :]
+        action = self._create_action("next_hint", self.show_hint, enabled=stages)
+        if not (stages and self.hint_count):
+            return action
+        stage = translate(f"incident.hint.{stages[0]}", self.lang)
+        return action._replace(label=translate("exercise.hint", self.lang, hint=stage))
+
+    def _list_actions(self) -> list[CardAction]:
+        actions = [self._create_action("replay", self.replay_history)] if self.result and self._has_hints else []
+        if self._seed is None and (self.result or self.was_helped):
+            actions.append(self._create_action("variant", self.open_new_session))
+        return super()._list_actions() + actions
+
+    def _list_trial_actions(self) -> list[CardAction]:
+        has_more = self._find_replay_position() < len(self.exercise.setup.inputs)
+        step = [self._create_action("next_step", self.replay_next_step, enabled=has_more)] if self.result else []
+        return step + super()._list_trial_actions()
+
+    def get_debrief(self) -> str:
+        """Return the debrief as Markdown after a pass, or else an empty string."""
+        if not (self._has_hints and self.result):
             return ""
-        if self.result:
-            self._debrief = self._debrief or self._format_debrief()
-            return self._debrief
-        return "\n\n".join(map(self._format_hint, reversed(HINT_STAGES[: self.hint_count])))
+        self._debrief = self._debrief or self._format_debrief()
+        return self._debrief
 
     def _format_hint(self, stage: str) -> str:
         text = f"**{translate(f'incident.hint.{stage}', self.lang)}**: {self.exercise.format_text(stage, self.lang)}"
         if stage == "fix":
-            text += f"\n\n```\n{format_inputs(self.exercise.get_solution(self.board.controller.tools))}\n```"
+            text += f"\n\n```\n{format_inputs(self._list_solution(), self.lang)}\n```"
         return text
 
     def _format_debrief(self) -> str:
@@ -254,16 +257,12 @@ class IncidentPanel(ExercisePanel):
     def _show(self, remark: str = "") -> None:
         super()._show(remark)
         if self._display_id:
-            self._display_markdown("ticket", self._format_description(), update=True)
-            self._display_markdown("help", self.format_help(), update=True)
-
-    def _display_markdown(self, part: str, text: str, *, update: bool = False) -> None:
-        display_markdown(text, display_id=self._display_id + part, update=update)
+            display_markdown(self.get_debrief(), display_id=self._display_id, update=True)
 
     def _display_panel(self) -> None:
         self._display_id = self._display_id or uuid4().hex
-        self._display_markdown("ticket", self._format_description())
-        self._copy.display(self.widget)
-        self._display_markdown("help", self.format_help())
+        super()._display_panel()
+        # Jupyter resolves the link to the lesson only in an ordinary output.
+        display_markdown(self.get_debrief(), display_id=self._display_id)
         if self._resumes_any:
             RECORD.attach(ID_PREFIX)

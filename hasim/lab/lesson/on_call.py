@@ -14,6 +14,9 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.incident import IncidentPanel
 from hasim.lab.widgets.base import ClickableHtml
+from hasim.lab.widgets.card import (
+    CardAction,
+)
 from hasim.lab.widgets.static_copy import StaticCopy
 
 
@@ -57,9 +60,10 @@ class OnCallPanel(IncidentPanel):
             read_definition(recommend_incident()), lang, resumes_any=True, title=translate("on_call.title", lang)
         )
         self._list.selected_index = None if self.session.history else 0
-        self.buttons.children += (
-            self._create_button("recommended", lambda: self._select(recommend_incident()), "star"),
-        )
+
+    def _list_actions(self) -> list[CardAction]:
+        recommended = self._create_action("recommended", lambda: self._select(recommend_incident()))
+        return super()._list_actions() + [recommended] * bool(self.result)
 
     def _select(self, name: str) -> None:
         self._list.selected_index = None

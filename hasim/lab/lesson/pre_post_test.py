@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 from functools import partial
-from html import escape
 from itertools import takewhile
-
-import ipywidgets as widgets
 
 from hasim.course.notebooks import language
 from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
-from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
-from hasim.lab.lesson.exercise import DONE, OPEN, get_first_answer, keep_first_answer, render_line
+from hasim.lab.lesson.exercise import get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
-from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.lab.widgets.card import (
+    Card,
+    CardAction,
+    render_checklist,
+    render_instruction,
+    render_note,
+)
 
 
 def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
@@ -60,25 +61,20 @@ class PrePostTestPanel:
         self.phase, self.lang = phase, lang
         self.answers = _list_first_answers(phase)
         self._questions = build_test(phase)
-        self._page, self._copy = widgets.HTML(), StaticCopy()
-        self._row = widgets.HBox()
-        self.widget = widgets.VBox([self._page, self._row])
-        self.widget.add_class("hasim-pre-post-test")
+        self.card = Card("test", lang)
         self._advance()
 
     def _ask(self) -> None:
         number = len(self.answers)
         quiz = self._questions[number]
         position = translate("quiz.position", self.lang, number=number + 1, all=len(self._questions))
-        text = render_markdown(quiz.text.render(self.lang))
-        self._set_html(f"<div>{position}</div><b>{escape(quiz.title.render(self.lang))}</b>{text}")
-        options = quiz.list_choices(quiz.setup.create_session(self.lang))
+        title = f"{position}: {quiz.title.render(self.lang)}"
+        # The number in the key keeps a double click from answering the next question too.
         choices = [
-            create_button(quiz.format_choice(choice, self.lang), partial(self.answer, choice)) for choice in options
+            CardAction(f"choice:{number}:{choice}", quiz.format_choice(choice, self.lang), partial(self.answer, choice))
+            for choice in quiz.list_choices(quiz.setup.create_session(self.lang))
         ]
-        dispose(self._row)
-        self._row = widgets.HBox(choices)
-        self.widget.children = (self._page, self._row)
+        self.card.show("open", render_instruction(title, quiz.text.render(self.lang)), actions=choices)
 
     def answer(self, answer: str) -> None:
         """Record an answer, then show the next question or the results."""
@@ -91,12 +87,11 @@ class PrePostTestPanel:
         if len(self.answers) < len(self._questions):
             self._ask()
             return
-        self.widget.children = (self._page,)
-        self._set_html(translate("quiz.running", self.lang))
-        self._set_html(self._render_result())
+        self.card.show("open", render_note(translate("quiz.running", self.lang)))
+        self._show_result()
 
-    def _render_result(self) -> str:
-        rows, score = [], 0
+    def _show_result(self) -> None:
+        rows, notes, score = [], [], 0
         for quiz, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
             truth = quiz.solve()
             score += answer == truth
@@ -107,24 +102,15 @@ class PrePostTestPanel:
                 truth=quiz.format_choice(truth, self.lang),
             )
             reference = "" if answer == truth else " " + translate("quiz.lesson", self.lang, number=lesson)
-            title = quiz.title.render(self.lang)
-            rows.append(
-                render_line(
-                    f"{'✔' if answer == truth else '✘'} {title}: {feedback}{reference}",
-                    DONE if answer == truth else OPEN,
-                )
-            )
+            rows.append((quiz.title.render(self.lang), answer == truth))
+            notes.append(feedback + reference)
         heading = translate("quiz.score", self.lang, right=score, all=len(rows))
         if self.phase == AFTER and (earlier := _score_pre_test()) is not None:
             heading += " " + translate("quiz.previous_score", self.lang, right=earlier)
-        return f"<b>{escape(heading)}</b>{''.join(rows)}"
-
-    def _set_html(self, html: str) -> None:
-        update_traits(self._page, value=f'<div role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>')
-        self._copy.update(self._page.value)
+        self.card.show("done", render_instruction(heading), feedback=render_checklist(rows, notes, self.lang))
 
     def _ipython_display_(self) -> None:
-        self._copy.display(self.widget)
+        self.card.display()
         RECORD.attach(f"{self.phase}/")
 
 

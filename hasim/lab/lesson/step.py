@@ -3,27 +3,36 @@
 from __future__ import annotations
 
 import os
-from html import escape
 from typing import Any
 
-import ipywidgets as widgets
-
 from hasim.course import ExerciseError, LessonStep
+from hasim.course.exercise import list_observations
 from hasim.course.notebooks import language
 from hasim.course.step_data import list_step_ids, load_step
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.i18n import translate
 from hasim.lab import kernel
-from hasim.lab.lesson.follower import LessonFollower
+from hasim.lab.board_view import BoardView
+from hasim.lab.dock import DOCK
+from hasim.lab.lesson.follower import LessonFollower, keep_experiment
+from hasim.lab.lesson.task_card import TaskCard, format_inputs, list_attempts
 from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
 from hasim.lab.notebook import display_markdown
-from hasim.lab.widgets.base import create_button, update_traits
-from hasim.lab.widgets.static_copy import StaticCopy
-from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction, SettleAction, WaitAction
-from hasim.replay.sandbox import simulate
-from hasim.views.palette import THEME
+from hasim.lab.widgets.card import (
+    CardAction,
+    CardStatus,
+    render_checklist,
+    render_hint,
+    render_instruction,
+    render_note,
+    render_verdict,
+)
+from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
+from hasim.replay.sandbox import hide_history, simulate
+from hasim.session import Session
 
 
 def your_turn(step: str | LessonStep) -> None:
@@ -52,7 +61,7 @@ def your_turn(step: str | LessonStep) -> None:
     >>> session, board = start_lesson(1, lang="en")
     {...}
     >>> your_turn("failover/kill")
-    {...'**Your turn:** Make `httpd` fail a second time...}
+    {...Your turn...fail a second time...}
     """
     lesson, view = kernel.CURRENT.lesson, kernel.CURRENT.view
     if not isinstance(lesson, LessonFollower) or view is None:
@@ -63,11 +72,11 @@ def your_turn(step: str | LessonStep) -> None:
             step = load_step(step)
         except KeyError:
             raise KeyError(translate("step.unknown", lang, name=step, names=", ".join(list_step_ids()))) from None
+    if os.environ.get(PREDICT_ENV_VAR) != "off":
+        StepPanel(step, view, lesson).display()
+        return
     text = step.task.text.render(lang)
     display_markdown(translate("step.heading", lang, text=text))
-    if os.environ.get(PREDICT_ENV_VAR) != "off":
-        StepPanel(step, controller, lesson).display()
-        return
     if lesson.is_project:  # Without a learner, there is no work to keep.
         lesson.bind_cell()()
     since = len(controller.session.history)
@@ -88,8 +97,7 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
     elif "write" in data:
         action = create_write_action(data["at"], data["write"], data["text"], lang)
     elif "fault" in data:
-        targets = ", ".join(data.get("between") or [data[key] for key in ("node", "host", "disk") if key in data])
-        action = UserAction(data, translate(f"step.fault.{data['fault']}", lang, targets=targets))
+        action = UserAction(data, format_inputs([data], lang))
     else:
         key = "step.wait" if "wait" in data else "board.settle.command"
         action = UserAction(data, translate(key, lang, seconds=data.get("wait")))
@@ -99,31 +107,27 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
 
 
 class StepPanel:
-    """The state, hints, and buttons of a step. It watches the cluster until the step is done or the lesson moves on."""
+    """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
-    def __init__(self, step: LessonStep, controller: BoardController, lesson: LessonFollower) -> None:
-        self._step, self._controller, self._lesson = step, controller, lesson
-        self._prepare_cluster = lesson.bind_cell()
-        self._hint_count, self._solution_html, self._status = 0, "", "open"
-        self._start = controller.session.history
-        self._feedback: list[str] = []
-        lang = controller.lang
-        self._hint = create_button(translate("step.hint", lang), self.show_hint, icon="lightbulb-o")
-        self._show = create_button(translate("step.show", lang), self.show_solution, icon="terminal")
-        self._restart = create_button(translate("exercise.restart", lang), self.restart, icon="refresh")
-        buttons = [self._hint.add_class("hasim-step-hint"), self._show.add_class("hasim-step-show")]
-        can_restart = lesson.has_checkpoint and not lesson.is_project
-        self._buttons = widgets.HBox([*buttons, self._restart] if can_restart else buttons)
-        self._text, self._notices, self._copy = widgets.HTML(), widgets.Output(), StaticCopy()
+    def __init__(self, step: LessonStep, view: BoardView, lesson: LessonFollower) -> None:
+        self._step, self._view, self._controller, self._lesson = step, view, view.controller, lesson
+        self._accept, self._get_checkpoint = lesson.bind_step()
+        self._start = view.controller.session.fork()
+        self._solution = step.list_inputs(self._start, view.controller.tools)
+        node = next((data["at"] for data in self._solution if "at" in data), "")
+        self._has_terminal = bool(node) if step.terminal is None else step.terminal
+        self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
+        self.status: CardStatus = "open"
+        self.card = TaskCard("step", view, view.controller.lang, node)
 
     def display(self) -> None:
-        """Display the panel and start watching the cluster."""
+        """Display the card and start watching the cluster."""
         self._lesson.leave_step()
         self._check()
-        if self._status == "open":
+        if self.status == "open":
             self._controller.observe(self._on_refresh, "revision")
             self._lesson.on_leave = self._close
-        self._copy.display(widgets.VBox([self._notices, self._text, self._buttons]).add_class("hasim-step"))
+        self.card.display()
 
     def show_hint(self) -> None:
         """Reveal one more hint."""
@@ -132,74 +136,98 @@ class StepPanel:
 
     def restart(self) -> None:
         """Return to the start of the step, and keep the attempt as a branch."""
-        self._notices.clear_output(wait=True)
-        with self._notices:
-            self._prepare_cluster()
-        self._start = self._controller.session.history
-        self._on_refresh(None)
+        self._return_to(self._start)
+
+    def _return_to(self, start: Session) -> None:
+        controller, self._start = self._controller, start
+        DOCK.activate(self._view)
+        if not has_same_start(controller.session.header, start.header):  # The learner has opened a file.
+            controller.open(start.fork())
+        elif controller.session.world is not start.world:
+            if list_attempts(controller.session.history[self._count_earlier_inputs() :]):
+                keep_experiment(controller)
+            self._view.animator.forget()
+            controller.restore(start)
 
     def show_solution(self) -> None:
-        """Return to the start of the step, and type its solution in the terminal.
+        """Run the solution from the start of the step or, if it does not fit the learner's cluster, the checkpoint.
 
-        A project stays on the learner's cluster if the solution works there.
+        A project keeps the work on the current step too.
         """
-        controller, session = self._controller, self._controller.session
-        inputs = self._step.list_inputs(session, controller.tools)
-        if not (self._lesson.is_project and self._step.evaluate(simulate(session, *inputs), len(session.history)).done):
-            self.restart()
-        controller.panel = "terminal"
+        start = self._controller.session.fork() if self._lesson.is_project else self._start
+        if not self._step.evaluate(simulate(start, *self._solution), len(start.history)).done:
+            start = self._get_checkpoint() or self._start
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
-        transcript = escape("\n".join([_apply_input(data | metadata, controller) for data in inputs]))
-        self._solution_html = f'<pre style="margin:4px 0;line-height:1.4;white-space:pre-wrap">{transcript}</pre>'
-        self._render()
+        self._is_solving = True  # The goals may be met before the last command.
+        try:
+            self._return_to(start)
+            for data in self._solution:
+                _apply_input(data | metadata, self._controller)
+        finally:
+            self._is_solving = False
+        self._on_refresh(None)
 
     def _on_refresh(self, _: object) -> None:
+        if self._is_solving:
+            return
         try:
             self._check()
         except ExerciseError as error:  # An exception would interrupt the Board's other observers.
-            message = translate("author.for_instructor", self._controller.lang, reason=error)
-            self._solution_html = escape(message)
+            self._feedback = render_note(translate("author.for_instructor", self._controller.lang, reason=error))
             self._render()
-        if self._status == "done":
-            self._lesson.complete_step()
+        if self.status == "done":
+            self._lesson.leave_step()
+
+    def _count_earlier_inputs(self) -> int:
+        return sum(old is new for old, new in zip(self._start.history, self._controller.session.history, strict=False))
 
     def _check(self) -> None:
-        session, lang = self._controller.session, self._controller.lang
-        since = sum(old is new for old, new in zip(self._start, session.history, strict=False))
-        result = self._step.evaluate(session, since)
-        goals = [text for text, met in result.goals if not met]
-        attempts = [step for step in session.history if not isinstance(step.input.action, WaitAction | SettleAction)]
-        self._feedback = []
-        if not goals:
-            self._status = "done"
-        elif attempts and not any(step is attempts[-1] for step in self._start):
+        session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
+        result, attempts = self._step.evaluate(session, since), list_attempts(session.history[since:])
+        if result.done:
+            self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
+            self._accept(session)
+        elif attempts:
+            observations = list_observations(self._step.task, hide_history(session, since), result, lang)
+            # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
+            observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
+            self._feedback = render_checklist(result.goals, observations, lang)
+            text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
-                self._feedback.append(translate("step.failed", lang, node=action.node, status=status))
-            self._feedback.append(translate("step.unmet", lang, goals=format_list(goals, lang)))
-            self._feedback += [result.hint] if result.hint else []
+                text = translate("step.failed", lang, node=action.node, status=status)
+            self._verdict = render_note(text)
+        else:
+            goals = [(text, is_met or None) for text, is_met in result.goals]
+            self._feedback, self._verdict = render_checklist(goals, (), lang), ""
         self._render()
 
     def _close(self) -> None:
         self._controller.unobserve(self._on_refresh, "revision")
-        if self._status == "open":
-            self._status = "skipped"
+        if self.status == "open":
+            self.status, self._verdict = "skipped", render_note(translate("step.skipped", self._controller.lang))
             self._render()
 
     def _render(self) -> None:
-        is_open = self._status == "open"
-        update_traits(self._text, value=self._format(self._status))
-        update_traits(self._hint, disabled=self._hint_count >= len(self._step.hints))
-        update_traits(self._restart.layout, display=None if self._feedback else "none")
-        update_traits(self._buttons.layout, display=None if is_open else "none")
-        self._copy.update(self._format("closed" if is_open else self._status))  # The copy cannot watch the cluster.
-
-    def _format(self, status: str) -> str:
-        lang, hints = self._controller.lang, self._step.hints
-        lines = [escape(translate("exercise.hint", lang, hint=hint.render(lang))) for hint in hints[: self._hint_count]]
-        has_feedback = status == "open" and self._feedback
-        text = escape(join_sentences(self._feedback, lang) if has_feedback else translate(f"step.{status}", lang))
-        lines.append(self._solution_html + (f"<b>{text}</b>" if status == "done" else f"<em>{text}</em>"))
-        color = {"done": THEME.ok, "open": THEME.accent}.get(status, THEME.muted)
-        style = f"border-left:4px solid {color};padding:2px 10px;line-height:1.6"
-        attributes = f'role="status" data-hasim-step="{status}" lang="{lang}" style="{style}"'
-        return f"<div {attributes}>{''.join(f'<div>{line}</div>' for line in lines)}</div>"
+        session, lang, hints = self._controller.session, self._controller.lang, self._step.hints
+        instruction = render_instruction(translate("step.title", lang), self._step.task.text.render(lang))
+        if self.status != "open":
+            transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
+            self.card.show(self.status, instruction, details=transcript, verdict=self._verdict)
+            return
+        has_changed = session.world is not self._start.world
+        self.card.show(
+            "open",
+            instruction,
+            feedback=self._feedback,
+            details="".join(render_hint(hint.render(lang), lang) for hint in hints[: self._hint_count]),
+            verdict=self._verdict,
+            actions=[
+                CardAction(
+                    "hint", translate("exercise.next_hint", lang), self.show_hint if hints[self._hint_count :] else None
+                ),
+                CardAction("show", translate("exercise.show", lang), self.show_solution),
+                CardAction("restart", translate("exercise.restart", lang), self.restart if has_changed else None),
+            ],
+            has_terminal=self._has_terminal,
+            saved=render_note(translate("step.closed", lang)),
+        )

@@ -1,13 +1,10 @@
-"""The ``%%predict`` cell magic, which asks for a prediction before it runs the cell.
-
-The browser side is in ``frontend/src/extension/lesson_flow.ts``, with a fallback widget for pages without the
-extension.
-"""
+"""The ``%%predict`` cell magic, which asks for a prediction before it runs the cell."""
 
 from __future__ import annotations
 
 import os
 import re
+from functools import partial
 from html import escape
 from typing import Any
 from uuid import uuid4
@@ -18,16 +15,19 @@ from IPython.core.getipython import get_ipython
 
 from hasim.course.feedback import explain_answer
 from hasim.course.predictions import GradedPrediction, Prediction
-from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
+from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, is_correct, list_choices
 from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.record import RECORD
-from hasim.lab.widgets.base import create_button, update_traits
-from hasim.lab.widgets.frontend_widget import FrontendWidget
-from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.lab.widgets.card import (
+    Card,
+    CardAction,
+    render_instruction,
+    render_note,
+)
 from hasim.replay.errors import UnknownNameError, check_name
 from hasim.session import Session
 from hasim.views.palette import THEME
@@ -35,8 +35,6 @@ from hasim.views.palette import THEME
 USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())
 PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
-UNANSWERED_CLASS = "hasim-unanswered"
-"""The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
 _NEXT_TEXT = ":is({0}, {0} + .jp-CodeCell) + .jp-MarkdownCell"
 _FIRST_TEXT = _NEXT_TEXT.format(".jp-Cell:has(.hasim-answered)")
 _EXPLANATION = f":is({_FIRST_TEXT} .hasim-explanation, {_NEXT_TEXT.format(f'{_FIRST_TEXT} + *')} .hasim-follow-up)"
@@ -159,13 +157,10 @@ def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
         raise UsageError(translate("predict.not_primitive", session.lang, resource=resource, names=names))
 
 
-class AdvanceCellWidget(FrontendWidget):
-    """A hidden widget that makes Shift+Enter advance to the next cell after an answer."""
-
-    view = "advance_cell"
-
-    def __init__(self) -> None:
-        super().__init__(layout={"display": "none"})
+def list_correct_choices(question: ClusterQuestion, before: Session, after: Session) -> list[str]:
+    """Return the offered answers that are correct for a change of the cluster."""
+    truth = question.solve(after, before)
+    return [answer for answer in list_choices(question, before, "en") if is_correct(answer, truth)]
 
 
 class PredictionPrompt:
@@ -178,66 +173,67 @@ class PredictionPrompt:
         assert view is not None
         controller = view.controller
         self._view, self._controller, self._lang = view, controller, controller.lang
-        text = format_question(question, self._lang)
-        choices = list_choices(question, controller.session, self._lang)
-        self._result_id, self._copy = uuid4().hex, StaticCopy()
-        self._answer_html = f'<div class="hasim-prediction-open"><em>{translate("predict.open", self._lang)}</em></div>'
+        self._choices = list_choices(question, controller.session, self._lang)
+        self._result_id, self._verdict = uuid4().hex, ""
+        self._answer: str | None = None
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
         self._key = f"predict:{self.cell_id}:{hash_text(f'{question}{cell}')}"
         self._first_answer = RECORD.get_answer(self._key)
-        self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
-        self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
-        self._verdict.add_class("hasim-predict-verdict")
-        self._out = widgets.Output()
-        self._out.observe(lambda _: self._update_copy(), "outputs")
-        row = widgets.HBox([*self._buttons.values(), self._verdict], layout=widgets.Layout(flex_flow="row wrap"))
-        self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, AdvanceCellWidget()])
-        self.widget.add_class("hasim-predict")
-        self.widget.add_class(UNANSWERED_CLASS)
+        self.card, self._out = Card("predict", self._lang), widgets.Output()
+        self._out.observe(lambda _: self._render(), "outputs")
+        self._render()
 
     def display(self) -> None:
         """Display the prompt, its static copy, and an output for the figure that the cell will produce."""
-        self._update_copy()
-        self._copy.display(self.widget)
+        self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
         RECORD.attach(self._key)
 
-    def _update_copy(self) -> None:
-        question = escape(format_question(self._question, self._lang))
-        printed = escape("".join(output.get("text", "") for output in self._out.outputs))
-        body = f"<b>{question}</b> {self._answer_html}{self._render_first_answer()}"
-        body += f'<pre style="margin:4px 0">{printed}</pre>' if printed else ""
-        self._copy.update(f'<div class="hasim-prediction-record" lang="{self._lang}">{body}</div>')
+    def _render(self) -> None:
+        lang, chosen = self._lang, self._answer
+        if chosen is None:
+            saved = render_note(translate("predict.open", lang)) + self._render_first_answer()
+        else:
+            printed = escape("".join(output.get("text", "") for output in self._out.outputs))
+            saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
+            saved += f"<pre>{printed}</pre>" if printed else ""
+        self.card.show(
+            "open" if not self._verdict else "done" if chosen else "skipped",
+            render_instruction(translate("predict.title", lang), format_question(self._question, lang)),
+            feedback=self._verdict,
+            actions=[
+                CardAction(
+                    f"choice:{answer}",
+                    label,
+                    partial(self.submit, answer) if chosen is None else None,
+                    answer == chosen,
+                )
+                for answer, label in self._choices.items()
+            ],
+            saved=saved,
+        )
 
     def _render_first_answer(self) -> str:
         """Render the answer from an earlier run of the cell, or return "" if there is none."""
         match self._first_answer:
-            case {"answer": str(answer), "correct": bool(is_correct)} if answer in self._buttons:
-                text = translate("predict.first_answer", self._lang, answer=self._buttons[answer].description)
-                return f"<div>{escape(text)} {'✔' if is_correct else '✘'}</div>"
+            case {"answer": str(answer), "correct": bool(was_correct)} if answer in self._choices:
+                text = translate("predict.first_answer", self._lang, answer=self._choices[answer])
+                return f"<div>{escape(text)} {'✔' if was_correct else '✘'}</div>"
         return ""
-
-    def _create_button(self, label: str, answer: str) -> widgets.Button:
-        choice = create_button(label, lambda: self.submit(answer))
-        choice.add_class("hasim-predict-choice")
-        return choice
 
     def submit(self, answer: str) -> None:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
         if self in _pending:
             _pending.remove(self)
-        self.widget.remove_class(UNANSWERED_CLASS)
-        update_traits(self._verdict, value="")
-        for choice in self._buttons.values():
-            update_traits(choice, disabled=True)
+        self._answer = answer
+        self._render()
         controller, log = self._controller, self._controller.prediction_log
         controller.clock_running = False  # The verdict needs the cluster to settle.
         with self._out:
             self._prepare_cluster()
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
         if answer:
-            update_traits(self._buttons[answer], button_style="primary")
             log.add(prediction)
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
@@ -247,15 +243,13 @@ class PredictionPrompt:
         if answer:
             question = format_question(self._question, self._lang)
             RECORD.keep_answer(self._key, {"question": question, "answer": answer, "correct": edge == RIGHT})
-        style = f'style="border-left:4px solid {edge};padding:4px 10px;line-height:1.45"'
+        style = f'style="border-left:3px solid {edge};padding-left:8px"'
         shown = self._view.cluster_widget.view_data
         animation = shown["animation_id"] if shown else ""
         attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
         verdict = f"<div {attributes} {style}>{escape(text)}{self._render_first_answer()}</div>"
-        update_traits(self._verdict, value=verdict + SHOW_EXPLANATION)
-        chosen = translate("predict.answer", self._lang, answer=self._buttons[answer].description) if answer else ""
-        self._answer_html = f"{escape(chosen)}<div {style}>{escape(text)}</div>{SHOW_EXPLANATION}"
-        self._update_copy()
+        self._verdict = verdict + SHOW_EXPLANATION
+        self._render()
 
     def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:
         """Return the text of the verdict and its color."""

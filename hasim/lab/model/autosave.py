@@ -249,8 +249,9 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
 
 
 def _is_replay(session: Session, branches: BranchSet) -> bool:
-    """Return whether a branch replays the setup of the others. It is not saved, because a file has only one setup."""
-    return session.header.get(SETUP_KEY) != branches.sessions[branches.names[0]].header.get(SETUP_KEY)
+    """Return whether a branch replays the setup or a solution. It is not saved, as a file has only one header."""
+    first = branches.sessions[branches.names[0]]
+    return any(session.header.get(key) != first.header.get(key) for key in (SETUP_KEY, "exercise"))
 
 
 def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:

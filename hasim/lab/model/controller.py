@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from hasim.cluster import Simulation
 from hasim.cluster.settle import is_busy
@@ -22,6 +22,9 @@ from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_a
 from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
 
+if TYPE_CHECKING:
+    from hasim.replay.terminal import Terminal
+
 
 class BoardController(ObservableBoardState):
     """The controller that applies commands as undoable steps and owns the lecture, predictions, and autosave."""
@@ -37,6 +40,8 @@ class BoardController(ObservableBoardState):
         self.clock = RealTimeClock(self)
         self.lecture = Lecture(self)
         self.prediction_log = PredictionLog(self._save_predictions)
+        self.task_terminals: dict[str, Terminal] = {}
+        """The terminal of each node that the task cards of this cluster share."""
         self.autosave: Autosave | None = None
 
     def enable_autosave(self, path: str) -> None:

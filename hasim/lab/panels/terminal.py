@@ -2,6 +2,7 @@
 
 from collections import deque
 from dataclasses import asdict
+from typing import Any
 from uuid import uuid4
 
 import ipywidgets as widgets
@@ -36,21 +37,30 @@ class TerminalPane(FrontendWidget):
     nodes = traitlets.List(traitlets.Unicode()).tag(sync=True)
     labels: TerminalLabels | None = create_json_trait()
     text = traitlets.Unicode().tag(sync=True)
+    earlier_lines = traitlets.Int().tag(sync=True)
+    """The number of lines of `text` that a card leaves in the scrollback, because they precede its task."""
     state: TerminalState | None = create_json_trait()
     reply: TerminalReply | None = create_json_trait()
     """The answer to the last request. Unlike a custom message, a trait arrives together with the new screen."""
     wants_focus = traitlets.Bool().tag(sync=True)
     """Whether the pane requests the focus. The browser resets this once the pane is visible and focused."""
 
-    def __init__(self, controller: BoardController, node: str, lang: str) -> None:
+    def __init__(
+        self,
+        controller: BoardController,
+        node: str,
+        lang: str,
+        terminals: dict[str, Terminal] | None = None,
+        **options: Any,
+    ) -> None:
         labels = {name: translate(f"panel.terminal.{name}", lang) for name in TerminalLabels.__annotations__}
-        super().__init__(pane_id=uuid4().hex, nodes=list(controller.session.nodes), labels=labels)
+        super().__init__(pane_id=uuid4().hex, nodes=list(controller.session.nodes), labels=labels, **options)
         self._controller, self._node, self._lang = controller, node, lang
-        self._terminals: dict[str, Terminal] = {}
+        self._terminals = {} if terminals is None else terminals
         self._editor_keys: dict[str, str] = {}
         """The key of the open editor on each node. An editor's unsaved text exists only in the browser."""
         self._replies: deque[TerminalReply] = deque(maxlen=MAX_REMEMBERED_REPLIES)
-        self.on_msg(lambda _, content, __: self.handle_request(content))
+        self.on_msg(lambda _, content, __: self.handle_request(content) if "request" in content else None)
         self.refresh()
 
     @property

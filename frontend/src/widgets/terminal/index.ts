@@ -25,6 +25,7 @@ export function render({ model, el, signal }: ViewContext<TerminalPaneState>): v
 
   function openPane(): void {
     closePane();
+    if (signal.aborted) return; // a card has closed its terminal
     id = model.get("pane_id");
     const input = inputs.get(id) ?? new TerminalInput();
     if (id) inputs.set(id, input);
@@ -34,7 +35,7 @@ export function render({ model, el, signal }: ViewContext<TerminalPaneState>): v
 
   signal.addEventListener("abort", closePane);
   for (const name of ["pane_id", "nodes", "labels"]) model.on(`change:${name}`, openPane);
-  for (const name of ["text", "state", "reply", "wants_focus"])
+  for (const name of ["text", "earlier_lines", "state", "reply", "wants_focus"])
     model.on(`change:${name}`, () => pane?.input.receive(readUpdate()));
   openPane();
 }

@@ -11,6 +11,7 @@ import type { Screen } from "./screen";
 import { createTextArea, loadCodeMirror } from "./text_field";
 import { type LoadedXterm, loadXterm, XtermScreen } from "./xterm_screen";
 
+const MAX_ROWS = 20;
 const SCROLL_KEYS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 const PAGE_KEYS: Record<string, number> = { PageUp: -1, PageDown: 1 };
 
@@ -54,6 +55,7 @@ export class Pane implements InputView {
     this.screen = new PlainScreen(this.host, input);
 
     this.host.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
+    this.body.addEventListener("click", ({ target }) => target === this.body && this.focus());
     this.host.addEventListener("paste", (event) => this.onPaste(event), { capture: true });
     this.host.addEventListener("compositionend", () => {
       if (this.unopenedXterm) setTimeout(() => this.fit());
@@ -113,6 +115,7 @@ export class Pane implements InputView {
     this.updateEditor();
     if (!this.loading) return; // the pane has never been shown
     screen.draw(input.getDisplay());
+    this.requestHeight();
     el.dataset.hasimMode = mode && this.isLoaded && !input.requests.isAwaitingReply ? mode : "busy";
     if (this.model.get("wants_focus") && el.offsetParent) {
       this.model.set("wants_focus", false);
@@ -120,6 +123,21 @@ export class Pane implements InputView {
       // The user may already have focused a pane.
       if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus();
     }
+  }
+
+  /** Tell a card how much room the output needs. */
+  private requestHeight(): void {
+    const { output, prompt, line, isFullScreen } = this.input.getDisplay();
+    const { columns, rowHeightPx } = this.screen.measure();
+    if (!columns || !rowHeightPx) return; // hidden
+    const lines = `${output}${prompt}${line} `.split("\n").slice(this.model.get("earlier_lines")).slice(-MAX_ROWS);
+    const needed = lines.reduce((sum, text) => sum + Math.max(1, Math.ceil(text.length / columns)), 0);
+    const isFull = this.el.classList.toggle("hasim-terminal-full", isFullScreen || this.editor !== null);
+    const rows = isFull ? MAX_ROWS : Math.max(1, Math.min(needed, MAX_ROWS));
+    // A change within the callback of the ResizeObserver would be reported as a loop.
+    requestAnimationFrame(() =>
+      this.el.style.setProperty("--hasim-output-height", `${Math.ceil(rows * rowHeightPx)}px`),
+    );
   }
 
   private selectNode(node: string): void {

@@ -3,6 +3,8 @@ import type { Display, TerminalInput } from "./input";
 import { createLog, type Screen, updateLog } from "./screen";
 import { stripControls } from "./text";
 
+const CHARACTER_WIDTH_EM = 0.602;
+
 /** The output above a native input. It is shown until xterm.js has loaded, and in front ends without xterm.js. */
 export class PlainScreen implements Screen {
   readonly field = Object.assign(createElement("input", ""), {
@@ -60,6 +62,12 @@ export class PlainScreen implements Screen {
     if (display.isFullScreen && !this.wasFullScreen) box.scrollTop = 0;
     else if (!display.isFullScreen && (isAtBottom || this.wasFullScreen)) this.scrollToBottom();
     this.wasFullScreen = display.isFullScreen;
+  }
+
+  measure() {
+    const { fontSize, lineHeight } = getComputedStyle(this.box);
+    const columns = Math.floor(this.log.clientWidth / (CHARACTER_WIDTH_EM * Number.parseFloat(fontSize)));
+    return { columns, rowHeightPx: Number.parseFloat(lineHeight) };
   }
 
   hasSelection(): boolean {

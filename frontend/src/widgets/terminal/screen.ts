@@ -11,6 +11,7 @@ export interface Screen {
   readLine?(): void;
   draw(display: Display): void;
   fit(): void;
+  measure(): { columns: number; rowHeightPx: number };
   hasSelection(): boolean;
   scrollLines(count: number): void;
   scrollPages(count: number): void;

@@ -107,7 +107,8 @@ export class XtermScreen implements Screen {
       this.written = this.above = this.drawn = null;
       if (this.display) this.draw(this.display);
     });
-    this.themeObserver = new MutationObserver(() => xterm.widget.setOption("theme", "inherit"));
+    this.applyTheme();
+    this.themeObserver = new MutationObserver(() => this.applyTheme());
     this.themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-name"] });
   }
 
@@ -158,6 +159,23 @@ export class XtermScreen implements Screen {
     let row = buffer.cursorY;
     while (row >= 0 && buffer.getLine(buffer.baseY + row)?.isWrapped) row -= 1;
     return row < 0 ? "" : `\x1b[${row + 1}H\x1b[J`;
+  }
+
+  measure() {
+    const heightPx = this.host.querySelector(".xterm-screen")?.clientHeight ?? 0;
+    return { columns: this.term.cols, rowHeightPx: heightPx / this.term.rows };
+  }
+
+  /** Use the colors of the pane, which is dark in a card even in a light theme. */
+  private applyTheme(): void {
+    const { color, backgroundColor } = getComputedStyle(this.host.closest(".hasim-terminal") ?? this.host);
+    this.term.options.theme = {
+      foreground: color,
+      cursor: color,
+      background: backgroundColor,
+      cursorAccent: backgroundColor,
+      selectionBackground: "#88888866",
+    };
   }
 
   hasSelection(): boolean {

@@ -1,0 +1,108 @@
+// The card of a task or a question. The kernel sends sanitized HTML, and a task's model is also that of its terminal.
+
+import { createBox, createButton } from "../dom";
+import type { CardButton, CardState, TerminalPaneState } from "../generated/messages";
+import { render as renderTerminal } from "./terminal";
+import type { ViewContext } from "./view";
+
+const SECTIONS = ["instruction", "feedback", "details", "verdict"] as const;
+
+export function render({ model, el, signal }: ViewContext<CardState & TerminalPaneState>): void {
+  const sections = SECTIONS.map((name) => createBox(`hasim-card-${name}`));
+  const [instruction, feedback, details, verdict] = sections;
+  const [choices, actions, restart] = ["choices", "actions", "actions"].map((name) => createBox(`hasim-card-${name}`));
+  const text = createBox("hasim-card-text", instruction, choices, feedback);
+  const footer = createBox("hasim-card-footer", actions, verdict, restart);
+  const shown = new Map<HTMLElement, string>();
+  let terminal: { box: HTMLElement; lifetime: AbortController } | null = null;
+
+  /** Return whether a part needs to be redrawn. Unchanged parts keep their focus, selection, and scroll position. */
+  function hasChanged(part: HTMLElement, value: string): boolean {
+    const previous = shown.get(part);
+    shown.set(part, value);
+    return previous !== value;
+  }
+
+  function drawButtons(row: HTMLElement, buttons: CardButton[], kind: string): void {
+    if (!hasChanged(row, JSON.stringify(buttons))) return;
+    row.replaceChildren();
+    for (const { key, label, tip, enabled, selected } of buttons) {
+      const button = createButton(`hasim-${kind}-${key.split(":")[0]}`, label, () => {
+        model.send({ action: key });
+        if (kind === "predict") focusNextCell();
+      });
+      if (row === choices) button.setAttribute("aria-pressed", String(selected));
+      row.append(Object.assign(button, { value: key, title: tip, disabled: !enabled }));
+    }
+  }
+
+  /** Let Shift+Enter continue after an answer in a notebook without the extension. */
+  function focusNextCell(): void {
+    const next = el.closest(".jp-Notebook .jp-Cell")?.nextElementSibling;
+    if (next instanceof HTMLElement && !el.closest(".hasim-notebook")) next.focus({ preventScroll: true });
+  }
+
+  function showTerminal(isShown: boolean): void {
+    if (isShown && !terminal) {
+      terminal = { box: createBox(""), lifetime: new AbortController() };
+      terminal.box.dataset.jpThemeLight = "false"; // selects the dark palette
+      footer.before(terminal.box);
+      renderTerminal({ model, el: terminal.box, signal: terminal.lifetime.signal } as ViewContext<TerminalPaneState>);
+    } else if (!isShown && terminal) {
+      terminal.lifetime.abort();
+      terminal.box.remove();
+      terminal = null;
+    }
+  }
+
+  function draw(): void {
+    const content = model.get("content");
+    if (!content) return;
+    const { kind, buttons } = content;
+    const focused = el.contains(document.activeElement) ? document.activeElement : null;
+    el.classList.add(`hasim-${kind}`);
+    el.lang = content.lang;
+    el.dataset.hasimCard = content.status;
+    showTerminal(content.has_terminal);
+    SECTIONS.forEach((name, index) => {
+      if (!hasChanged(sections[index], content[name])) return;
+      sections[index].innerHTML = content[name];
+      if (name !== "details") return;
+      const latest = details.querySelector<HTMLElement>(":is(.hasim-card-hint, .hasim-card-transcript > *):last-child");
+      details.scrollTop = latest?.offsetTop ?? 0;
+    });
+    el.setAttribute("aria-label", instruction.querySelector("b")?.textContent ?? "");
+    const findRow = ({ key }: CardButton) =>
+      key.startsWith("choice:") ? choices : key === "restart" ? restart : actions;
+    for (const row of [choices, actions, restart])
+      drawButtons(
+        row,
+        buttons.filter((each) => findRow(each) === row),
+        kind,
+      );
+    if (focused && !focused.isConnected) {
+      const enabled = [...el.querySelectorAll<HTMLElement>("button[value]:enabled")];
+      const same = enabled.find((each) => each.getAttribute("value") === focused.getAttribute("value"));
+      (same ?? el).focus({ preventScroll: true });
+    }
+  }
+
+  el.classList.add("hasim-card");
+  el.setAttribute("role", "group");
+  el.tabIndex = -1;
+  el.dataset.lmSuppressShortcuts = "true"; // keys typed just after the terminal has closed must not edit the notebook
+  for (const section of [feedback, details, verdict]) section.setAttribute("aria-live", "polite");
+  el.append(text, details, footer);
+
+  const viewport = el.closest(".jp-WindowedPanel-outer");
+  const observer = new ResizeObserver(([{ target }]) => {
+    if (target.clientHeight) el.style.setProperty("--hasim-viewport-height", `${target.clientHeight}px`);
+  });
+  if (viewport) observer.observe(viewport);
+  signal.addEventListener("abort", () => {
+    observer.disconnect();
+    showTerminal(false);
+  });
+  model.on("change:content", draw);
+  draw();
+}

@@ -1,0 +1,98 @@
+"""The card of a task, which adds a terminal and the transcript of the learner's commands."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from html import escape
+from itertools import takewhile
+from textwrap import indent
+from typing import Any
+
+from hasim.i18n import translate
+from hasim.lab.board_view import BoardView
+from hasim.lab.dock import DOCK
+from hasim.lab.panels.terminal import TerminalPane
+from hasim.lab.panels.terminal_messages import TerminalMessage
+from hasim.lab.widgets.card import Card
+from hasim.replay.inputs import SettleAction, WaitAction
+from hasim.replay.steps import Step
+from hasim.replay.terminal import RunningMode
+from hasim.replay.terminal.state import to_plain_text
+from hasim.replay.terminal.terminal import MAX_OUTPUT_LENGTH
+
+
+class TaskCard(TerminalPane, Card):
+    """A card with a terminal. The cards of one cluster share their shells, including history and scrollback."""
+
+    view = "card"
+
+    def __init__(self, kind: str, board_view: BoardView, lang: str, node: str = "") -> None:
+        self._board_view, controller = board_view, board_view.controller
+        self._earlier_texts: dict[str, list[str]] = {}
+        """The lines that each node had before this card."""
+        for terminal in controller.task_terminals.values():
+            if isinstance(terminal.mode, RunningMode):  # Every task starts at a prompt.
+                terminal.interrupt()
+        super().__init__(controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang)
+        self.observe(lambda _: self.refresh(), "content")
+        controller.observe(lambda _: self.refresh(), ["revision", "ticks"])
+
+    def refresh(self) -> None:
+        """Update the terminal while it is shown."""
+        if not (self.content and self.content["has_terminal"]):
+            self.text = ""
+            return
+        session = self._controller.session
+        with self.hold_sync():
+            self.nodes = list(session.nodes)  # Each variant of an incident has other names.
+            if self._node not in self.nodes:
+                self._node = max(self.nodes, key=lambda node: session.world.machines[node].on)
+            super().refresh()
+            lines = self.text.split("\n")[:-1]
+            pairs = zip(self._earlier_texts.get(self._node, lines), lines, strict=False)
+            self.earlier_lines = len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
+            self._earlier_texts[self._node] = lines[: self.earlier_lines]
+
+    def handle_request(self, message: TerminalMessage) -> None:
+        """Bring the task's Board to the front, and handle a request of the terminal."""
+        DOCK.activate(self._board_view)
+        super().handle_request(message)
+
+    def render_transcript(self, steps: Sequence[Step]) -> str:
+        """Render commands and faults with their output, which is folded except for the last command."""
+        attempts, rows = list_attempts(steps), []
+        mode = self._terminals[self._node].mode if self._node in self._terminals else None
+        for step in attempts:
+            command, _, rest = format_inputs([step.input.to_json()], self._lang).partition("\n")
+            output, is_last = step.result.stdout + step.result.stderr, step is attempts[-1]
+            if is_last and isinstance(mode, RunningMode):
+                output = mode.screen or output
+            output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")
+            body = f"<summary>{escape(command)}</summary><pre>{escape(output)}</pre>"
+            rows.append(f"<details{' open' * is_last}>{body}</details>" if output else f"<pre>{escape(command)}</pre>")
+        return f'<div class="hasim-card-transcript">{"".join(rows)}</div>' if rows else ""
+
+
+def list_attempts(steps: Iterable[Step]) -> list[Step]:
+    """Return the steps that do more than let time pass."""
+    return [step for step in steps if not isinstance(step.input.action, WaitAction | SettleAction)]
+
+
+def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
+    """Return a transcript of the commands, written files and faults among session inputs."""
+    lines = []
+    for data in inputs:
+        match data:
+            case {"at": node, "run": line}:
+                replies = [reply for reply in data.get("typed") or () if isinstance(reply, str) and reply.isprintable()]
+                lines += [f"{node}# {line}", *(f"> {reply}" for reply in replies)]
+            case {"at": node, "write": path, "text": text}:
+                lines.append(f"{node}:{path}\n{indent(str(text).rstrip(), '    ')}")
+            case {"fault": kind}:
+                targets = data.get("between") or [data[key] for key in ("node", "host", "disk") if key in data]
+                lines.append(translate(f"step.fault.{kind}", lang, targets=", ".join(targets)))
+    return "\n".join(lines)
+
+
+def render_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
+    """Render the result of `format_inputs`, unless it is empty."""
+    text = escape(format_inputs(inputs, lang))
+    return f'<div class="hasim-card-transcript"><pre>{text}</pre></div>' if text else ""
