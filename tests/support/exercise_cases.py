@@ -62,6 +62,8 @@ def cases() -> dict[str, ExerciseCase]:
     folder = Path(__file__).parents[1] / "course" / "solutions"
     modules = [import_module(f"tests.course.solutions.{path.stem}") for path in sorted(folder.glob("*.py"))]
     in_data = {
-        name: build_data_case(name, table) for name, table in load_toml("exercises").items() if {"solution", "misconceptions"} <= table.keys()
+        name: build_data_case(name, table)
+        for name, table in load_toml("exercises").items()
+        if {"solution", "misconceptions"} <= table.keys()
     }
     return {case.name: case for module in modules for case in module.CASES} | in_data
