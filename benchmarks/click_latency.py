@@ -205,7 +205,7 @@ def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]],
 
 def time_echo(page: Any) -> None:
     """Type a line in the terminal and print the time until each character is rendered."""
-    page.locator(".hasim-tabs .lm-TabBar-tab", has_text="Terminal").click()
+    page.click(".hasim-action-terminal")
     pane = page.locator(".hasim-terminal[data-hasim-mode=prompt]:has(.xterm)").first
     pane.locator(".hasim-terminal-input").focus()
     page.wait_for_function(browser.READY)

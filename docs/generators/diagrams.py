@@ -72,7 +72,6 @@ def has_two_fencing_requests(frame: dict[str, Any]) -> bool:
 MOMENTS = {
     "failover": Moment("01-failover", "kill-3"),
     "scores": Moment("05-scores-and-constraints", "wish"),
-    "constraints": Moment("05-scores-and-constraints", "ban-app"),
     "quorum": Moment("07-quorum", "device-cut"),
     "fencing": Moment("08-fencing", "cut"),
     "fence-race": Moment("08-fencing", "cut", has_two_fencing_requests),

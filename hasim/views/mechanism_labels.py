@@ -170,7 +170,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
                 "belief", "warning", translate("diagram.peer_view.offline", lang, node=observer, target=name)
             )
     for item in fencing:
-        key = ".".join(filter(None, ("diagram.fencing", item.phase, item.method)))
+        key = f"diagram.fencing.{item.phase}.{item.method}".rstrip(".")
         text = translate(key, lang, node=item.origin, device=item.device, action=item.action)
         yield _create_fact("fence", "error", text, serialize_countdown(item.countdown, lang))
 

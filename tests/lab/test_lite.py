@@ -160,7 +160,7 @@ def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.Serv
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-action-kill")
     assert "served by node2" in page.inner_text(".hasim-client")
-    page.locator(".hasim-tabs > .lm-TabBar:visible").get_by_text(translate("tab.terminal", "en")).click()
+    page.click(".hasim-action-terminal:visible")
     check_command_and_edit(page, uses_jupyterlab_components=True)
     save_screenshot(page)
     assert set(site.external_requests) <= set(jupyterlite.read_remote_packages(folder).values())

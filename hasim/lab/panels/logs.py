@@ -38,25 +38,17 @@ class LogsPanel:
         self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="6em", margin="2px"))
         self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="11em", margin="2px"))
         self._text = widgets.Text(layout=widgets.Layout(width="5em", margin="2px"), continuous_update=False)
-        follow = translate("panel.logs.follow", lang)
-        self._follow = widgets.Checkbox(
-            value=True, description=follow, indent=False, layout=widgets.Layout(width="auto")
-        )
-        for key, made in {"node": self._node, "file": self._file, "text": self._text, "follow": self._follow}.items():
+        for key, made in {"node": self._node, "file": self._file, "text": self._text}.items():
             made.add_class(f"hasim-logs-{key}")
         self._shown = ClickableHtml().add_class("hasim-logs-box")
-        for made in (self._node, self._file, self._text, self._follow):
-            made.observe(lambda _: self._show(), "value")
+        for made in (self._node, self._file, self._text):
+            made.observe(lambda _: self.refresh(), "value")
         words = {"terminal.node": self._node, "logs": self._file, "events.text": self._text}
         row = [add_description(translate(f"panel.{key}", lang), made) for key, made in words.items()]
-        self.widget = widgets.VBox([widgets.HBox([*row, self._follow]), self._shown]).add_class("hasim-fill")
+        self.widget = widgets.VBox([widgets.HBox(row), self._shown]).add_class("hasim-fill")
 
     def refresh(self) -> None:
-        """Update the list of logs and the displayed lines, unless the learner has disabled updates."""
-        if self._follow.value or not self._shown.html:
-            self._show()
-
-    def _show(self) -> None:
+        """Update the list of logs and the displayed lines."""
         session, node = self._controller.session, self._node.value
         machine = session.world.machines[node]
         journal = (translate("panel.logs.journal", self._lang), JOURNAL)

@@ -4,15 +4,18 @@ from typing import Any
 
 import pytest
 
+from scripts import browser
 from tests.lab.terminal_pane import PaneDriver, check_command_and_edit
 
 pytestmark = pytest.mark.browser
 
+CONTROL = ":is(button, select, input, a, [role=slider], [role=tab], [data-hasim-link])"
+
 
 def check_panels(lab_page: Any) -> None:
-    """Check that the explanation, terminal, events, and inputs tabs stay in sync with the session."""
+    """Check that the explanation, terminal, events, and history panels stay in sync with the session."""
     page, lang = lab_page.page, lab_page.lang
-    lab_page.open_tab("explain")
+    lab_page.open_tab("why")
     lab_page.wait_for_text(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")
@@ -40,6 +43,8 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     lab_page.open_lab(lang=lang)
     lab_page.wait_for_board()
     lab_page.wait_for_resource("httpd", "node1")
+    lab_page.page.wait_for_selector(browser.PLOT)
+    assert 9 <= lab_page.page.locator(f".hasim-controls {CONTROL}:visible").count() <= 10
     before = get_button_boxes(lab_page)
     for _ in range(3):
         assert lab_page.click(".hasim-action-kill")["blank"] == 0
@@ -47,9 +52,12 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     lab_page.wait_for_resource("httpd", "node2")
     lab_page.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
     lab_page.wait_for_text(".hasim-log", "kill -9")
+    lab_page.page.click(".hasim-why-link")
+    lab_page.wait_for_text(".hasim-cause", "httpd")
     for _ in range(3):
         lab_page.click(".hasim-action-undo")
     lab_page.wait_for_resource("httpd", "node1")
+    lab_page.page.wait_for_selector(".hasim-page", state="detached")
     check_panels(lab_page)
 
 

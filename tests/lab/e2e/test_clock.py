@@ -24,8 +24,8 @@ def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     pane.select("node2")
     pane.run("crm_mon -f")
     pane.wait_for_mode("running")
-    page.click(".hasim-action-play")
-    lab_page.wait_for_text(".hasim-action-play", "Pause")
+    lab_page.choose("overflow", "clock")
+    page.wait_for_selector(".hasim-action-pause")
 
     pane.select("node1")
     page.keyboard.type("pkill -9 ")
@@ -38,6 +38,7 @@ def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     lab_page.wait_for_resource("httpd", "node1", "1/3")
     lab_page.save_screenshot("clock-recovered")
 
+    lab_page.close_panel()
     node = "[data-hasim-selection='node:node2']"
     page.focus(node)
     wait_for_ticks(lab_page)
@@ -49,5 +50,5 @@ def test_crm_mon_shows_kill_from_other_terminal(lab_page: LabPage) -> None:
     page.keyboard.press("Escape")
 
     page.click(".hasim-action-undo")
-    lab_page.wait_for_text(".hasim-action-play", "Play")
+    page.wait_for_selector(".hasim-action-pause", state="detached")
     lab_page.wait_for_no_text(".hasim-diagram", "1/3")

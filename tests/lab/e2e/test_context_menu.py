@@ -34,7 +34,7 @@ def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     lab_page.open_lab()
     lab_page.wait_for_board()
     keys = lab_page.page.keyboard
-    lab_page.page.focus(".hasim-cluster-view .hasim-replay")  # The last control before the diagram.
+    lab_page.page.focus(".hasim-cluster-view")
     keys.press("Tab")
     assert lab_page.get_focused_selection() == "node:node1"
     keys.press("Enter")
@@ -110,8 +110,6 @@ def test_move_button_shows_its_command_and_constraints_can_be_cleared(lab_page: 
     lab_page.wait_for_board()
     lab_page.click(".hasim-action-move")
     lab_page.wait_for_text(".hasim-log", "crm resource move web node2 force")
-    lab_page.wait_for_text("[data-node=node1] .hasim-move-constraint", "cli-ban-web-on-node1")
-    lab_page.save_screenshot("move-constraints")
-    page.locator("[data-node=node1] .hasim-clear-move").press("Enter")
-    page.wait_for_function("() => !document.querySelector('.hasim-move-constraint')")
-    assert page.locator(".hasim-menu").count() == 0
+    lab_page.wait_for_text(".hasim-action-move", "node1")
+    lab_page.choose("resource:httpd@node2", "unmove")
+    lab_page.wait_for_no_text(".hasim-log", "force")

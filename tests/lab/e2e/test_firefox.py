@@ -39,13 +39,19 @@ class FirefoxTab:
 
     def __init__(self, socket: Any) -> None:
         self._socket = socket
+        self.errors: list[str] = []
+        """The uncaught errors and widget failures that the page has reported."""
         self.send("session.new", capabilities={})
+        self.send("session.subscribe", events=["log.entryAdded"])
         self.context = self.send("browsingContext.create", type="tab")["context"]
 
     def send(self, method: str, **parameters: Any) -> Any:
         """Run a command and return its result."""
         self._socket.send(json.dumps({"id": 1, "method": method, "params": parameters}))
-        reply = json.loads(self._socket.recv())
+        while (reply := json.loads(self._socket.recv()))["type"] == "event":
+            entry, text = reply["params"], reply["params"]["text"] or ""
+            if entry["level"] == "error" and (entry["type"] == "javascript" or browser.WIDGET_FAILURE.search(text)):
+                self.errors.append(text)
         assert reply["type"] == "success", reply
         return reply["result"]
 
@@ -113,7 +119,7 @@ def test_board_and_terminal_work_in_firefox(firefox: FirefoxTab, jupyter: browse
     firefox.find(".hasim-log-line", "Result of monitor operation for httpd")
     firefox.find(".hasim-time-cursor")
 
-    firefox.click(".hasim-tabs .lm-TabBar-tab", "Terminal")
+    firefox.click(".hasim-action-terminal")
     firefox.click("[data-hasim-mode=prompt] .xterm")
     firefox.type(f"vi /root/script{ENTER}")
     firefox.find("[data-hasim-mode=editor] .cm-content:focus")
@@ -122,4 +128,7 @@ def test_board_and_terminal_work_in_firefox(firefox: FirefoxTab, jupyter: browse
     firefox.type(f"sh /root/script; wc -c /root/script{ENTER}")
     firefox.wait_for(f"({READ_SCREEN})({firefox.find('.hasim-terminal')}).includes('23 /root/script')")
     firefox.find("[data-hasim-playing=false] [data-node=node2] [data-key=httpd]")
+    firefox.evaluate("setTimeout(() => { throw new Error('last'); })")  # Proves that errors are reported.
+    poll(lambda: firefox.evaluate("true") and firefox.errors, "the planted error")
     browser.shut_down_kernels(jupyter)
+    assert firefox.errors == ["Error: last"]

@@ -43,7 +43,7 @@ FIND_PROBLEMS = """() => {
   }
   for (const name of all('.hasim-viewport .hasim-resource').map((each) => each.querySelector('.hasim-resource-id')))
     if (!name.offsetParent) problems.push(`no label: ${name.textContent}`);
-  for (const part of all('.hasim-viewport, .hasim-plot img, .hasim-terminal-screen')) {
+  for (const part of all('.hasim-viewport:not([inert]), .hasim-plot img, .hasim-controls .hasim-terminal-screen')) {
     const { left, top, width, height } = part.getBoundingClientRect(), fractions = [0.02, 0.25, 0.5, 0.75, 0.98];
     const hits = fractions.flatMap((x) => fractions.map((y) => [left + x * width, top + y * height]));
     if (hits.some((point) => !part.parentElement.contains(document.elementFromPoint(...point))))
@@ -92,13 +92,12 @@ def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, less
     cells = [cell for cell in json.loads(lab_page.path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     first, *steps = takewhile(lambda cell: not "".join(cell["source"]).startswith("exercise("), cells)
     lab_page.run_cell(first["id"])
-    lab_page.open_tab("terminal")
     for cell in steps if EXHAUSTIVE else steps[:SAMPLED_CELLS]:
         lab_page.run_cell(cell["id"])
         problems[cell["id"]] = check_board(page)
         if problems[cell["id"]]:
             lab_page.save_screenshot(f"laptop-{lesson}-{cell['id']}")
-    lab_page.open_tab("terminal")  # The lesson may have opened another Board.
+    lab_page.open_tab("terminal")
     check_live_status(page)
     problems["crm_mon"] = check_board(page)
     lab_page.save_screenshot(f"laptop-{lesson}")
@@ -125,13 +124,4 @@ def test_terminal_and_notices_do_not_move_diagram_or_plots(lab_page: LabPage) ->
     PaneDriver(page).run("crm node standby node1")
     lab_page.wait_for_resource("httpd", "node2")
     assert check_board(page) == []
-    assert [part.bounding_box() for part in parts[:2]] == boxes[:2]
-    lab_page.open_tab("why")
-    PaneDriver(page).run("crm node online node1")  # The terminal stays open beside other tabs.
-    lab_page.save_screenshot("laptop-explain")
-    page.click(".hasim-terminal-close:visible")
-    page.wait_for_selector(".jp-Notebook:focus-within")
-    page.wait_for_selector(".hasim-terminal:visible", state="detached")
-    page.wait_for_function(DIAGRAM_IN_VIEW)
-    is_restored = "(height) => document.querySelector('.jp-Notebook').offsetHeight >= height - 1"
-    page.wait_for_function(is_restored, arg=boxes[2]["height"])
+    assert [part.bounding_box() for part in parts] == boxes

@@ -1,13 +1,11 @@
-"""Tests that the diagram stays visible and accessible with any panel open, and that exercises focus the terminal."""
+"""Tests that the diagram stays visible and accessible with any panel open, and that the Board works by keyboard."""
 
 from typing import Any
 
 import pytest
 
-from hasim.lab.panels.area import DIALOGS, PANELS
-from scripts import browser
+from hasim.lab.panels.area import PANELS
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
-from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
 
@@ -50,8 +48,6 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
             page.wait_for_function(RENDERED)
             lab_page.save_screenshot(f"layout-{panel}")
             violations[panel] = find_violations(page)
-            if panel in DIALOGS:
-                page.click(".hasim-dialog-close")
         for name, opener in {"overflow": ".hasim-action-more", "node": "[data-hasim-selection='node:node1']"}.items():
             page.click(opener)
             page.wait_for_selector(".hasim-menu")
@@ -61,48 +57,27 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
     assert {name: lines for name, lines in violations.items() if lines} == {}
 
 
-FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input')"
-
-
 @pytest.mark.exhaustive
-def test_exercise_focuses_terminal_and_layout_supports_keyboard(lab_page: LabPage) -> None:
+def test_panels_can_be_opened_and_closed_by_keyboard(lab_page: LabPage) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size({"width": 1280, "height": 720})
-    lab_page.open_lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
-    for _ in range(2):  # Neither Run All nor a reload moves the focus.
-        PaneDriver(page).wait_for_text("[root@node1 ~]#")
-        page.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
-        assert not page.evaluate(FOCUS_IN_TERMINAL)
-        lab_page.save()
-        page.reload()
-        page.wait_for_function(browser.READY)
-    lab_page.add_cell('exercise("scores/home")')
-    page.wait_for_function(FOCUS_IN_TERMINAL)
+    lab_page.open_lab()
+    page.press(".hasim-action-terminal[aria-pressed=false]", "Enter")
+    page.wait_for_selector("[data-hasim-mode=prompt] .hasim-terminal-input:focus", state="attached")
     keys.type("crm node standby node1\n")
-    PaneDriver(page).wait_for_text("crm node standby node1")
-    page.wait_for_selector(".hasim-action-undo:enabled:visible")
-    page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.save_screenshot("layout-exercise")
+    lab_page.wait_for_resource("httpd", "node2")
     keys.press("Shift+Enter")
     page.wait_for_selector(".jp-Notebook:focus-within")
-
-    panels = page.locator(".hasim-panels:visible")
-    height = panels.bounding_box()["height"]
-    page.focus(".hasim-splitter:visible")
-    keys.press("ArrowUp")
-    assert panels.bounding_box()["height"] > height + 10
-    for key in ("Tab", "ArrowRight", "Enter"):
-        keys.press(key)
-    page.wait_for_selector(".hasim-why:visible")
-    page.focus(".hasim-action-more:visible")
-    keys.press("Enter")
-    page.wait_for_selector(".hasim-menu [aria-disabled]:focus")
-    for key in ("End", "Enter"):
-        keys.press(key)
-    page.wait_for_selector(".hasim-dialog-close:focus")
+    page.press(".hasim-action-terminal[aria-pressed=true]", "Enter")
+    page.press(".hasim-caption:not([inert]) .hasim-why-link", "Enter")
+    page.wait_for_selector(".hasim-page-why:focus")
     keys.press("Escape")
-    page.wait_for_selector(".hasim-why:visible")
-    page.wait_for_selector(".hasim-action-more:focus")
+    page.wait_for_selector(".hasim-page", state="detached")
+    keys.press("Enter")  # The menu button has the focus.
+    page.wait_for_selector(".hasim-menu button:focus")
+    keys.press("Enter")
+    page.wait_for_selector(".hasim-page-inputs:focus")
+    keys.press("Escape")
     page.set_viewport_size({"width": 900, "height": 900})
     page.wait_for_selector(".hasim-dock-top")
     page.wait_for_function(DIAGRAM_IN_VIEW)

@@ -23,7 +23,7 @@ def test_outage_is_found_and_replayed_by_keyboard(lab_page: LabPage) -> None:
     lab_page.save_screenshot("weakness-found")
     page.keyboard.press("Enter")
     lab_page.wait_for_text(".hasim-outages-stop", translate("outage_search.continue", "ja"))
-    for _ in range(3):  # Tab past the failover table and the close button to the first finding.
+    for _ in range(3):  # Tab past the failover table and the discard button to the first finding.
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")
     lab_page.wait_for_resource("httpd", "node2")

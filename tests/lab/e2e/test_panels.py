@@ -1,11 +1,10 @@
-"""Browser tests of the Configuration and History tabs."""
+"""Browser tests of the panels for the configuration, events, logs, and commands."""
 
 from typing import Any
 
 import pytest
 
 from tests.lab.lab_page import DIAGRAM_IN_VIEW
-from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
 
@@ -30,6 +29,7 @@ def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     lab_page.save_screenshot("configure")
     page.click(".hasim-configure-apply")
     lab_page.wait_for_text(".hasim-log", "crm configure load update /root/cluster.crm")
+    lab_page.open_tab("configuration")
     page.wait_for_function("s => document.querySelector(s)?.value.includes('target-role=Stopped')", arg=text)
     lab_page.click(".hasim-action-undo")
     lab_page.wait_for_resource("httpd", "node1")
@@ -53,6 +53,7 @@ def test_event_click_seeks_and_new_log_lines_are_highlighted(lab_page: Any) -> N
     lab_page.open_tab("logs")
     page.select_option(".hasim-logs-file select", label="/var/log/pacemaker/pacemaker.log")
     lab_page.click(".hasim-action-kill")
+    lab_page.open_tab("logs")
     page.wait_for_selector(".hasim-logs-new")
     below = (
         "(e => e.scrollTop + e.clientHeight >= e.scrollHeight - 2)(document.querySelector('.hasim-logs [role=log]'))"
@@ -68,8 +69,7 @@ def test_panels_work_in_voila(lab_page: Any) -> None:
     lab_page.open_voila()
     lab_page.wait_for_board()
     page = lab_page.page
-    lab_page.open_tab("terminal")
-    PaneDriver(page).run("crm node standby node1")
+    lab_page.choose("node:node1", "standby")
     lab_page.wait_for_resource("httpd", "node2")
     lab_page.open_tab("commands")
     lab_page.wait_for_text(".hasim-equivalents", "pcs node standby node1")

@@ -6,7 +6,6 @@ import pytest
 
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
-from tests.lab.lab_page import DIAGRAM_IN_VIEW
 
 pytestmark = pytest.mark.browser
 
@@ -54,8 +53,7 @@ def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> Non
         keys.press(key)
     keys.press("w")
     lab_page.wait_for_text(".hasim-why", "runs on")
-    page.wait_for_function(DIAGRAM_IN_VIEW)
-    lab_page.save_screenshot("projector-tabs")
+    lab_page.save_screenshot("projector-why")
     keys.press("Escape")
     page.wait_for_selector(".hasim-why", state="hidden")
     keys.press("PageDown")

@@ -80,16 +80,14 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
 
 @pytest.mark.exhaustive
 def test_pasted_configuration_is_imported_and_fails_over(lab_page: Any, tmp_path: Path) -> None:
-    lab_page.open_lab(lang="en")
-    lab_page.wait_for_board()
+    lab_page.open_lab("from hasim.lab import import_cluster\nimport_cluster()")
     page = lab_page.page
-    lab_page.open_tab("import")
     page.fill(".hasim-import-text textarea", "totem {\n}\n")
     page.click(".hasim-import-submit")
-    lab_page.page.wait_for_selector(".hasim-controls [role=alert] >> text=corosync.conf")
+    lab_page.page.wait_for_selector(".hasim-import-cluster [role=alert] >> text=corosync.conf")
     page.fill(".hasim-import-text textarea", LIVE_CIB)
-    lab_page.click(".hasim-import-submit")
-    page.wait_for_selector(".hasim-node[data-node=alpha]")
+    page.click(".hasim-import-submit")
+    page.wait_for_selector(".hasim-node[data-node=alpha]:visible")
     lab_page.wait_for_text(".hasim-import-findings", "ocf:heartbeat:SAPInstance")
     lab_page.save_screenshot("own")
     lab_page.choose("node:alpha", "power-off")

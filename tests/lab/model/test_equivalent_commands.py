@@ -50,6 +50,7 @@ def test_commands_panel_updates_after_click_and_undo(board: Board) -> None:
     commands = board.view.panels.open("commands").commands
     assert commands.lines == []
     board.standby("node1")
+    board.view._handle_input({"link": "commands"})
     assert [each["text"] for each in commands.lines][:2] == ["crm node standby node1", "pcs node standby node1"]
     board.undo()
-    assert commands.lines == []
+    assert board.view.panels.open("commands").commands.lines == []

@@ -29,7 +29,7 @@ def test_edit_is_stored_only_after_preview_and_apply(board: Board) -> None:
     assert panel._commands.lines[0]["text"] == "crm configure load update /root/cluster.crm"
     panel._apply.click()
     assert "migration-threshold=2" in board.session.run("node1", "crm configure show").stdout
-    assert panel._found.value == ""
+    assert open_panel(board)._found.value == ""
     assert panel._apply.disabled
 
 
@@ -46,6 +46,7 @@ def test_apply_is_recorded_as_single_undo_step(board: Board) -> None:
     again = Session.loads(board.session.dumps())
     assert again.running() == board.session.running()
     board.undo()
+    open_panel(board)
     assert board.session.history == ()
     assert "target-role" not in panel._text.value
 
@@ -74,14 +75,17 @@ def test_unsaved_edit_survives_cluster_changes(board: Board) -> None:
     panel = open_panel(board)
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     board.kill("httpd", "node1")
+    open_panel(board)
     assert "migration-threshold=2" in panel._text.value
     assert panel._note.value == ""
     board.standby("node2")
+    open_panel(board)
     assert "migration-threshold=2" in panel._text.value
     assert translate("panel.configure.outdated", "en") in panel._note.value
     panel._discard.click()
     assert "standby=on" in panel._text.value
     board.online("node2")
+    open_panel(board)
     assert "standby=off" in panel._text.value
 
 

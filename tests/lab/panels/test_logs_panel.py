@@ -33,15 +33,18 @@ def test_journal_and_all_log_files_are_readable(board: Board, panel: LogsPanel) 
 def test_lines_from_last_step_are_highlighted(board: Board, panel: LogsPanel) -> None:
     before = str(board.session.world.machines["node1"].journal)
     board.kill("httpd", "node1")
+    board.view.panels.open("logs")
     added = str(board.session.world.machines["node1"].journal).removeprefix(before).splitlines()
     assert len(added) > 0
     assert panel._shown.html.count('class="hasim-logs-new"') == len(added)
     board.undo()
+    board.view.panels.open("logs")
     assert 'class="hasim-logs-new"' not in panel._shown.html
 
 
 def test_text_filter_is_case_insensitive(panel: LogsPanel, board: Board) -> None:
     board.kill("httpd", "node1")
+    board.view.panels.open("logs")
     panel._text.value = "TRANSITION"
     lines = str(board.session.world.machines["node1"].journal).splitlines()
     wanted = [line for line in lines if "transition" in line.casefold()]
@@ -50,17 +53,9 @@ def test_text_filter_is_case_insensitive(panel: LogsPanel, board: Board) -> None
     assert "No lines match." in panel._shown.html
 
 
-def test_view_is_frozen_while_follow_is_off(panel: LogsPanel, board: Board) -> None:
-    panel._follow.value = False
-    shown = panel._shown.html
-    board.kill("httpd", "node1")
-    assert panel._shown.html == shown
-    panel._follow.value = True
-    assert panel._shown.html != shown
-
-
 def test_log_files_of_powered_off_node_are_readable(panel: LogsPanel, board: Board) -> None:
     panel._file.value = "/var/log/cluster/corosync.log"
     board.power("node1", False)
+    board.view.panels.open("logs")
     assert "its disk" in panel._shown.html
     assert "corosync" in panel._shown.html
