@@ -120,7 +120,7 @@ def get_action_height() -> float:
     return get_small_font_size() + 7
 
 
-def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels: bool = True) -> None:
+def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float) -> None:
     """Mark each action with a vertical line up to `top`. Actions that are close together share a label."""
     if not timeline.actions:
         return
@@ -130,8 +130,6 @@ def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels:
     lines = LineCollection(segments, transform=transform, color=palette.border, lw=0.7, ls=":", zorder=0.6)
     lines.set_gid("action-lines")
     ax.add_collection(lines, autolim=False)
-    if not labels:
-        return
     markers = Line2D(times, [top] * len(times), ls="", marker="v", ms=4, color=palette.muted)
     markers.set(transform=transform, in_layout=False, gid="actions")
     ax.add_artist(markers)

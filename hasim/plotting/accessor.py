@@ -69,10 +69,9 @@ class PlotAccessor:
         title: str | None = None,
         legend: bool = True,
         lang: str | None = None,
+        votes: bool = False,
     ) -> Figure:
-        """Plot the current placement and the fail-count timeline.
-
-        While all fail counts are zero, their plot is a strip below the placement history.
+        """Plot the placement graph beside the timeline of the service and the fail counts.
 
         Parameters
         ----------
@@ -81,9 +80,11 @@ class PlotAccessor:
         title : str, optional
             A title above both plots.
         legend : bool, default True
-            Whether to show the legends.
+            Whether to label the edges and the lines.
         lang : {"en", "ja"}, optional
             The language of the labels. Defaults to the session's language.
+        votes : bool, default False
+            Whether to add a strip with the votes to the timeline.
 
         Returns
         -------
@@ -94,13 +95,13 @@ class PlotAccessor:
         from hasim.plotting.overview import plot_overview
 
         width, height = resolve_figsize(figsize) or (None, None)
-        return plot_overview(self._session, width=width, height=height, title=title, lang=lang, legend=legend)
+        return plot_overview(self._session, width=width, height=height, title=title, lang=lang, legend=legend, votes=votes)
 
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot the nodes and the resources that currently run on them.
+        """Plot a graph of what runs where, and of the constraints that hold it there.
 
-        The lines are the edges of ``Session.placement_graph()``. The plot also shows fail counts, bans, and instances
-        that the cluster incorrectly reports as running. Scissors mark the hosts that a node cannot reach.
+        Solid lines are the edges of ``Session.placement_graph()``, and dotted lines are instances that have failed or
+        are changing. Dashed lines are bans and preferences, and arrows are ordering and colocation constraints.
 
         Parameters
         ----------
@@ -115,7 +116,7 @@ class PlotAccessor:
         Returns
         -------
         matplotlib.axes.Axes
-            The patch of each running instance has the gid ``running:RESOURCE@NODE``.
+            The edge of each running instance has the gid ``running:RESOURCE@NODE``.
         """
         view = build_cluster_view(self._session)
         if (names := self._find_primitives(resource)) is not None:
@@ -125,8 +126,8 @@ class PlotAccessor:
     def failcounts(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot the fail count of each resource on each node over time.
 
-        Dashed lines show ``migration-threshold``, bands show outages, and triangles mark actions and fencing. If the
-        Axes already shows a session, the new lines get other colors, and the bands and triangles are left out.
+        A strip above the counts shows which node provided the service, and when it was down. If the Axes already shows
+        a session, the new lines get other colors, and the strip is left out.
 
         Parameters
         ----------
@@ -135,14 +136,14 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, ``label`` (the name of the session in the legend), and properties of
-            the lines, such as ``color``.
+            The common keywords of `PlotAccessor`, ``label`` (the name of the session), ``votes=True`` (adds a strip
+            with the votes), and properties of the lines, such as ``color``.
 
         Returns
         -------
         matplotlib.axes.Axes
             x is in simulated seconds and y is the fail count. INFINITY, and a threshold far above all counts, have
-            labeled levels above a break in the axis. Each line has the gid ``failcount:RESOURCE@NODE``.
+            labeled levels above the end of the axis. Each line has the gid ``failcount:RESOURCE@NODE``.
         """
         return self._draw("failcounts", self._select_timeline(resource), ax, **kwargs)
 

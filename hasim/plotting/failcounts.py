@@ -1,67 +1,75 @@
-"""The fail-count timeline."""
+"""The timeline: a strip for the service, and optionally one for the votes, above the fail counts."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
-from math import ceil
-from typing import Any, Final
+from itertools import groupby, pairwise
+from typing import Any, Final, NamedTuple
+from weakref import WeakKeyDictionary
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.cbook import normalize_kwargs
-from matplotlib.collections import LineCollection
 from matplotlib.colors import to_hex
 from matplotlib.lines import Line2D
-from matplotlib.patches import Patch
 from matplotlib.text import Text
 from matplotlib.ticker import MaxNLocator
+from matplotlib.transforms import Affine2D
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
 from hasim.plotting._axes import (
-    LabelUpdater,
+    SMALL_FONT_SCALE,
+    blend,
     check_axes,
     create_axes,
     finish_axes,
+    get_background,
     get_font_size,
     get_palette,
     get_size,
-    get_small_font_size,
     get_title,
     measure_text,
     shorten_text,
 )
-from hasim.plotting._time_axis import (
-    add_label,
-    convert_to_points,
-    draw_actions,
-    draw_outages,
-    get_action_height,
-    get_node_colors,
-    get_series_colors,
-    place_label,
-    resolve_source,
-    set_time_axis,
-)
+from hasim.plotting._marks import DASHED, LINE_HEIGHT, Box, Curve, Label, Mark, Rect, Scene, draw_marks, format_gid
+from hasim.plotting._sugiyama import Point
+from hasim.plotting._time_axis import get_node_colors, get_series_colors, resolve_source
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import ThresholdInterval, Timeline
-from hasim.views.timeline_series import build_failcount_series, describe_failcounts, describe_outages
+from hasim.views.cluster import ClusterView
+from hasim.views.timeline_series import Moment, build_failcount_series, describe_downtime, describe_failcounts
 
-STRIP_HEIGHT = 2.3
-"""The height of a plot without failures in a combined figure, as a multiple of the font size."""
-_DECORATIONS = ("outages", "action", "threshold", "axis-break")
+# These lengths are multiples of the font size.
+_STRIP_HEIGHT, _STRIP_PITCH, _MIN_OUTAGE_WIDTH, _BASELINE = 1.6, 3.1, 0.2, 0.5
+_MIN_SECONDS: Final = 20
+_LEAD_IN_FRACTION: Final = 0.2
 _LINE_STYLES: Final = ("-", "--", ":", "-.")
-_MARKERS = "osD^P"
+_CURSOR_STYLE, _THRESHOLD_STYLE, _ZERO_STYLE, _FIRST_SERIES_STYLE = range(4)
 
 
-class _CountLine(Line2D):
-    """A line that keeps its data, so that the axis can be rescaled when another session is added to the Axes."""
+class _Series(NamedTuple):
+    resource: str
+    node: str
+    points: list[tuple[float, int]]
+    thresholds: list[ThresholdInterval]
+    style: dict[str, Any]
 
-    counts: Sequence[int] = ()
-    thresholds: Sequence[ThresholdInterval] = ()
-    resources: Sequence[str] = ()
+
+class _Period(NamedTuple):
+    """A part of a strip, in seconds. `labels` are ordered from long to short."""
+
+    start: float
+    end: float
+    labels: tuple[str, ...]
+    fill: str
+    gid: str
+
+
+_SERIES: Final[WeakKeyDictionary[Artist, list[_Series]]] = WeakKeyDictionary()
+"""The data behind each drawn artist, so that the plot can be rescaled when another session is added to its Axes."""
 
 
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
@@ -76,177 +84,245 @@ def plot_failcounts(
     lang: str | None = None,
     legend: bool = True,
     label: str | None = None,
-    label_actions: bool = True,
+    votes: bool = False,
+    moments: Sequence[Moment] = (),
     **style: Any,
 ) -> Axes:
-    """Plot the fail counts of a session or timeline. See `PlotAccessor.failcounts`."""
-    timeline, lang = resolve_source(source, lang)
+    """Plot a session or timeline up to its end, or up to each of the `moments`. See `PlotAccessor.failcounts`."""
+    timeline, lang = resolve_source(source, lang, 0)
     style = normalize_kwargs(style, Line2D)
     Line2D([], [], **style)  # Fail before a figure is created.
     ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
-    earlier = [line for line in ax.lines if isinstance(line, _CountLine)]
-    for artist in ax.get_children() if earlier else ():
-        if str(artist.get_gid()).startswith(_DECORATIONS):
+    earlier: list[_Series] = []
+    for artist in ax.get_children():
+        if artist in _SERIES:
+            earlier = _SERIES.pop(artist)
             artist.remove()
-    set_time_axis(ax, timeline, lang)
-    lines = [*earlier, *_draw_series(ax, timeline, earlier, label, style, lang)]
+    series = [*earlier, *_list_series(ax, timeline, lang, label, style, len(earlier))]
     alt_text = describe_failcounts(timeline, lang)
     if earlier:
-        timeline = Timeline(timeline.start, timeline.end)
-    height, size = get_size(ax)[1], get_small_font_size()
-    counts = {count for line in lines for count in line.counts}
-    is_strip = counts == {0} and height < 2 * STRIP_HEIGHT * size
-    thresholds = [] if is_strip else [row for line in lines for row in line.thresholds]
-    linear_max, levels = _assign_levels(counts, {row.threshold for row in thresholds})
-    for line in lines:
-        line.set_ydata([levels.get(count, count) for count in line.counts])
-    labeled = [line for line in ax.lines if not str(line.get_label()).startswith("_")]
-    labels = [*(str(line.get_label()) for line in labeled), *filter(None, [describe_outages(timeline, lang)])]
-    columns, rows = _fit_legend(ax, labels)
-
-    # The legend and the labels stay inside the Axes, so that no layout engine is needed.
-    reserved = legend * rows * 1.35 * size + 2 + (get_action_height() if label_actions and timeline.actions else 0)
-    top = max(0.3, 1 - reserved / height)
-    highest = max([linear_max, *levels.values()])
-    unit = 2 * height if is_strip else max(top * height - size - 9, 0.2 * height) / highest
-    ax.set_ylim(-4 / unit, (height - 4) / unit)
-    _set_count_axis(ax, 0 if is_strip else linear_max, levels, unit)
-    ax.set_ylabel("" if is_strip else translate("plot.failcounts.axis", lang))
-    _draw_thresholds(ax, thresholds, {name for line in lines for name in line.resources}, levels, unit)
-    draw_actions(ax, timeline, lang, top, labels=label_actions)
-    bands = draw_outages(ax, timeline, lang, top)
-    if legend:
-        _draw_legend(ax, labeled, bands, columns, rows, lang)
-    elif previous := ax.get_legend():
-        previous.remove()
+        timeline = Timeline(timeline.start, max(item.points[-1][0] for item in series))
+    layout = _TimelineLayout(ax, timeline, series, lang, votes=votes)
+    states: list[tuple[float, ClusterView | None]] = [(moment.locate(timeline), moment.view) for moment in moments]
+    states = states or [(timeline.end, None)]
+    layout.label_axes([time for time, _ in states])
+    marks = [layout.list_marks(time, view, legend=legend) for time, view in states]
+    artists = draw_marks(ax, marks, layout.to_data + ax.transData, layout.styles)
+    _SERIES.update(dict.fromkeys(artists, series))
+    ax.callbacks.connect("xlim_changed", partial(_clip_artists, artists))
+    ax.callbacks.connect("ylim_changed", partial(_clip_artists, artists))
     title = (earlier and get_title(ax)) or translate("plot.failcounts.title", lang)
     return finish_axes(ax, title, f"{ax.get_label()} {alt_text}" if earlier else alt_text)
 
 
-def _assign_levels(counts: set[int], thresholds: set[int]) -> tuple[int, dict[int, float]]:
-    """Return the maximum of the linear scale, and the y position of each value above that maximum."""
-    largest = max([1, *(count for count in counts if count < INFINITY)])
-    linear_max = max([largest, *(value for value in thresholds if value <= max(10, 3 * largest))])
-    beyond = sorted(value for value in counts | thresholds if value > linear_max)
-    return linear_max, {value: linear_max * (1 + 0.6 * rank) for rank, value in enumerate(beyond, 1)}
+def _clip_artists(artists: Sequence[Artist], ax: Axes) -> None:
+    """Hide what lies outside the limits that the user has set."""
+    for artist in artists:
+        if isinstance(artist, Text):
+            artist.set_visible(ax.bbox.padded(1).contains(*artist.get_transform().transform(artist.get_position())))
+        else:
+            artist.set_clip_on(True)
 
 
-def _set_count_axis(ax: Axes, linear_max: int, levels: Mapping[int, float], unit: float) -> None:
-    bins = max(1, min(5, int(linear_max * unit / (1.2 * get_font_size()))))
-    values = MaxNLocator(bins, integer=True).tick_values(0, linear_max) if bins > 1 else (0, linear_max)
-    highest = max(0, min([linear_max, *(level - get_font_size() / unit for level in levels.values())]))
-    ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= highest}
-    ticks |= {level: "INFINITY" if value >= INFINITY else str(value) for value, level in levels.items()}
-    ax.set_yticks(list(ticks), list(ticks.values()))
-    if levels:
-        x, y, step = 3 / get_size(ax)[0], 1.3 * linear_max, 1.2 / unit
-        slashes = [[(-x, y + shift - step), (x, y + shift + step)] for shift in (-step, step)]
-        color = ax.spines["left"].get_edgecolor()
-        axis_break = LineCollection(slashes, transform=ax.get_yaxis_transform(), color=color, lw=0.8, clip_on=False)
-        axis_break.set_gid("axis-break")
-        ax.add_collection(axis_break, autolim=False)
-
-
-def _draw_series(
-    ax: Axes, timeline: Timeline, earlier: list[_CountLine], label: str | None, style: dict[str, Any], lang: str
-) -> list[_CountLine]:
-    colors, lines = get_node_colors(ax, timeline), []
-    if earlier:
-        used = {to_hex(line.get_color()) for line in earlier}
-        unused = sorted(get_series_colors(ax), key=lambda color: to_hex(color) in used)
-        failed = dict.fromkeys([row.node for row in timeline.fail_counts] or [""])
-        colors = {node: unused[index % len(unused)] for index, node in enumerate(failed)}
+def _list_series(
+    ax: Axes, timeline: Timeline, lang: str, label: str | None, style: dict[str, Any], offset: int
+) -> Iterator[_Series]:
+    """Yield the lines of a session. `offset` is the number of lines that the Axes already has."""
+    colors, cycle = get_node_colors(ax, timeline), get_series_colors(ax)
     series = build_failcount_series(timeline) or {("", ""): [(timeline.start, 0), (timeline.end, 0)]}
-    for index, ((resource, node), points) in enumerate(series.items(), len(earlier)):
-        times, counts = zip(*points, strict=True)
-        name = translate(
-            "plot.failcounts.series" if node else "plot.failcounts.empty", lang, resource=resource, node=node
-        )
-        line = _CountLine(
-            times,
-            [0] * len(times),
-            drawstyle="steps-post",
-            color=colors.get(node, get_palette(ax).ok),
-            linestyle=_LINE_STYLES[index % len(_LINE_STYLES)],
-            marker=_MARKERS[index % len(_MARKERS)] if node else "",
-            markersize=4,
-            markevery=[position for position, count in enumerate(counts[:-1]) if count],
-            label=name if label is None else label if len(series) == 1 else f"{label}: {name}",
-            gid=f"failcount:{resource}@{node}" if node else None,
-        )
-        line.set(**style)
-        line.counts, line.resources = counts, [resource] if node else timeline.primitives
-        line.thresholds = [row for row in timeline.thresholds if row.resource in line.resources]
-        ax.add_line(line)
-        lines.append(line)
-    return lines
+    for index, ((resource, node), points) in enumerate(series.items()):
+        key = "plot.failcounts.series" if node else "plot.failcounts.empty"
+        name = translate(key, lang, resource=resource, node=node)
+        rank = offset + [other for other, at in series if at == node].index(resource)
+        is_compared = offset or label is not None
+        defaults = {
+            "color": cycle[(offset + index) % len(cycle)] if is_compared else colors.get(node, get_palette(ax).muted),
+            "linestyle": _LINE_STYLES[rank % len(_LINE_STYLES)],
+            "linewidth": 1.8,
+            "drawstyle": "steps-post",
+            "label": name if label is None else label if len(series) == 1 else f"{label}: {name}",
+        }
+        owners = [resource] if node else timeline.primitives
+        yield _Series(resource, node, points, [row for row in timeline.thresholds if row.resource in owners], defaults | style)
 
 
-def _draw_thresholds(
-    ax: Axes, thresholds: Sequence[ThresholdInterval], resources: set[str], levels: Mapping[int, float], unit: float
-) -> None:
-    by_value = defaultdict(list)
-    for row in thresholds:
-        by_value[row.threshold].append(row)
-    color, size, width = get_palette(ax).muted, get_small_font_size(), get_size(ax)[0]
-    ceiling, (left, right) = float("inf"), ax.get_xlim()
-    for value, rows in sorted(by_value.items(), reverse=True):
-        y = levels.get(value, value)
-        periods = sorted({(max(row.start, left), right if row.end is None else row.end) for row in rows})
-        merged = [periods[0]]  # Overlapping dashed lines would look solid.
-        for start, end in periods[1:]:
-            if end > merged[-1][1]:
-                merged.append((max(start, merged[-1][1]), end))
-        segments = [[(start, y), (end, y)] for start, end in merged]
-        line = LineCollection(segments, color=color, ls="--", lw=0.9, zorder=1.8, gid=f"threshold:{value}")
-        ax.add_collection(line, autolim=False)
-        if (ceiling - y) * unit < size:
-            continue
-        names = list(dict.fromkeys(row.resource for row in rows))
-        label = f"migration-threshold={value}"
-        if set(names) != resources:
-            owners = ", ".join(names) if len(names) < 3 else f"{names[0]} +{len(names) - 1}"
-            label += f" ({shorten_text(owners, width - measure_text(label, size) - 2 * size, size)})"
-        text = add_label(ax, y + 3.5 / unit, label, color=color, gid="threshold-label")
-        arrange = partial(_arrange_threshold, ax, text, merged[0][0], merged[-1][1])
-        ax.add_artist(LabelUpdater(arrange, "threshold-updater"))
-        ceiling = y
+def _list_service_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Period]:
+    palette, colors = get_palette(ax), get_node_colors(ax, timeline)
+    for span in timeline.service_spans:
+        labels: tuple[str, ...] = (translate("plot.service.down", lang),)
+        fill = palette.error
+        if span.nodes:
+            count = [translate("plot.history.nodes", lang, count=len(span.nodes))] if span.nodes[1:] else []
+            labels = (" + ".join(span.nodes), *count)
+            fill = blend(ax, palette.muted if count else colors.get(span.nodes[0], palette.muted), 0.22)
+        yield _Period(span.start / 1000, span.end / 1000, labels, fill, f"service:{','.join(span.nodes)}")
 
 
-def _arrange_threshold(ax: Axes, label: Text, start: float, end: float) -> None:
-    (left, right), (bottom, top) = ax.get_xlim(), ax.get_ylim()
-    limit = get_size(ax)[0] - measure_text(label.get_text(), float(label.get_fontsize()))
-    is_visible = start < right and end > left and bottom < label.get_position()[1] < top
-    place_label(ax, label, max(3, min(convert_to_points(ax, start), limit)) if is_visible else None)
+def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Period]:
+    """Yield the votes of the quorate partition, or else of the largest one."""
+
+    def count_votes(time: float) -> tuple[bool, int, int]:
+        rows = (row.membership for row in timeline.membership if row.start <= time and (row.end is None or time < row.end))
+        return max(((state == "quorate", votes, expected) for state, votes, expected in rows), default=(False, 0, 0))
+
+    times, palette = sorted({row.start for row in timeline.membership}), get_palette(ax)
+    changes = [(next(run), state) for state, run in groupby(times, count_votes)]
+    ends = [*(time for time, _ in changes[1:]), timeline.end]
+    for (start, (is_quorate, votes, expected)), end in zip(changes, ends, strict=False):
+        if expected:
+            state = translate(f"plot.history.votes.{'quorate' if is_quorate else 'inquorate'}", lang)
+            fill = blend(ax, palette.ok, 0.3 if votes == expected else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
+            yield _Period(start, end, (f"{votes}/{expected} {state}", f"{votes}/{expected}", str(votes)), fill, f"votes:{votes}")
 
 
-def _fit_legend(ax: Axes, labels: Sequence[str]) -> tuple[int, int]:
-    """Return the column and row counts that keep the legend within about a third of the Axes height."""
-    (width, height), size = get_size(ax), get_small_font_size()
-    widths = sorted((measure_text(label, size) + 3.1 * size for label in labels), reverse=True)
-    columns = max([1, *(count for count in range(1, len(widths) + 1) if sum(widths[:count]) <= width + size)])
-    return columns, min(ceil(len(labels) / columns), max(ceil(3 / columns), int(height / (3.9 * size))))
+class _TimelineLayout:
+    """The scales of the timeline, which all moments share."""
 
+    def __init__(self, ax: Axes, timeline: Timeline, series: list[_Series], lang: str, *, votes: bool) -> None:
+        self.ax, self.timeline, self.series, self.lang, self.palette = ax, timeline, series, lang, get_palette(ax)
+        self.width, self.height = (length / get_font_size() for length in get_size(ax))
+        self.strips: list[tuple[str, list[_Period]]] = []
+        if timeline.service_spans:
+            name = timeline.main_resource or translate("plot.service.website", lang)
+            self.strips.append((name, list(_list_service_periods(ax, timeline, lang))))
+        if votes:
+            self.strips.append((translate("plot.votes", lang), list(_list_vote_periods(ax, timeline, lang))))
+        del self.strips[max(0, int((self.height - 4) / _STRIP_PITCH)) :]
+        self.top = len(self.strips) * _STRIP_PITCH + 1.4
+        self.left, self.right = self._choose_time_range()
 
-def _draw_legend(ax: Axes, lines: list[Line2D], bands: Sequence[Artist], columns: int, rows: int, lang: str) -> None:
-    handles: list[Artist] = list(lines)
-    capacity, size = columns * rows - len(bands), get_small_font_size()
-    if len(lines) > capacity:
-        highest = sorted(lines, key=lambda line: -line.get_path().get_extents().y1)[: capacity - 1]
-        handles = [*highest, Patch(visible=False, label=translate("plot.more", lang, count=len(lines) - len(highest)))]
-    handles += bands
-    ax.legend(
-        handles,
-        [shorten_text(str(handle.get_label()), get_size(ax)[0] - 3 * size, size) for handle in handles],
-        loc="upper left",
-        ncols=columns,
-        fontsize=size,
-        frameon=False,
-        bbox_to_anchor=(0.015, 1),
-        borderaxespad=0,
-        borderpad=0,
-        columnspacing=0.8,
-        handlelength=1.8,
-        handletextpad=0.4,
-        labelspacing=0.25,
-    )
+        counts = {count for item in series for _, count in item.points}
+        thresholds = {row.threshold for item in series for row in item.thresholds}
+        largest = max([1, *(count for count in counts if count < INFINITY)])
+        self.linear_max = max([largest, *(value for value in thresholds if value <= max(10, 3 * largest))])
+        beyond = sorted(value for value in counts | thresholds if value > self.linear_max)
+        self.levels = {value: self.linear_max * (1 + 0.5 * rank) for rank, value in enumerate(beyond, 1)}
+        self.highest = max([self.linear_max, *self.levels.values()])
+        self.unit = max(1, self.height - _BASELINE - self.top - 1.3) / self.highest
+        self.y_max = (self.height - _BASELINE) / self.unit
+        self.to_data = Affine2D().scale((self.right - self.left) / self.width, -1 / self.unit).translate(self.left, self.y_max)
+        self.styles: list[dict[str, Any]] = [
+            {"color": self.palette.text, "linewidth": 1, "marker": "o", "markevery": [0], "zorder": 2.4},
+            {"color": self.palette.muted, "linewidth": 0.8, "linestyle": DASHED, "zorder": 1.5},
+            {"color": self.palette.muted, "linewidth": 1.8},
+            *(item.style for item in series),
+        ]
+
+    def _choose_time_range(self) -> tuple[float, float]:
+        left, span = self.timeline.start, max(_MIN_SECONDS, 1.02 * (self.timeline.end - self.timeline.start))
+        limits = [left, left + span, *(() if self.ax.get_autoscalex_on() else self.ax.get_xlim())]  # It may be shared.
+        for first in self.timeline.service_spans[:1]:
+            if first.nodes and left == first.start == 0 and first.end < 1000:  # Keep the initial state visible.
+                limits.append(-_LEAD_IN_FRACTION * span)
+        return min(limits), max(limits)
+
+    def _locate(self, time: float, level: float = 0) -> Point:
+        return (time - self.left) / (self.right - self.left) * self.width, (self.y_max - level) * self.unit
+
+    def label_axes(self, times: Sequence[float]) -> None:
+        """Set the limits and the ticks. The tick of INFINITY appears when a count reaches it."""
+        ax, bins = self.ax, max(1, min(4, int(self.linear_max * self.unit / 1.3)))
+        ax.set_gid("time")
+        ax.set_xlim(self.left, self.right)
+        ax.set_ylim(-_BASELINE / self.unit, self.y_max)
+        ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(self.width / 5))), steps=[1, 2, 3, 5, 10]))
+        ax.xaxis.set_major_formatter(lambda time, _: f"{time:.10g}" if time >= 0 else "")
+        ax.set_xlabel(translate("plot.time", self.lang))
+        values = MaxNLocator(bins, integer=True).tick_values(0, self.linear_max) if bins > 1 else (0, self.linear_max)
+        limit = max(0, min([self.linear_max, *(level - 1 / self.unit for level in self.levels.values())]))
+        ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= limit}
+        ticks |= {level: "∞" if value >= INFINITY else str(value) for value, level in self.levels.items()}
+        ax.set_yticks(list(ticks), list(ticks.values()))
+        if reached := [time for item in self.series for time, count in item.points if count >= INFINITY]:
+            ax.yaxis.get_major_ticks()[-1].set_gid(format_gid("infinity", [time >= min(reached) for time in times]))
+        ax.spines[["top", "right"]].set_visible(False)
+        ax.spines["left"].set_bounds(0, self.linear_max)
+
+    def list_marks(self, time: float, view: ClusterView | None, *, legend: bool) -> list[Mark]:
+        """Return what has happened up to `time`. With a `view`, a cursor marks that time."""
+        scene = Scene(self.ax, self.width, self.height)
+        for row, (name, periods) in enumerate(self.strips):
+            self._add_strip(scene, row * _STRIP_PITCH, name, periods, time)
+        if self.strips:
+            texts = describe_downtime(self.timeline, time, self.lang)
+            scene.place(Label(self.width, 0.6, text, self.palette.error, "right", gid="downtime") for text in texts)
+        scene.add(Label(0, self.top - 0.7, translate("plot.failcounts.axis", self.lang), align="left"))
+        if view is not None:
+            ends = ((time, -_BASELINE / self.unit), (time, self.y_max - 1.2 / self.unit))
+            # Events that are less than a pixel apart share their artists.
+            scene.marks.append(Curve(tuple((self._snap(x), y) for x, y in ends), _CURSOR_STYLE, "cursor"))
+        lines = list(self._add_lines(scene, time, view))
+        self._add_thresholds(scene, time)
+        for text, color, corners in sorted(lines, key=lambda line: line[2][-1][1]) if legend else ():
+            scene.place(self._list_line_labels(shorten_text(text, self.width - 1, SMALL_FONT_SCALE), color, corners))
+        return scene.marks
+
+    def _snap(self, time: float) -> float:
+        step = (self.right - self.left) / self.width / 12
+        return self.timeline.end - step * int((self.timeline.end - time) / step)
+
+    def _add_strip(self, scene: Scene, top: float, name: str, periods: Sequence[_Period], time: float) -> None:
+        scene.add(Label(0, top + 0.6, shorten_text(name, 0.4 * self.width, SMALL_FONT_SCALE), align="left"))
+        y = top + 1.25 + _STRIP_HEIGHT / 2
+        scene.add(Box(Rect(self.width / 2, y, self.width, _STRIP_HEIGHT), self.palette.surface, zorder=1))
+        for period in periods:
+            if period.start > time or period.end < self.left:
+                continue
+            is_down = period.fill == self.palette.error
+            left = 0 if period is periods[0] and not (period.start or is_down) else max(0, self._locate(period.start)[0])
+            width = max(self._locate(min(period.end, self._snap(time)))[0] - left, _MIN_OUTAGE_WIDTH)
+            rect = Rect(left + width / 2, y, width, _STRIP_HEIGHT)
+            scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=period.gid))
+            for text in [text for text in period.labels if measure_text(text, SMALL_FONT_SCALE) + 0.4 <= width][:1]:
+                scene.marks.append(Label(left + 0.3, y, text, get_background(self.ax) if is_down else None, "left"))
+
+    def _add_lines(self, scene: Scene, time: float, view: ClusterView | None) -> Iterator[tuple[str, Any, list[Point]]]:
+        """Add the fail counts, and yield the label, the color and the corners of each line."""
+        counts = {item.id: item.fail_counts for item in view.resources} if view else {}
+        curves = []
+        for style, item in enumerate(self.series, _FIRST_SERIES_STYLE):
+            points = item.points
+            if view is not None:  # Several events can share a millisecond, so only the view has the current count.
+                current = counts.get(item.resource, {}).get(item.node, 0)
+                points = [(at, count) for at, count in points[:-1] if at < time or (at == time and count == current)]
+                points.append((self._snap(time), current))
+            if not item.node or any(count for _, count in points):
+                levels = tuple((at, self.levels.get(count, count)) for at, count in points)
+                curves.append(Curve(levels, style, f"failcount:{item.resource}@{item.node}" if item.node else "zero"))
+        for curve in curves or [Curve(((self.timeline.start, 0), (self._snap(time), 0)), _ZERO_STYLE, "zero")]:
+            corners = [self._locate(*curve.points[0])]
+            for x, y in (self._locate(*point) for point in curve.points):
+                corners += [(x, corners[-1][1]), (x, y)]
+            scene.add_line(curve, corners)
+            properties = self.styles[curve.style]
+            color = to_hex(properties["color"])
+            yield properties.get("label", translate("plot.failcounts.empty", self.lang)), color, corners
+
+    def _list_line_labels(self, text: str, color: str, corners: list[Point]) -> Iterator[Label]:
+        """Yield positions along the horizontal parts of a line, from the highest to the lowest."""
+        width = measure_text(text, SMALL_FONT_SCALE)
+        plateaus = sorted({(a[1], a[0], b[0]) for a, b in pairwise(corners) if a[1] == b[1]} | {(corners[-1][1], corners[-1][0], corners[-1][0])})
+        raised = [plateau for plateau in plateaus if plateau[0] < self._locate(0)[1]]
+        for offsets in ((-0.75, 0.8), (0.8 + LINE_HEIGHT, -0.75 - LINE_HEIGHT, 0.8 + 2 * LINE_HEIGHT)):
+            for y, left, right in (raised or plateaus)[:6]:
+                for x in (left + 0.3, left - width - 0.4, right + 0.4):
+                    if x > 0 and x + width <= self.width:
+                        yield from (Label(x, y + offset, text, color, "left") for offset in offsets)
+        yield Label(self.width - 0.6, plateaus[0][0] + 0.8, text, color, "right")
+
+    def _add_thresholds(self, scene: Scene, time: float) -> None:
+        periods = defaultdict(set)
+        for row in (row for item in self.series for row in item.thresholds if row.start <= time):
+            end = self.right if row.end is None or row.end > time else row.end
+            periods[row.threshold].add((max(row.start, self.timeline.start), end))
+        labels = []
+        for value, spans in sorted(periods.items(), reverse=True):
+            level, covered = self.levels.get(value, value), self.left
+            for start, end in sorted(spans):
+                if end > covered:  # Overlapping dashed lines would look solid.
+                    ends, covered = ((max(start, covered), level), (end, level)), end
+                    scene.add_line(Curve(ends, _THRESHOLD_STYLE, f"threshold:{value}"), [self._locate(*at) for at in ends])
+            x, y = self._locate(min(spans)[0], level)
+            text = "migration-threshold"
+            labels.append(Label(min(x + 0.3, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left"))
+        scene.place(labels)

@@ -6,8 +6,9 @@ matplotlib is imported on first use, so this module can be imported where it is 
 from __future__ import annotations
 
 import io
+import re
 from base64 import b64encode
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from html import escape
 from importlib import import_module
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
     from hasim.replay.replay import Replay
+    from hasim.views.timeline_series import Moment
 
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
@@ -30,7 +32,7 @@ _MAX_PIXELS: Final = 4000
 
 
 class TimeAxis(TypedDict):
-    """The range and position of a time axis; see `RenderedPlot`."""
+    """The range of a time axis in simulated seconds, and its edges as fractions of the image from the top left."""
 
     start: float
     end: float
@@ -41,18 +43,13 @@ class TimeAxis(TypedDict):
 
 
 class RenderedPlot(NamedTuple):
-    """An encoded image with its alternative text and its size in CSS pixels.
-
-    If the image has a time axis, `time_axis` holds its ``start`` and ``end`` in simulated seconds, and its ``left``,
-    ``right``, ``top`` and ``bottom`` as fractions of the image, measured from the top left corner.
-    """
+    """An encoded image with its alternative text and its size in CSS pixels."""
 
     data: bytes
     mime_type: str
     alt_text: str
     width: int
     height: int
-    time_axis: TimeAxis | None = None
 
     def to_base64(self) -> str:
         """Return the image data as Base64."""
@@ -107,22 +104,42 @@ def encode_figure(
     (image.quantize(method=Image.Quantize.FASTOCTREE) if compact else image).save(
         file, format="png", compress_level=6 if compact else 1
     )
-    return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height, _locate_time_axis(figure))
+    return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
 def _locate_time_axis(figure: Figure) -> TimeAxis | None:
-    axes = [ax for ax in figure.axes if ax.get_gid() == "time"]
-    if not axes:
-        return None
-    (start, end), upper, lower = axes[0].get_xlim(), axes[0].get_position(), axes[-1].get_position()
-    return {
-        "start": float(start),
-        "end": float(end),
-        "left": float(upper.x0),
-        "right": float(upper.x1),
-        "top": float(1 - upper.y1),
-        "bottom": float(1 - lower.y0),
-    }
+    for ax in figure.axes:
+        if ax.get_gid() == "time":
+            start, end, left, bottom, right, top = map(float, (*ax.get_xlim(), *ax.get_position().extents))
+            return {"start": start, "end": end, "left": left, "right": right, "top": 1 - top, "bottom": 1 - bottom}
+    return None
+
+
+def render_moments(
+    session: Replay, moments: Sequence[Moment], size: tuple[float, float], palette: Palette, **options: Any
+) -> tuple[str, str, TimeAxis | None]:
+    """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its time axis.
+
+    An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
+    `options` are passed to `plot_overview`.
+    """
+    with open_figure(palette=palette) as figure:
+        from matplotlib import rcParams
+        from matplotlib.backends.backend_svg import FigureCanvasSVG
+
+        from hasim.plotting._axes import get_alt_text
+        from hasim.plotting.overview import plot_overview
+
+        rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
+        width, height = (pixels / CSS_DPI for pixels in size)
+        plot_overview(session, figure=figure, width=width, height=height, recent=True, moments=moments, **options)
+        figure.set_frameon(False)
+        canvas: Any = FigureCanvasSVG(figure)
+        canvas.print_svg(file := io.StringIO(), metadata=dict.fromkeys(("Creator", "Date", "Format", "Type")))
+    # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
+    svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", file.getvalue(), flags=re.DOTALL)
+    svg = re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
+    return svg, get_alt_text(figure), _locate_time_axis(figure)
 
 
 def render_overview(
@@ -133,14 +150,14 @@ def render_overview(
     palette: Palette = LIGHT,
     pixel_ratio: float = 2,
     file_format: str = "png",
-    scores_of: str = "",
+    votes: bool = False,
 ) -> RenderedPlot:
     """Render the placement and the recent fail counts at `size` CSS pixels, or compactly for a cell's output."""
     with open_figure(palette=palette) as figure:
         from hasim.plotting.overview import plot_overview
 
         width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
-        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, scores_of=scores_of)
+        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, votes=votes)
         return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 
@@ -151,7 +168,7 @@ def render_plot(
     with open_figure(palette=palette) as figure:
         module = import_module(f"hasim.plotting.{kind}")
         # The size of these plots does not depend on text.
-        options = {} if kind in ("history", "failcounts") else {"lang": lang}
+        options = {} if kind in ("placement", "history", "failcounts") else {"lang": lang}
         figure.set_size_inches(module.suggest_size(*args, **options))
         if kind == "placement":
             ax = module.add_fixed_axes(figure)

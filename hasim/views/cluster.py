@@ -10,6 +10,7 @@ from typing import Final, Literal, TypeAlias
 
 from hasim.cib import INFINITY
 from hasim.views.mechanisms import Mechanisms
+from hasim.views.session_protocol import SchedulerInput
 
 MEMBER_STATES: Final = frozenset({"online", "standby", "maintenance"})
 """The states of a node that is a cluster member."""
@@ -236,6 +237,8 @@ class ClusterView:
     mechanisms : Mechanisms
         Votes, links, fencing, storage and timers.
     move_constraints : tuple of MoveConstraintView
+    scheduler_input : SchedulerInput or None
+        The source of the constraints, which are evaluated only for a plot.
     """
 
     nodes: tuple[NodeView, ...]
@@ -249,6 +252,7 @@ class ClusterView:
     clock: str = field(default="", compare=False)
     mechanisms: Mechanisms = field(default_factory=Mechanisms, compare=False)
     move_constraints: tuple[MoveConstraintView, ...] = field(default=(), compare=False)
+    scheduler_input: SchedulerInput | None = field(default=None, compare=False, repr=False)
 
     @cached_property
     def instances(self) -> tuple[InstanceView, ...]:

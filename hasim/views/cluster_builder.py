@@ -143,7 +143,7 @@ def _collect_cib(cib: Cib) -> ClusterView:
         for name, state in report.nodes.items()
     )
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
-    return ClusterView(nodes, tuple(_collect_resources(cib, current, {"": report}, actual, {})), has_network=False)
+    return ClusterView(nodes, tuple(_collect_resources(cib, current, {"": report}, actual, {})), has_network=False, scheduler_input=current)
 
 
 def _collect_world(world: World) -> ClusterView:
@@ -179,6 +179,7 @@ def _collect_world(world: World) -> ClusterView:
         time=world.time,
         clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
         mechanisms=mechanisms,
+        scheduler_input=current,
         move_constraints=tuple(_collect_move_constraints(cib)) if cib and reports else (),
     )
 

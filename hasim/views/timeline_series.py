@@ -11,6 +11,8 @@ from typing import NamedTuple
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, translate
 from hasim.replay.timeline import ActionMarker, PlacementInterval, Timeline
+from hasim.views.cluster import ClusterView
+from hasim.views.service import format_seconds, measure_downtime
 
 RECENT_ACTIONS = 12
 """The number of recent actions shown in the figure that is displayed after each step."""
@@ -26,14 +28,26 @@ class PlacementSegment(NamedTuple):
     promoted: tuple[str, ...]
 
 
-def crop_to_recent(timeline: Timeline) -> Timeline:
+class Moment(NamedTuple):
+    """A frame or event of the diagram: its time in milliseconds, and the state that it shows."""
+
+    time: int
+    view: ClusterView
+
+    def locate(self, timeline: Timeline) -> float:
+        """Return the position on the timeline in seconds. The view of an event may already include its effects."""
+        changes = [*(span.start / 1000 for span in timeline.service_spans), *(row.time for row in timeline.fail_counts)]
+        return max([self.time / 1000, *(time for time in changes if time <= self.view.time / 1000)])
+
+
+def crop_to_recent(timeline: Timeline, keep_from: float) -> Timeline:
     """Limit a timeline to the last `RECENT_ACTIONS` actions, so that the latest step stays legible.
 
-    All outages are kept, because their total covers the whole session.
+    The time after `keep_from` is kept. So are all outages, because their total covers the whole session.
     """
     if len(timeline.actions) <= RECENT_ACTIONS:
         return timeline
-    first = timeline.actions[-RECENT_ACTIONS].time
+    first = min(keep_from, timeline.actions[-RECENT_ACTIONS].time)
     start = max(timeline.start, first - max(1, 0.03 * (timeline.end - first)))
     earlier = {(row.resource, row.node): row for row in timeline.fail_counts if row.time < start}
     carried = [row._replace(time=start, cause="initial") for row in earlier.values() if row.fail_count]
@@ -126,6 +140,17 @@ def describe_outages(timeline: Timeline, lang: str) -> str:
     return translate("plot.outage", lang, seconds=seconds) if periods else ""
 
 
+def describe_downtime(timeline: Timeline, time: float, lang: str) -> list[str]:
+    """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds."""
+    end = round(1000 * time)
+    outages = [span for span in timeline.service_spans if not span.nodes and span.start < end]
+    if not outages:
+        return []
+    seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (outages[-1:], outages))
+    keys = ("latest", "latest.short", "total") if outages[1:] else ("downtime",)
+    return [translate(f"plot.service.{key}", lang, seconds=seconds, total=total) for key in keys]
+
+
 def format_action(action: ActionMarker, lang: str) -> str:
     """Return the label of a marker. Words of a command are not translated."""
     return action.name if action.is_command else translate(f"plot.action.{action.name}", lang)
@@ -139,7 +164,7 @@ def describe_failcounts(timeline: Timeline, lang: str) -> str:
         clauses.append(f"{translate('plot.failcounts.series', lang, resource=resource, node=node)}: {values}")
     clauses = [
         *(_truncate(clauses, lang) or [translate("plot.failcounts.empty", lang)]),
-        describe_outages(timeline, lang),
+        *describe_downtime(timeline, timeline.end, lang)[:1],
     ]
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 

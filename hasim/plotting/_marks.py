@@ -1,0 +1,202 @@
+"""The labels, boxes and lines of a plot that can show several moments.
+
+A plot lists its marks for each moment, and each distinct mark becomes one artist. If a mark is missing from some
+moments, its gid ends with a mask such as ``|0110``, so that a page can switch between the moments of one SVG image.
+Lengths are multiples of the font size, and y points down.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
+from typing import Any, Final, NamedTuple, TypeAlias
+
+import networkx as nx
+from matplotlib.artist import Artist
+from matplotlib.axes import Axes
+from matplotlib.lines import Line2D
+from matplotlib.patches import FancyBboxPatch
+from matplotlib.text import Text
+from matplotlib.transforms import Transform, TransformedPatchPath
+
+from hasim.plotting._axes import SMALL_FONT_SCALE, get_background, get_font_size, measure_text
+from hasim.plotting._sugiyama import Point
+
+LINE_HEIGHT: Final = 1.15
+DASHED: Final = (0, (2.5, 2))
+LineStyle: TypeAlias = str | tuple[float, tuple[float, ...]]
+
+
+class Rect(NamedTuple):
+    """A rectangle, given by its center and its size."""
+
+    x: float
+    y: float
+    width: float
+    height: float
+
+    def overlaps(self, other: Rect) -> bool:
+        """Return whether the rectangles share an area."""
+        return (
+            2 * abs(self.x - other.x) < self.width + other.width
+            and 2 * abs(self.y - other.y) < self.height + other.height
+        )
+
+    def is_crossed_by(self, start: Point, end: Point) -> bool:
+        """Return whether a line segment passes through the rectangle."""
+        dx, dy = end[0] - start[0], end[1] - start[1]
+        distance = abs(dx * (self.y - start[1]) - dy * (self.x - start[0]))
+        return 2 * distance <= abs(dx) * self.height + abs(dy) * self.width and self.overlaps(
+            Rect(start[0] + dx / 2, start[1] + dy / 2, abs(dx), abs(dy))
+        )
+
+
+class Label(NamedTuple):
+    """One line of text, centered vertically on `y`."""
+
+    x: float
+    y: float
+    text: str
+    color: str | None = None
+    align: str = "center"
+    scale: float = SMALL_FONT_SCALE
+    bold: bool = False
+    gid: str = "label"
+
+    @property
+    def rect(self) -> Rect:
+        """The space that the text takes."""
+        width = measure_text(self.text, self.scale, bold=self.bold)
+        return Rect(self.x + {"left": 0.5, "center": 0, "right": -0.5}[self.align] * width, self.y, width + 0.2, 1.1)
+
+
+class Box(NamedTuple):
+    """A filled rectangle."""
+
+    rect: Rect
+    fill: str
+    outline: str = "none"
+    rounding: float = 0
+    style: LineStyle = "-"
+    zorder: float = 2
+    gid: str = "box"
+
+
+class Edge(NamedTuple):
+    """An edge of a graph. `bend` is the ``rad`` of matplotlib's arc3 connection style."""
+
+    start: Point
+    end: Point
+    color: str
+    width: float
+    style: LineStyle = "-"
+    bend: float = 0
+    has_arrow: bool = False
+    gid: str = "edge"
+
+    def locate(self, fraction: float) -> Point:
+        """Return the point at a fraction of the way from the start to the end."""
+        dx, dy = self.end[0] - self.start[0], self.end[1] - self.start[1]
+        bulge = 2 * fraction * (1 - fraction) * self.bend
+        return self.start[0] + fraction * dx - bulge * dy, self.start[1] + fraction * dy + bulge * dx
+
+
+class Curve(NamedTuple):
+    """A line in data coordinates. `style` is the index of its Line2D properties in the list given to `draw_marks`."""
+
+    points: tuple[Point, ...]
+    style: int
+    gid: str
+
+
+Mark: TypeAlias = Label | Box | Edge | Curve
+
+
+class Scene:
+    """The marks of one moment, and the space that is still free for labels."""
+
+    def __init__(self, ax: Axes, width: float, height: float) -> None:
+        self.marks: list[Mark] = []
+        self._ax, self._width, self._height = ax, width, height
+        self._taken: list[Rect] = []
+        self._segments: list[tuple[Point, Point]] = []
+
+    def add(self, mark: Label | Box) -> None:
+        """Add a mark that later labels must not overlap."""
+        self.marks.append(mark)
+        self._taken.append(mark.rect)
+
+    def add_line(self, mark: Edge | Curve, points: Iterable[Point]) -> None:
+        """Add a line through `points`, which later labels avoid if they can."""
+        self.marks.append(mark)
+        self._segments += pairwise(points)
+
+    def place(self, candidates: Iterable[Label], *, may_cover: bool = True) -> bool:
+        """Add the first label that is in free space, or else the first that only covers lines. Return the success."""
+        fallback = None
+        for label in candidates:
+            x, y, width, height = rect = label.rect
+            is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
+            if not is_inside or abs(2 * y - self._height) + height > self._height or any(map(rect.overlaps, self._taken)):
+                continue
+            if not any(rect.is_crossed_by(*segment) for segment in self._segments):
+                self.add(label)
+                return True
+            fallback = fallback or label
+        if fallback is None or not may_cover:
+            return False
+        self.marks.append(Box(fallback.rect, get_background(self._ax) + "dd", zorder=2.5))
+        self.add(fallback)
+        return True
+
+
+def format_gid(name: str, visible: Sequence[bool]) -> str:
+    """Return the gid of an artist, given whether it is visible at each moment."""
+    return name if all(visible) else f"{name}|{''.join('01'[flag] for flag in visible)}"
+
+
+def draw_marks(
+    ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform, styles: Sequence[dict[str, Any]] = ()
+) -> list[Artist]:
+    """Draw each distinct mark once, and return the artists."""
+    em, sets, artists = get_font_size(), [set(marks) for marks in moments], []
+    clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
+    for mark in dict.fromkeys(mark for marks in moments for mark in marks):
+        artist: Artist
+        if isinstance(mark, Edge):
+            artist = _draw_edge(ax, mark, em)
+        else:
+            artist = _create_artist(mark, em, styles)
+            artist.set_transform(ax.transData if isinstance(mark, Curve) else transform)
+            artist.set_clip_path(clip_path)  # type: ignore[arg-type]
+            ax.add_artist(artist)
+        artist.set_clip_on(False)
+        artist.set_gid(format_gid(mark.gid, [mark in marks for marks in sets]))
+        artists.append(artist)
+    return artists
+
+
+def _create_artist(mark: Label | Box | Curve, em: float, styles: Sequence[dict[str, Any]]) -> Artist:
+    if isinstance(mark, Label):
+        text = Text(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
+        text.set_fontsize(mark.scale * em)
+        text.set_fontweight("bold" if mark.bold else "normal")
+        return text
+    if isinstance(mark, Curve):
+        return Line2D([x for x, _ in mark.points], [y for _, y in mark.points], **styles[mark.style])
+    x, y, width, height = mark.rect
+    shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
+    style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}
+    return FancyBboxPatch((x - width / 2, y - height / 2), width, height, shape, zorder=mark.zorder, **style)
+
+
+def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
+    options: dict[str, Any] = {"edge_color": edge.color, "width": edge.width * em, "style": [edge.style]}
+    options["arrows"] = edge.has_arrow or bool(edge.bend)
+    if options["arrows"]:
+        options |= {"arrowstyle": "-|>" if edge.has_arrow else "-", "arrowsize": 0.9 * em, "node_size": 0}
+        options["connectionstyle"] = f"arc3,rad={edge.bend}"
+    graph = nx.DiGraph([(0, 1)])
+    drawn: Any = nx.draw_networkx_edges(graph, {0: edge.start, 1: edge.end}, ax=ax, hide_ticks=False, **options)
+    artist: Artist = drawn[0] if options["arrows"] else drawn
+    return artist
