@@ -67,8 +67,8 @@ CLICK = """([button, skip]) => new Promise((resolve, reject) => {
   requestAnimationFrame(tick);
 })"""
 
-PLOT = ".hasim-plot[aria-busy=false] img"
-"""The CSS selector that matches the figure in the Plots tab when the figure is up to date."""
+PLOT = ".hasim-plot[aria-busy=false] svg"
+"""The CSS selector that matches the plots of the Board when they are up to date."""
 
 BOARD = """\
 from hasim import Session

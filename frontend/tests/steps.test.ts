@@ -2,8 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { InstanceData } from "../src/generated/messages";
 import { shortenLogLine } from "../src/widgets/cluster_view/caption";
-import { applyPresent, collectSlots, fillSlots, listEvents, locateFrame } from "../src/widgets/cluster_view/steps";
-import { locateCursor } from "../src/widgets/plot_panel";
+import {
+  applyPresent,
+  collectSlots,
+  fillSlots,
+  listEvents,
+  locateFrame,
+  resolveSeek,
+} from "../src/widgets/cluster_view/steps";
 import { createFrame, createInstance, createNode } from "./factories";
 
 const [vip, ping] = ["vip", "ping"].map(createInstance);
@@ -48,9 +54,24 @@ test("a shortened log line keeps its time, sender and message", () => {
   assert.equal(shortenLogLine(line), "09:00:05 node1 pacemaker-attrd: Setting pingd[node1]: 1000 -> 0");
 });
 
-test("the time cursor is placed on the axis of a centered image, and hidden outside it", () => {
-  const axis = { start: 10, end: 20, left: 0.5, right: 1, top: 0.25, bottom: 0.75 };
-  const box = { left: 0, top: 0, width: 600, height: 200 };
-  assert.deepEqual(locateCursor(axis, 15, box, 2), { left: 400, top: 50, height: 100 });
-  assert.equal(locateCursor(axis, 9, box, 2), null);
+test("a seek stays in the page unless it leaves the events that the page has", () => {
+  const events = [{ time: 10 }, { time: 20 }];
+  const [only, middle] = [
+    { has_earlier: false, later_time: null },
+    { has_earlier: true, later_time: 30 },
+  ];
+  assert.deepEqual(
+    [5, 19, 99].map((time) => resolveSeek({ time }, 2, events, only)),
+    [0, 0, 1],
+  );
+  assert.deepEqual(
+    [0, 1, 2].map((position) => resolveSeek({ offset: 1 }, position, events, only)),
+    [1, 2, 0],
+  );
+  assert.deepEqual(
+    [5, 25, 31].map((time) => resolveSeek({ time }, 0, events, middle)),
+    [{ time: 5 }, 1, { time: 31 }],
+  );
+  assert.deepEqual(resolveSeek({ offset: -1 }, 0, events, middle), { offset: -1 });
+  assert.deepEqual(resolveSeek({ offset: 1 }, 1, events, middle), { offset: 1 });
 });

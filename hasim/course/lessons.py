@@ -37,6 +37,8 @@ class Lesson:
         monitor operation detects a failure, so check the lesson's text after changing it.
     incidents : tuple of str
         The ids of the incidents in the lesson.
+    plots_votes : bool
+        Whether the timeline has a strip for the votes.
     """
 
     name: str
@@ -49,6 +51,7 @@ class Lesson:
     pcs_setup: ExerciseSetup | None = None
     pause_seconds: float = 60
     incidents: tuple[str, ...] = ()
+    plots_votes: bool = False
 
     @property
     def number(self) -> int:

@@ -46,7 +46,8 @@ class BoardView:
         self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
         self._autosave_bar: AutosaveBar | None = None
-        self.plots = PlotsPanel(controller)
+        self.plots = PlotsPanel(controller, self.animator)
+        self.cluster_widget.on_msg(lambda _, content, __: self.animator.seek(controller.session, **content))
         self.panels = PanelArea(controller, self._create_panel)
         controller.observe(lambda _: self._update_scores(), ["scored", "ticks"])
         controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.

@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
 from functools import cache, lru_cache
 from importlib.util import find_spec
 from pathlib import Path
@@ -28,7 +27,7 @@ from hasim.views.palette import DARK, LIGHT, Palette
 
 SMALL_FONT_SCALE: Final = 0.92
 """The size of secondary text, which is 11 px if the main text is 12 px."""
-_MIN_FONT_POINTS: Final = ContextVar("min_font_points", default=5.5)
+_MIN_FONT_POINTS: Final = 5.5
 
 
 class DescribedFigure(Figure):
@@ -192,17 +191,7 @@ def get_small_font_size() -> float:
 
 def get_min_font_size() -> float:
     """Return the size in points to which a crowded plot may shrink its main text before it omits items."""
-    return min(get_font_size(), _MIN_FONT_POINTS.get())
-
-
-@contextmanager
-def keep_font_size() -> Iterator[None]:
-    """Make crowded plots omit items instead of shrinking their text."""
-    token = _MIN_FONT_POINTS.set(get_font_size())
-    try:
-        yield
-    finally:
-        _MIN_FONT_POINTS.reset(token)
+    return min(get_font_size(), _MIN_FONT_POINTS)
 
 
 def measure_text(text: str, size: float, *, bold: bool = False) -> float:

@@ -126,6 +126,10 @@ class Scene:
         self.marks.append(mark)
         self._taken.append(mark.rect)
 
+    def reserve(self, rect: Rect) -> None:
+        """Keep later labels out of an area."""
+        self._taken.append(rect)
+
     def add_line(self, mark: Edge | Curve, points: Iterable[Point]) -> None:
         """Add a line through `points`, which later labels avoid if they can."""
         self.marks.append(mark)
@@ -137,7 +141,11 @@ class Scene:
         for label in candidates:
             x, y, width, height = rect = label.rect
             is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
-            if not is_inside or abs(2 * y - self._height) + height > self._height or any(map(rect.overlaps, self._taken)):
+            if (
+                not is_inside
+                or abs(2 * y - self._height) + height > self._height
+                or any(map(rect.overlaps, self._taken))
+            ):
                 continue
             if not any(rect.is_crossed_by(*segment) for segment in self._segments):
                 self.add(label)

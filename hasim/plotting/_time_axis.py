@@ -47,7 +47,8 @@ def get_series_colors(ax: Axes) -> Sequence[str]:
     """Return the categorical colors, which are those of the matplotlib color cycle if the user has customized it."""
     cycle = mpl.rcParams["axes.prop_cycle"]
     is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
-    return get_palette(ax).series if is_default else list(cycle.by_key()["color"])
+    blue, purple, teal, pink, indigo, brown, *others = get_palette(ax).series  # Pale blue and teal look alike.
+    return [blue, purple, brown, teal, pink, indigo, *others] if is_default else list(cycle.by_key()["color"])
 
 
 def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:

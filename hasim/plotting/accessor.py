@@ -95,7 +95,9 @@ class PlotAccessor:
         from hasim.plotting.overview import plot_overview
 
         width, height = resolve_figsize(figsize) or (None, None)
-        return plot_overview(self._session, width=width, height=height, title=title, lang=lang, legend=legend, votes=votes)
+        return plot_overview(
+            self._session, width=width, height=height, title=title, lang=lang, legend=legend, votes=votes
+        )
 
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot a graph of what runs where, and of the constraints that hold it there.
@@ -110,8 +112,7 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`, and ``highlight``, a list of items to outline, such as
-            ``"node:node1"``, ``"resource:httpd@node1"``, or ``"link:node1|node2"``.
+            The common keywords of `PlotAccessor`.
 
         Returns
         -------

@@ -43,7 +43,7 @@ from hasim.views.cluster import ClusterView
 from hasim.views.timeline_series import Moment, build_failcount_series, describe_downtime, describe_failcounts
 
 # These lengths are multiples of the font size.
-_STRIP_HEIGHT, _STRIP_PITCH, _MIN_OUTAGE_WIDTH, _BASELINE = 1.6, 3.1, 0.2, 0.5
+_STRIP_HEIGHT, _STRIP_PITCH, _MIN_OUTAGE_WIDTH, _BASELINE, _CURRENT_LABEL_WIDTH = 1.6, 3.1, 0.2, 0.5, 3.4
 _MIN_SECONDS: Final = 20
 _LEAD_IN_FRACTION: Final = 0.2
 _LINE_STYLES: Final = ("-", "--", ":", "-.")
@@ -143,7 +143,9 @@ def _list_series(
             "label": name if label is None else label if len(series) == 1 else f"{label}: {name}",
         }
         owners = [resource] if node else timeline.primitives
-        yield _Series(resource, node, points, [row for row in timeline.thresholds if row.resource in owners], defaults | style)
+        yield _Series(
+            resource, node, points, [row for row in timeline.thresholds if row.resource in owners], defaults | style
+        )
 
 
 def _list_service_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Period]:
@@ -162,7 +164,9 @@ def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Per
     """Yield the votes of the quorate partition, or else of the largest one."""
 
     def count_votes(time: float) -> tuple[bool, int, int]:
-        rows = (row.membership for row in timeline.membership if row.start <= time and (row.end is None or time < row.end))
+        rows = (
+            row.membership for row in timeline.membership if row.start <= time and (row.end is None or time < row.end)
+        )
         return max(((state == "quorate", votes, expected) for state, votes, expected in rows), default=(False, 0, 0))
 
     times, palette = sorted({row.start for row in timeline.membership}), get_palette(ax)
@@ -171,8 +175,18 @@ def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Per
     for (start, (is_quorate, votes, expected)), end in zip(changes, ends, strict=False):
         if expected:
             state = translate(f"plot.history.votes.{'quorate' if is_quorate else 'inquorate'}", lang)
-            fill = blend(ax, palette.ok, 0.3 if votes == expected else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
-            yield _Period(start, end, (f"{votes}/{expected} {state}", f"{votes}/{expected}", str(votes)), fill, f"votes:{votes}")
+            fill = (
+                blend(ax, palette.ok, 0.3 if votes == expected else 0.14)
+                if is_quorate
+                else blend(ax, palette.warning, 0.4)
+            )
+            yield _Period(
+                start, end, (f"{votes}/{expected} {state}", f"{votes}/{expected}", str(votes)), fill, f"votes:{votes}"
+            )
+
+
+def _fit_label(labels: Sequence[str], width: float) -> str:
+    return next((text for text in labels if measure_text(text, SMALL_FONT_SCALE) <= width), "")
 
 
 class _TimelineLayout:
@@ -200,7 +214,9 @@ class _TimelineLayout:
         self.highest = max([self.linear_max, *self.levels.values()])
         self.unit = max(1, self.height - _BASELINE - self.top - 1.3) / self.highest
         self.y_max = (self.height - _BASELINE) / self.unit
-        self.to_data = Affine2D().scale((self.right - self.left) / self.width, -1 / self.unit).translate(self.left, self.y_max)
+        self.to_data = (
+            Affine2D().scale((self.right - self.left) / self.width, -1 / self.unit).translate(self.left, self.y_max)
+        )
         self.styles: list[dict[str, Any]] = [
             {"color": self.palette.text, "linewidth": 1, "marker": "o", "markevery": [0], "zorder": 2.4},
             {"color": self.palette.muted, "linewidth": 0.8, "linestyle": DASHED, "zorder": 1.5},
@@ -209,7 +225,8 @@ class _TimelineLayout:
         ]
 
     def _choose_time_range(self) -> tuple[float, float]:
-        left, span = self.timeline.start, max(_MIN_SECONDS, 1.02 * (self.timeline.end - self.timeline.start))
+        used = max(0.7, 1 - (_CURRENT_LABEL_WIDTH if self.strips else 0.5) / self.width)
+        left, span = self.timeline.start, max(_MIN_SECONDS, (self.timeline.end - self.timeline.start) / used)
         limits = [left, left + span, *(() if self.ax.get_autoscalex_on() else self.ax.get_xlim())]  # It may be shared.
         for first in self.timeline.service_spans[:1]:
             if first.nodes and left == first.start == 0 and first.end < 1000:  # Keep the initial state visible.
@@ -264,17 +281,22 @@ class _TimelineLayout:
     def _add_strip(self, scene: Scene, top: float, name: str, periods: Sequence[_Period], time: float) -> None:
         scene.add(Label(0, top + 0.6, shorten_text(name, 0.4 * self.width, SMALL_FONT_SCALE), align="left"))
         y = top + 1.25 + _STRIP_HEIGHT / 2
-        scene.add(Box(Rect(self.width / 2, y, self.width, _STRIP_HEIGHT), self.palette.surface, zorder=1))
-        for period in periods:
-            if period.start > time or period.end < self.left:
-                continue
+        scene.reserve(Rect(self.width / 2, y, self.width, _STRIP_HEIGHT))
+        visible = [period for period in periods if period.start <= time and period.end >= self.left]
+        for period in visible:
             is_down = period.fill == self.palette.error
-            left = 0 if period is periods[0] and not (period.start or is_down) else max(0, self._locate(period.start)[0])
+            left = (
+                0 if period is periods[0] and not (period.start or is_down) else max(0, self._locate(period.start)[0])
+            )
             width = max(self._locate(min(period.end, self._snap(time)))[0] - left, _MIN_OUTAGE_WIDTH)
             rect = Rect(left + width / 2, y, width, _STRIP_HEIGHT)
             scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=period.gid))
-            for text in [text for text in period.labels if measure_text(text, SMALL_FONT_SCALE) + 0.4 <= width][:1]:
+            if text := _fit_label(period.labels, width - 0.4):
                 scene.marks.append(Label(left + 0.3, y, text, get_background(self.ax) if is_down else None, "left"))
+            elif period is visible[-1] and period.end >= time:  # The current state has only just begun.
+                x = left + width + 0.25
+                if text := _fit_label(period.labels, self.width + 1 - x):
+                    scene.marks.append(Label(x, y, text, period.fill if is_down else None, "left"))
 
     def _add_lines(self, scene: Scene, time: float, view: ClusterView | None) -> Iterator[tuple[str, Any, list[Point]]]:
         """Add the fail counts, and yield the label, the color and the corners of each line."""
@@ -301,7 +323,10 @@ class _TimelineLayout:
     def _list_line_labels(self, text: str, color: str, corners: list[Point]) -> Iterator[Label]:
         """Yield positions along the horizontal parts of a line, from the highest to the lowest."""
         width = measure_text(text, SMALL_FONT_SCALE)
-        plateaus = sorted({(a[1], a[0], b[0]) for a, b in pairwise(corners) if a[1] == b[1]} | {(corners[-1][1], corners[-1][0], corners[-1][0])})
+        plateaus = sorted(
+            {(a[1], a[0], b[0]) for a, b in pairwise(corners) if a[1] == b[1]}
+            | {(corners[-1][1], corners[-1][0], corners[-1][0])}
+        )
         raised = [plateau for plateau in plateaus if plateau[0] < self._locate(0)[1]]
         for offsets in ((-0.75, 0.8), (0.8 + LINE_HEIGHT, -0.75 - LINE_HEIGHT, 0.8 + 2 * LINE_HEIGHT)):
             for y, left, right in (raised or plateaus)[:6]:
@@ -321,8 +346,12 @@ class _TimelineLayout:
             for start, end in sorted(spans):
                 if end > covered:  # Overlapping dashed lines would look solid.
                     ends, covered = ((max(start, covered), level), (end, level)), end
-                    scene.add_line(Curve(ends, _THRESHOLD_STYLE, f"threshold:{value}"), [self._locate(*at) for at in ends])
+                    scene.add_line(
+                        Curve(ends, _THRESHOLD_STYLE, f"threshold:{value}"), [self._locate(*at) for at in ends]
+                    )
             x, y = self._locate(min(spans)[0], level)
             text = "migration-threshold"
-            labels.append(Label(min(x + 0.3, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left"))
+            labels.append(
+                Label(min(x + 0.3, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left")
+            )
         scene.place(labels)

@@ -6,7 +6,7 @@ The position of a vertex depends only on which nodes and resources exist, so a f
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import groupby, pairwise
 from math import ceil, copysign, dist
 from typing import Final
@@ -32,7 +32,7 @@ from hasim.plotting._axes import (
 from hasim.plotting._marks import DASHED, LINE_HEIGHT, Box, Edge, Label, LineStyle, Mark, Rect, Scene, draw_marks
 from hasim.plotting._time_axis import get_series_colors
 from hasim.views.alt_text import describe_placement
-from hasim.views.cluster import ABSENT_STATES, ClusterView, NodeView, ResourceView, Selection
+from hasim.views.cluster import ABSENT_STATES, ClusterView, NodeView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.relations import RESOURCE_RELATIONS, Relation, list_relations
 from hasim.views.session_protocol import get_language
@@ -91,12 +91,11 @@ def plot_placement(
     ax: Axes | None = None,
     lang: str | None = None,
     legend: bool = True,
-    highlight: Collection[str] = (),
     moments: Sequence[ClusterView] = (),
 ) -> Axes:
     """Plot a session, world, CIB or view, or several `moments` that lead to it. See `PlotAccessor.placement`."""
     view, lang = build_cluster_view(source), lang or get_language(source)
-    selections, title = {Selection.parse(item) for item in highlight}, translate("placement.title", lang)
+    title = translate("placement.title", lang)
     ax = add_fixed_axes(create_figure(suggest_size(view), layout="none")) if ax is None else check_axes(ax)
     if not view.nodes:
         return show_message(ax, title, translate("placement.no_nodes", lang))
@@ -106,7 +105,7 @@ def plot_placement(
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
     marks = {key: layout.list_marks(each, legend=legend) for key, each in {id(each): each for each in views}.items()}
-    draw_marks(ax, [[*marks[id(each)], *layout.outline(selections)] for each in views], ax.transData)
+    draw_marks(ax, [marks[id(each)] for each in views], ax.transData)
     return finish_axes(ax, title, describe_placement(view, lang))
 
 
@@ -168,14 +167,6 @@ class _GraphLayout:
             rects[resource.id] = Rect(self.width / 2, y, width, min(_BOX_HEIGHT, max(1.1, 0.55 * pitch)))
         return rects
 
-    def outline(self, selections: Collection[Selection]) -> Iterator[Box]:
-        """Yield a frame around each selected vertex."""
-        for kinds, rects, count in ((("node", "link"), self.nodes, 2), (("resource",), self.resources, 1)):
-            for name, (x, y, width, height) in rects.items():
-                if any(item.kind in kinds and name in item.names[:count] for item in selections):
-                    rect = Rect(x, y, width + 0.5, height + 0.5)
-                    yield Box(rect, "none", self.palette.accent, 0.4, gid=f"highlight:{name}")
-
     def list_marks(self, view: ClusterView, *, legend: bool) -> list[Mark]:
         """Return the vertices, edges and labels of one moment."""
         scene, muted = Scene(self.ax, self.width, self.height), self.palette.muted
@@ -200,8 +191,9 @@ class _GraphLayout:
             sides = ((x + width / 2 + 0.5, "left"), (x - width / 2 - 0.5, "right")) if note else ()
             scene.place(Label(at, y + dy, note, muted, align) for dy in (0, -0.6, 0.6) for at, align in sides)
         for (kind, labels), similar in edges.items() if legend else ():
-            candidates = (label for text in labels for label in _list_edge_labels(similar, text))
-            scene.place(candidates, may_cover=kind not in ("running", "order"))
+            for shared in [[edge] for edge in similar] if kind in ("prefers", "avoids") else [similar]:
+                candidates = (label for text in labels for label in _list_edge_labels(shared, text))
+                scene.place(candidates, may_cover=kind not in ("running", "order"))
         return scene.marks
 
     def _add_node(self, scene: Scene, node: NodeView) -> None:
@@ -252,7 +244,9 @@ class _GraphLayout:
             rect = Rect(x, (top + bottom) / 2, width + 0.6, bottom - top)
             scene.marks.append(Box(rect, self.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
             if self.caption:
-                scene.place([Label(x, top + 0.72, shorten_text(group, width + 2, SMALL_FONT_SCALE), self.palette.muted)])
+                scene.place(
+                    [Label(x, top + 0.72, shorten_text(group, width + 2, SMALL_FONT_SCALE), self.palette.muted)]
+                )
 
     def _add_edges(
         self, scene: Scene, view: ClusterView, relations: Sequence[Relation]
@@ -269,7 +263,9 @@ class _GraphLayout:
             tone, width, style = _STYLES[kind]
             prefix = "reported" if kind == "running" else kind
             prefix = "running" if kind in _INSTANCE_STYLES and (source, target) in running else prefix
-            edge = Edge(start[:2], end[:2], getattr(self.palette, tone), width, style, gid=f"{prefix}:{source}@{target}")
+            edge = Edge(
+                start[:2], end[:2], getattr(self.palette, tone), width, style, gid=f"{prefix}:{source}@{target}"
+            )
             if kind in RESOURCE_RELATIONS:
                 edge = self._route_between_resources(edge, start, end, is_order=kind == "order")
             else:
@@ -284,13 +280,15 @@ class _GraphLayout:
         return dict(sorted(edges.items(), key=lambda item: list(_STYLES).index(item[0][0])))
 
     def _route_between_resources(self, edge: Edge, start: Rect, end: Rect, *, is_order: bool) -> Edge:
-        """Join neighbors with a straight arrow, and others with an arc. Order is on the right, colocation on the left."""
-        side, down, length = 1 if is_order else -1, copysign(1, end.y - start.y), abs(end.y - start.y)
+        """Join neighbors with a straight arrow, and others with an arc."""
+        side = 1 if is_order or len(self.nodes) % 2 else -1  # An odd number of nodes leaves more room on the right.
+        down, length = copysign(1, end.y - start.y), abs(end.y - start.y)
         is_adjacent = not any((rect.y - start.y) * (rect.y - end.y) < 0 for rect in self.resources.values())
         if is_adjacent and length - start.height > 0.8:
             x, inset = start.x - (0 if is_order else 1), down * (start.height / 2 + 0.05)
             return edge._replace(start=(x, start.y + inset), end=(x, end.y - inset), has_arrow=True)
-        x, bend = start.x + side * start.width / 2, -side * down * min(3.4, 1 + 0.3 * length) / length
+        bulge = min(3.4, 1 + 0.3 * length) * (1 if is_order else 1.7)
+        x, bend = start.x + side * start.width / 2, -side * down * bulge / length
         return edge._replace(start=(x, start.y + 0.2 * down), end=(x, end.y - 0.2 * down), bend=bend, has_arrow=True)
 
 

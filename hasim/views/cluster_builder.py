@@ -143,7 +143,12 @@ def _collect_cib(cib: Cib) -> ClusterView:
         for name, state in report.nodes.items()
     )
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
-    return ClusterView(nodes, tuple(_collect_resources(cib, current, {"": report}, actual, {})), has_network=False, scheduler_input=current)
+    return ClusterView(
+        nodes,
+        tuple(_collect_resources(cib, current, {"": report}, actual, {})),
+        has_network=False,
+        scheduler_input=current,
+    )
 
 
 def _collect_world(world: World) -> ClusterView:

@@ -197,17 +197,11 @@ class DiagramLabels(TypedDict):
     hint: str
     client: str
     inactive: str
-    replay: str
     group: str
     clone: str
     cut: str
     up: str
     dc: str
-    back: str
-    next: str
-    start: str
-    events: str
-    now: str
     link: str
     why: str
 
@@ -218,9 +212,16 @@ class AnimationData(TypedDict):
     `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
     is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
     keys to their previous node.
+
+    `revision` changes with every message. The answer to a seek has the `position` of the event to show. If it holds the
+    frames of an earlier step, `later_time` is when that step ended, and the last frame is still the current state.
     """
 
     number: int
+    revision: int
+    position: int | None
+    has_earlier: bool
+    later_time: int | None
     animation_id: str
     from_cell: bool
     session: str

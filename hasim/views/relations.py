@@ -56,14 +56,18 @@ def _convert_constraints(view: ClusterView, lang: str) -> Iterator[Relation]:
     for resource in view.resources:
         for name in (resource.id, *resource.parents):
             members.setdefault(name, []).append(resource.id)
+    # A rule such as "not_defined pingd" matches a node that cannot run resources anyway, but is not the cause.
+    usable = {node.name for node in view.nodes if node.state == "online" and node.quorate is not False}
     for source, target, data in _read_constraints(view.scheduler_input) if view.scheduler_input else ():
         sources, score = members.get(source), data.get("score") or 0
-        if not sources or target is None:
+        if not sources or target is None or (data.get("rule") and target not in usable):
             continue
         value = ("+" if score > 0 else "−") + ("∞" if abs(score) >= INFINITY else str(abs(score)))
         if data["kind"] == "location" and score:
             if score <= -INFINITY and data["role"] in (None, "Started"):
-                yield from (Relation(name, target, "ban", (translate("placement.edge.ban", lang),)) for name in sources)
+                keys = ("rule", "ban") if data["rule"] else ("ban",)
+                words = tuple(translate(f"placement.edge.{key}", lang) for key in keys)
+                yield from (Relation(name, target, "ban", words) for name in sources)
                 continue
             kind = "prefers" if score > 0 else "avoids"
             word = translate(f"placement.edge.{kind}", lang) if data["role"] in (None, "Started") else data["role"]

@@ -2,6 +2,10 @@
 
 export interface AnimationData {
   number: number;
+  revision: number;
+  position: number | null;
+  has_earlier: boolean;
+  later_time: number | null;
   animation_id: string;
   from_cell: boolean;
   session: string;
@@ -108,17 +112,11 @@ export interface DiagramLabels {
   hint: string;
   client: string;
   inactive: string;
-  replay: string;
   group: string;
   clone: string;
   cut: string;
   up: string;
   dc: string;
-  back: string;
-  next: string;
-  start: string;
-  events: string;
-  now: string;
   link: string;
   why: string;
 }
@@ -244,26 +242,26 @@ export interface PartitionData {
 }
 
 export interface PlotReply {
-  plot?: PlotRequest;
-  retry?: boolean;
-  status?: string;
-  src?: string;
-  alt?: string;
-  axis?: TimeAxis | null;
-  width?: number | null;
-  download?: string;
+  request: PlotRequest;
+  revision: number;
+  time: number;
+  status: string;
+  svg: string;
+  alt: string;
+  axis: TimeAxis | null;
 }
 
 export interface PlotRequest {
-  revision: number;
   width: number;
   height: number;
-  ratio: number;
   dark: boolean;
+  only: string;
+  version: number;
 }
 
 export interface PlotWidgetState {
-  revision: number;
+  labels: Record<string, string>;
+  version: number;
 }
 
 export interface PresentData {

@@ -1,122 +1,171 @@
-// The figure in the Plots tab. The page requests it for its own size and theme, so nothing is rendered for a hidden tab.
+// The placement graph and the timeline. matplotlib draws all moments of a step into one SVG image, and this view shows
+// the elements of the diagram's moment. The page requests the image for its own size and theme.
 
-import type { PlotReply, PlotRequest, PlotWidgetState, TimeAxis } from "../generated/messages";
+import { createBox, createButton, createElement } from "../dom";
+import type { PlotReply, PlotRequest, PlotWidgetState } from "../generated/messages";
+import { MOMENT_EVENT, SEEK_EVENT, type Seek, type Stage } from "./moment";
 import type { ViewContext } from "./view";
 
 const RETRY_DELAY_MS = 100; // after a resize, or while the kernel runs a cell
-const LARGE_MODE_HEIGHT_PX = 540; // in large mode, the figure is enlarged as if the window had this height
-const MIN_WIDTH_PX = 400; // a smaller tab scales the image down
+const LARGE_ZOOM = 20 / 11; // makes the smallest text 20 px high in a window of LARGE_WINDOW_HEIGHT_PX
+const LARGE_WINDOW_HEIGHT_PX = 720;
+const MIN_PLOT_WIDTH_PX = 230; // a smaller box scrolls, because the text must not shrink
 const MIN_HEIGHT_PX = 150;
-const LEGIBLE_HEIGHT_PX = 200; // enlarging leaves the figure at least this high
+const SNAP_PX = 2;
+const CLOCK_REDRAW_MS = 2000; // while the clock runs without events
+const KEYS: Record<string, Seek> = {
+  ArrowLeft: { offset: -1 },
+  ArrowRight: { offset: 1 },
+  Home: { to: "first" },
+  End: { to: "result" },
+};
 
-const getKey = ({ revision, width, height, ratio, dark }: PlotRequest) => [revision, width, height, ratio, dark].join();
+const getKey = ({ width, height, dark, only, version }: PlotRequest) => [width, height, dark, only, version].join();
 
-/** Return the position in pixels of the line that marks a time, or null if the time is outside the axis. The image is centered in `box`. */
-export function locateCursor(
-  axis: TimeAxis,
-  seconds: number,
-  box: Record<"left" | "top" | "width" | "height", number>,
-  aspectRatio: number,
-) {
-  const fraction = (seconds - axis.start) / (axis.end - axis.start);
-  if (!(fraction >= 0 && fraction <= 1)) return null;
-  const width = Math.min(box.width, box.height * aspectRatio),
-    height = width / aspectRatio;
-  return {
-    left: box.left + (box.width - width) / 2 + width * (axis.left + fraction * (axis.right - axis.left)),
-    top: box.top + (box.height - height) / 2 + height * axis.top,
-    height: height * (axis.bottom - axis.top),
-  };
-}
-
-/** A new image replaces the old one once it is decoded. */
 export function render({ model, el, signal }: ViewContext<PlotWidgetState>): void {
-  let requestedKey = "";
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  let timeAxis: TimeAxis | null = null;
-  const cursor = Object.assign(document.createElement("div"), { className: "hasim-time-cursor", hidden: true });
-  let box = { width: 0, height: 0 }; // cached, because measuring would force a layout before the first frame
-  el.tabIndex = 0; // allow scrolling with the keyboard
-  el.setAttribute("aria-busy", "true");
-
-  function update(delayMs: number) {
-    if (!box.height) {
-      // hidden: request the plot again when the tab is opened
-      clearTimeout(timer);
-      requestedKey = "";
-      return el.setAttribute("aria-busy", "true");
-    }
-    const zoom = el.closest(".hasim-large")
-      ? Math.max(
-          1,
-          Math.min(innerHeight / LARGE_MODE_HEIGHT_PX, box.width / MIN_WIDTH_PX, box.height / LEGIBLE_HEIGHT_PX),
-        )
-      : 1;
-    const request = {
-      revision: model.get("revision"),
-      width: Math.max(Math.round(box.width / zoom), MIN_WIDTH_PX),
-      height: Math.max(Math.round(box.height / zoom), MIN_HEIGHT_PX),
-      ratio: zoom * devicePixelRatio,
-      dark: document.body.dataset.jpThemeLight === "false",
-    };
-    if (getKey(request) === requestedKey) return;
-    [requestedKey, timeAxis, cursor.hidden] = [getKey(request), null, true];
-    el.setAttribute("aria-busy", "true");
-    clearTimeout(timer);
-    timer = setTimeout(() => model.send({ plot: request }), delayMs);
-  }
-
-  /** Mark the moment that the diagram shows, while it plays an animation or shows an earlier event. */
-  function moveCursor() {
-    const { hasimPlaying, hasimStepping, hasimTime } =
-      el.closest(".hasim-controls")?.querySelector<HTMLElement>("[data-hasim-stage]")?.dataset ?? {};
-    const image = timeAxis && [hasimPlaying, hasimStepping].includes("true") && el.querySelector("img");
-    const imageBox = image && {
-      left: image.offsetLeft,
-      top: image.offsetTop,
-      width: image.offsetWidth,
-      height: image.offsetHeight,
-    };
-    const position =
-      timeAxis &&
-      image &&
-      imageBox &&
-      locateCursor(timeAxis, Number(hasimTime) / 1000, imageBox, image.naturalWidth / image.naturalHeight);
-    cursor.hidden = !position;
-    for (const [name, value] of Object.entries(position || {})) cursor.style.setProperty(name, `${value}px`);
-  }
-
-  async function receive({ plot, retry, status, src, alt, axis, width, download }: PlotReply) {
-    if (download && el.offsetParent) Object.assign(document.createElement("a"), { href: src, download }).click();
-    if (!plot || getKey(plot) !== requestedKey) return;
-    if (retry) {
-      requestedKey = "";
-      return update(RETRY_DELAY_MS);
-    }
-    const content = src ? Object.assign(new Image(), { src, alt }, width ? { width } : {}) : new Text(status);
-    if (content instanceof Image) await content.decode().catch(() => {});
-    if (signal.aborted || getKey(plot) !== requestedKey) return;
-    el.replaceChildren(content, cursor);
-    timeAxis = axis ?? null;
-    moveCursor();
-    const board = el.closest(".hasim-controls");
-    if (board) stageObserver.observe(board, { subtree: true, attributeFilter: ["data-hasim-time"] });
-    el.setAttribute("aria-busy", "false");
-  }
-
-  const updateNow = () => update(0);
-  const sizeObserver = new ResizeObserver(() => {
-    box = { width: el.offsetWidth, height: el.offsetHeight };
-    update(RETRY_DELAY_MS);
+  const labels = model.get("labels");
+  const getStage = () => el.closest(".hasim-controls")?.querySelector<Stage>("[data-hasim-stage]");
+  const seek = (detail: Seek) => getStage()?.dispatchEvent(new CustomEvent(SEEK_EVENT, { detail }));
+  const [image, scrubber] = ["hasim-plot-image", "hasim-scrubber"].map((name) => createElement("div", name));
+  const figure = createBox("hasim-plot-figure", image, scrubber);
+  const plot = createBox("hasim-plot", figure);
+  const back = createButton("hasim-step-back", "‹", () => seek({ offset: -1 }));
+  const next = createButton("hasim-step-next", "›", () => seek({ offset: 1 }));
+  const [clock, counter] = [createElement("time", "hasim-clock"), createElement("span", "hasim-step-counter")];
+  const switcher = createButton("hasim-plot-switch", labels.failcounts, () => {
+    switcher.textContent = labels[largeKind];
+    largeKind = largeKind === "placement" ? "failcounts" : "placement";
+    update();
   });
-  const stageObserver = new MutationObserver(moveCursor);
-  const themeObserver = new MutationObserver(updateNow);
-  sizeObserver.observe(el, { box: "border-box" });
+  const stepper = createBox("hasim-stepper", switcher, clock, back, counter, next);
+  Object.assign(back, { ariaLabel: labels.back, title: labels.back });
+  Object.assign(next, { ariaLabel: labels.next });
+  Object.assign(scrubber, { role: "slider", tabIndex: 0, hidden: true, ariaLabel: labels.events, ariaValueMin: "0" });
+  plot.ariaBusy = "true";
+  el.append(plot, stepper);
+
+  let largeKind: "placement" | "failcounts" = "placement";
+  let box = { width: 0, height: 0, zoom: 1 }; // cached, because measuring would force a layout before the first frame
+  let pendingKey = "";
+  let timer = 0;
+  let received: PlotReply | undefined;
+  let shown: PlotReply | undefined;
+  let layers: SVGElement[] = [];
+
+  function createRequest(): PlotRequest {
+    const isLarge = box.zoom > 1;
+    const columns = isLarge || box.height > box.width ? 1 : 2;
+    return {
+      width: Math.max(Math.floor(box.width / box.zoom), columns * MIN_PLOT_WIDTH_PX),
+      height: Math.max(Math.floor(box.height / box.zoom), MIN_HEIGHT_PX),
+      dark: document.body.dataset.jpThemeLight === "false",
+      only: isLarge ? largeKind : "",
+      version: model.get("version"),
+    };
+  }
+
+  function mount(reply: PlotReply) {
+    const { svg, status, axis, request } = reply;
+    shown = reply;
+    if (svg) image.innerHTML = svg;
+    else image.textContent = status;
+    image.role = svg ? "img" : "status";
+    layers = [...image.querySelectorAll<SVGElement>("[data-moments]")];
+    Object.assign(figure.style, { width: `${request.width * box.zoom}px`, height: `${request.height * box.zoom}px` });
+    scrubber.hidden = !axis;
+    if (axis)
+      scrubber.style.inset = [axis.top, 1 - axis.right, 0.97 - axis.bottom, axis.left]
+        .map((at) => `${100 * at}%`)
+        .join(" ");
+  }
+
+  function update() {
+    const moment = getStage()?.moment;
+    if (!moment) return;
+    const { position, count } = moment;
+    clock.textContent = moment.clock;
+    counter.textContent = position < count ? `${position + 1}/${count}` : labels.now;
+    // The buttons are never `disabled`, because they would lose the focus.
+    [back.ariaDisabled, next.ariaDisabled] = [String(!moment.canGoBack), String(!count)];
+    next.title = count && position === count ? labels.start : labels.next;
+    Object.assign(scrubber, {
+      ariaValueMax: count,
+      ariaValueNow: position,
+      ariaValueText: `${counter.textContent} ${moment.clock}`,
+    });
+
+    if (received !== shown && received?.revision === moment.revision) mount(received);
+    const request = createRequest();
+    const key = getKey(request);
+    if (shown?.revision === moment.revision) {
+      for (const layer of layers) layer.style.display = layer.dataset.moments?.[moment.index] === "1" ? "" : "none";
+      image.ariaLabel = position < count ? `${labels.placement}, ${labels.failcounts}: ${moment.clock}` : shown.alt;
+    }
+    plot.ariaBusy = String(shown?.revision !== moment.revision || getKey(shown.request) !== key);
+
+    // A request made at the first frame waits in the kernel, which answers it as soon as the step is complete.
+    const isOutdated =
+      !received ||
+      getKey(received.request) !== key ||
+      received.revision < moment.revision ||
+      (received.revision === moment.revision && moment.time >= received.time + CLOCK_REDRAW_MS);
+    if (!isOutdated || !box.height || timer || pendingKey === key) return;
+    pendingKey = key;
+    model.send({ plot: request });
+  }
+
+  function updateLater() {
+    clearTimeout(timer);
+    timer = window.setTimeout(() => {
+      timer = 0;
+      update();
+    }, RETRY_DELAY_MS);
+  }
+
+  function receive(reply: PlotReply) {
+    if (getKey(reply.request) !== pendingKey) return;
+    pendingKey = "";
+    if (!reply.svg && !reply.status) return updateLater();
+    received = reply;
+    update();
+  }
+
+  function scrub(event: PointerEvent) {
+    if (event.type === "pointerdown" && event.button === 0) scrubber.setPointerCapture(event.pointerId);
+    if (!shown?.axis || !scrubber.hasPointerCapture(event.pointerId)) return;
+    const [{ start, end }, { left, width }] = [shown.axis, scrubber.getBoundingClientRect()];
+    const locate = (x: number) => 1000 * (start + (Math.max(0, x - left) / width) * (end - start));
+    seek(locate(event.clientX) >= shown.time ? { to: "result" } : { time: locate(event.clientX + SNAP_PX) });
+  }
+
+  function handleKey(event: KeyboardEvent) {
+    if (!event.composedPath().includes(el) || event.shiftKey || event.ctrlKey || event.altKey || event.metaKey) return;
+    const leavesEvent = event.key === "Escape" && getStage()?.dataset.hasimStepping === "true";
+    const wanted = KEYS[leavesEvent ? "End" : event.key];
+    // JupyterLab and the Board have their own shortcuts for these keys.
+    if (wanted || ["Enter", " "].includes(event.key)) event.stopImmediatePropagation();
+    if (!wanted) return;
+    event.preventDefault();
+    seek(wanted);
+  }
+
+  const sizeObserver = new ResizeObserver(([{ borderBoxSize }]) => {
+    const { inlineSize: width, blockSize: height } = borderBoxSize[0];
+    const zoom = el.closest(".hasim-large") ? LARGE_ZOOM * Math.max(1, innerHeight / LARGE_WINDOW_HEIGHT_PX) : 1;
+    box = { width, height, zoom };
+    updateLater();
+    update();
+  });
+  const themeObserver = new MutationObserver(update);
+  sizeObserver.observe(plot, { box: "border-box" });
   themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
-  model.on("change:revision", updateNow);
+  scrubber.onpointerdown = scrubber.onpointermove = scrub;
+  window.addEventListener("keydown", handleKey, { capture: true, signal });
+  window.addEventListener(MOMENT_EVENT, update, { signal });
+  model.on("change:version", update);
   model.on("msg:custom", receive);
   signal.addEventListener("abort", () => {
     clearTimeout(timer);
-    for (const observer of [sizeObserver, stageObserver, themeObserver]) observer.disconnect();
+    for (const observer of [sizeObserver, themeObserver]) observer.disconnect();
   });
 }

@@ -86,6 +86,7 @@ def start_lesson(
         pause_seconds = entry.pause_seconds
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, pause_seconds)
+    follower.plots_votes = not isinstance(lesson, Session) and get_lesson(lesson).plots_votes
     register_cell_hook()
     board = follower.open_board(session, "session")
     if not isinstance(lesson, Session) and "scores" in get_lesson(lesson).topics:

@@ -50,6 +50,9 @@ class LessonFollower:
     runs on the cluster as it is. So does every cell of a project, whose cluster is the learner's solution to a task.
     """
 
+    plots_votes = False
+    """Whether the timelines of the Boards have a strip for the votes."""
+
     def __init__(self, cells: Sequence[RecordedCell], lang: str, tools: str, pause_seconds: float) -> None:
         self._lang, self._tools, self._pause_seconds = lang, tools, pause_seconds
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
@@ -86,6 +89,7 @@ class LessonFollower:
         board = Board(session, title=title)
         controller = board.controller
         controller.tools, controller.pause_seconds = self._tools, self._pause_seconds
+        controller.plots_votes = self.plots_votes
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
         if autosave := controller.autosave:
             autosave.resume_quietly()

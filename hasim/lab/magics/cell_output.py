@@ -92,11 +92,11 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
     display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
     view = kernel.CURRENT.views_by_session.get(id(session))
-    is_on_board = view is not None and view.plots.shows_overview
-    scores_of = view.plots.scores_of if view else ""
+    is_on_board = view is not None
+    votes = view is not None and view.controller.plots_votes
 
     def publish(source: Session, *, update: bool) -> None:
-        data, metadata = _build_bundle(change, source, lang, scores_of, with_plot=with_plot, is_on_board=is_on_board)
+        data, metadata = _build_bundle(change, source, lang, votes=votes, with_plot=with_plot, is_on_board=is_on_board)
         display_output(data, metadata=metadata, display_id=display_id, update=update)
         for mirror in mirrors:
             display_output(data, metadata=metadata, display_id=mirror, update=True)
@@ -108,14 +108,14 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
 
 
 def _build_bundle(
-    change: ShownAnimation, session: Session, lang: str, scores_of: str, *, with_plot: bool, is_on_board: bool
+    change: ShownAnimation, session: Session, lang: str, *, votes: bool, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
     sentence, status = change.animation.summary, get_plot_status(lang)
     data, metadata = {"text/plain": sentence}, {}
     body = f"<small>{escape(status)}</small>" if status else ""
     if with_plot and not status:
-        plot = render_overview(session, lang, scores_of=scores_of)
+        plot = render_overview(session, lang, votes=votes)
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.

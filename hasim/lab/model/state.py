@@ -34,6 +34,8 @@ class ObservableBoardState(HasTraits):
     """Whether the results of steps are concealed, so that a class can predict them."""
     investigating = Bool()
     """Whether the Board offers only what an administrator has: terminals, power switches, and time."""
+    plots_votes = Bool()
+    """Whether the timeline has a strip for the votes."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()

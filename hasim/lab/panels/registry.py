@@ -9,6 +9,7 @@ from hasim.lab.panels.events import EventsPanel
 from hasim.lab.panels.explanation import ExplanationPanel
 from hasim.lab.panels.history import HistoryPanel
 from hasim.lab.panels.logs import LogsPanel
+from hasim.lab.panels.more_plots import MorePlotsPanel
 from hasim.lab.panels.save_open import SaveOpenPanel
 from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
@@ -24,6 +25,7 @@ PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "logs": LogsPanel,
     "commands": EquivalentCommandsPanel,
     "outages": lambda controller, _: OutageSearchPanel(controller),
+    "plots": MorePlotsPanel,
     "save": SaveOpenPanel,
     "keys": ShortcutsPanel,
 }

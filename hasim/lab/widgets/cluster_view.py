@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import sys
-from dataclasses import dataclass
-from itertools import count
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from itertools import count, pairwise
 
 import traitlets
 
@@ -20,6 +21,7 @@ from hasim.views.animation.serialize import describe_outage, serialize_view, tra
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram_data import AnimationData, FrameData, PresentData, ScoreOverlayData
+from hasim.views.timeline_series import Moment
 
 
 class ClusterWidget(FrontendWidget):
@@ -67,8 +69,14 @@ class ClusterAnimator:
         self._shown_world: World | None = None
         self._episode: tuple[int, int] | None = None
         """The index of the first captioned step and the number of events since then. Set while the clock runs."""
-        self._steppable: list[FrameData] = []
-        """The serialized frames of the last animation, which the learner can still step through."""
+        self._steppable: tuple[AnimationFrame, ...] = ()
+        """The frames of the last animation that had events."""
+        self._frames: tuple[AnimationFrame, ...] = ()
+        self._start = self._seek_start = 0
+        """The index of the first step of `_frames`, and of the step whose events the page has."""
+        self.revision = 0
+        self.moments: list[Moment] = []
+        """The frames that the page has, followed by their events."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
@@ -117,7 +125,11 @@ class ClusterAnimator:
                 "translation": "",
                 "moved": {},
                 "question": question,
-                "frames": shown["frames"][-1:],
+                "frames": self._serialize([replace(self._frames[-1], events=())]),
+                "revision": self.revision,
+                "position": None,
+                "has_earlier": False,
+                "later_time": None,
                 "skip_animation": True,
                 "incomplete": False,
             }
@@ -156,9 +168,58 @@ class ClusterAnimator:
             self._publish(session, name, before, steps, build_animation(before, steps, self.lang), at_rest=True)
             self._unfinished = None
         elif self._widget is not None:
-            frame = serialize_view(build_cluster_view(session.world), self.lang)
+            view = build_cluster_view(session.world)
+            index = len(self._widget.view_data["frames"]) - 1 if self._widget.view_data else 0
+            self.moments[index] = Moment(view.time, view)
+            self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
+            frame = serialize_view(view, self.lang)
             self._widget.present = {"number": self._widget.number, "frame": frame}
         self._mark_shown(session, may_continue=False)
+
+    def seek(self, session: Session, time: float | None = None, offset: int = 0) -> None:
+        """Send the events of the step at `time`, or of the next step in the direction `offset`, without undoing any."""
+        if self._widget is None or not (shown := self._widget.view_data) or self._shown_world is not session.world:
+            return
+        history, starts = session.history, [self._start]
+        worlds = (session.initial_world, *(step.world for step in history))
+        while starts[0]:
+            starts.insert(0, find_last_group(history[: starts[0]]))
+        ends = dict(pairwise(starts))
+        if time is None:
+            preferred = [start for start in starts[::offset] if (start - self._seek_start) * offset > 0]
+        else:
+            preferred = [start for start in reversed(starts) if worlds[start].time <= time]
+        # Without a match, the search ends at the result or at the first event of the session.
+        for attempt, start in enumerate([*preferred, *([self._start] if offset > 0 else starts)]):
+            frames, is_match = self._frames, attempt < len(preferred)
+            if start in ends:
+                first = start + history[start].input.is_pause
+                if is_match and time is not None and worlds[first].time > time:
+                    continue
+                earlier = build_animation(worlds[first], history[first : ends[start]], self.lang)
+                frames = (*earlier.frames, replace(frames[-1], events=()))
+            times = [event.time for frame in frames for event in frame.events]
+            passed = sum(time is None or not is_match or each <= time for each in times)
+            if passed:
+                break
+        self._seek_start, end = start, ends.get(start, len(history))
+        end += end < len(history) and history[end].input.is_pause
+        self._widget.view_data = {
+            **shown,
+            "frames": self._serialize(frames),
+            "revision": self.revision,
+            "position": passed - 1 if is_match and offset <= 0 else 0,
+            "has_earlier": start > 0 and (is_match or offset > 0),
+            "later_time": worlds[end].time if start in ends else None,
+            "skip_animation": True,
+        }
+
+    def _serialize(self, frames: Sequence[AnimationFrame]) -> list[FrameData]:
+        """Serialize frames for the diagram, and make them the moments of the plots."""
+        self.revision += 1
+        self.moments = [Moment(frame.view.time, frame.view) for frame in frames]
+        self.moments += [Moment(event.time, event.view or frame.view) for frame in frames for event in frame.events]
+        return [frame.to_json(self.lang) for frame in frames]
 
     def _publish(
         self,
@@ -174,6 +235,7 @@ class ClusterAnimator:
         """Send the complete animation of the `new` steps to the widget."""
         self._number = self._number or next(self._numbers)
         self.animation = animation
+        self._start = self._seek_start = self._start if keep_events else len(session.history) - len(new)
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = build_headline(before, new, self.second_language) if new and self.second_language else ""
         self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
@@ -229,11 +291,9 @@ class ClusterAnimator:
         if self._widget is None:
             return
         outage_hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
-        frames = [frame.to_json(self.lang) for frame in animation.frames]
-        if keep_events:
-            frames = [*self._steppable, *frames]
-        elif not more:
-            self._steppable = frames if any(frame.events for frame in animation.frames) else []
+        self._frames = (*self._steppable, *animation.frames) if keep_events else animation.frames
+        if not (keep_events or more):
+            self._steppable = animation.frames if any(frame.events for frame in animation.frames) else ()
         self._widget.present = None
         self._widget.view_data = {
             "number": self._number,
@@ -241,7 +301,11 @@ class ClusterAnimator:
             "from_cell": CELL.is_running,
             "session": name,
             "lang": self.lang,
-            "frames": frames,
+            "frames": self._serialize(self._frames),
+            "revision": self.revision,
+            "position": None,
+            "has_earlier": self._start > 0 and not (more or veil),
+            "later_time": None,
             "summary": "" if more else animation.summary,
             "skip_animation": at_rest,
             "incomplete": more,

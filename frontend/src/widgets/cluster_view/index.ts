@@ -2,11 +2,12 @@
 
 import { createElement } from "../../dom";
 import type { AnimationData, ClusterWidgetState, SceneData, SceneEventData } from "../../generated/messages";
+import { publishMoment, SEEK_EVENT, type Seek } from "../moment";
 import type { ViewContext } from "../view";
 import { createCaption } from "./caption";
 import type { RenderContext } from "./diagram";
 import { createRenderer, type ResourceBoxes } from "./renderer";
-import { applyPresent, collectSlots, listEvents, locateFrame, type Slots } from "./steps";
+import { applyPresent, collectSlots, listEvents, locateFrame, resolveSeek, type Slots } from "./steps";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -28,7 +29,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   root.tabIndex = 0;
   root.setAttribute("role", "region");
   const [viewport, announcement] = ["hasim-viewport", "hasim-announcement"].map((name) => createElement("div", name));
-  const caption = createCaption({ onSelect: showEvent, onReplay: () => play(), signal });
+  const caption = createCaption(signal);
   announcement.setAttribute("role", "status");
   root.append(caption.element, viewport, announcement);
   el.append(root);
@@ -42,6 +43,9 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   let slots: Slots | null = null;
   let currentEvent: SceneEventData | null = null; // the event that the learner has stepped to
   let isResultShown = false;
+  let shownPosition = 0;
+  let isSeeking = false; // whether the kernel has been asked for the events of another step
+  let queuedSeek: Seek | null = null;
   const isPlaying = () => root.dataset.hasimPlaying === "true";
   const isLarge = () => root.closest(".hasim-large") !== null;
   const renderer = createRenderer(viewport);
@@ -109,13 +113,12 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     [current, currentEvent, isResultShown] = [index, null, isResult];
     Object.assign(root.dataset, { hasimStepping: "false", hasimTime: frame.time });
     caption.showFrame({
-      clock: frame.clock,
       text: (isResult && data.summary) || frame.text || data.summary || hint,
       question: data.question,
       link: isResult && (data.summary || frame.client?.served === false) ? data.labels.why : "",
       translation: isResult ? data.translation : "",
-      position: isResult ? events.length : locateFrame(data.frames, index),
     });
+    showMoment(frame, index, isResult ? events.length : locateFrame(data.frames, index));
     drawDiagram(previousBoxes);
   }
 
@@ -127,8 +130,26 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     if (position >= events.length) return drawFrame(data.frames.length - 1, previousBoxes, true);
     [currentEvent, isResultShown] = [events[position], false];
     Object.assign(root.dataset, { hasimStepping: "true", hasimTime: currentEvent.time });
-    caption.showEvent(currentEvent, position);
+    caption.showEvent(currentEvent);
+    showMoment(currentEvent, data.frames.length + position, position);
     drawDiagram(previousBoxes);
+  }
+
+  function showMoment({ time, clock }: SceneData, index: number, position: number) {
+    shownPosition = position;
+    const canGoBack = position > 0 || data.has_earlier;
+    publishMoment(root, { revision: data.revision, index, time, clock, position, count: events.length, canGoBack });
+  }
+
+  function seek(wanted: Seek) {
+    if (data.incomplete) return;
+    queuedSeek = isSeeking ? wanted : null;
+    if (isSeeking) return;
+    const target = resolveSeek(wanted, shownPosition, events, data);
+    if (typeof target !== "number") {
+      isSeeking = true;
+      model.send(target);
+    } else if (target !== shownPosition || isPlaying()) showEvent(target);
   }
 
   function stop() {
@@ -195,11 +216,16 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     root.dataset.hasimAnimation = data.animation_id;
     root.lang = data.lang;
     root.setAttribute("aria-label", data.labels.region);
-    caption.update(data, events.length);
+    caption.update(data);
     rescale();
     if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
     isSkipped = isSkipped && isContinuation;
-    if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
+    const [position, queued] = [isSeeking ? data.position : null, queuedSeek];
+    [isSeeking, queuedSeek] = [false, null];
+    if (position !== null) {
+      showEvent(position);
+      if (queued) seek(queued);
+    } else if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
     else if (isContinuation) {
       markPlaying();
       drawFrame(Math.min(current, data.frames.length - 1), null);
@@ -223,6 +249,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   const resizeObserver = new ResizeObserver(redraw);
   resizeObserver.observe(viewport);
   window.addEventListener("keydown", skip, { capture: true, signal });
+  root.addEventListener(SEEK_EVENT, (event) => seek((event as CustomEvent<Seek>).detail));
   root.addEventListener("click", skip, { capture: true });
 
   /** Let the browser paint the first frame of a step before the rest of the animation is measured. */

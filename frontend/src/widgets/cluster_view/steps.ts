@@ -9,6 +9,7 @@ import type {
   SceneData,
   SceneEventData,
 } from "../../generated/messages";
+import type { Seek } from "../moment";
 import { usesGrid } from "./layout";
 
 export interface Slots {
@@ -24,6 +25,27 @@ export const listEvents = (frames: FrameData[]): SceneEventData[] =>
 /** Return the position in `listEvents` of the last event that a frame shows. */
 export const locateFrame = (frames: FrameData[], index: number) =>
   Math.max(0, listEvents(frames.slice(0, index + 1)).length - 1);
+
+/** Return the position to show, or the request for the kernel if the wanted event belongs to another step. */
+export function resolveSeek(
+  wanted: Seek,
+  position: number,
+  events: { time: number }[],
+  { has_earlier, later_time }: Pick<AnimationData, "has_earlier" | "later_time">,
+): number | Seek {
+  if ("to" in wanted) return wanted.to === "first" ? 0 : events.length;
+  let target: number;
+  if ("time" in wanted) {
+    if (later_time !== null && wanted.time > later_time) return wanted;
+    target = events.filter(({ time }) => time <= wanted.time).length - 1;
+  } else {
+    target = position + wanted.offset;
+    if (later_time !== null && position === events.length) return { time: Number.MAX_SAFE_INTEGER };
+    if (later_time !== null && target === events.length) return wanted;
+  }
+  if (target < 0) return has_earlier ? wanted : 0;
+  return target > events.length ? 0 : target; // Next at the result starts over
+}
 
 /** Return the animation with its last frame at the time of the running clock, unless `present` belongs to another one. */
 export function applyPresent<Data extends Pick<AnimationData, "number" | "frames">>(
