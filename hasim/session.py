@@ -639,10 +639,10 @@ class Session(Replay):
     def downtime(self, resource: str | None = None) -> pd.DataFrame:
         """Return the periods in which a configured resource was not up.
 
-        A resource is up if a machine that is connected to the network runs all of its members or, for a promotable
-        clone, a promoted instance, and no second machine holds the same address or writes the same data. The plots and
-        ``hasim check`` use the same rule. Planned stops count as downtime, but firewall rules and application errors do
-        not.
+        The top-level resource that contains a website's server is up while a client's request to the floating address
+        succeeds, as in the Board's diagram, captions, and plots. Any other resource is up if a machine that is
+        connected to the network runs all of its members or, for a promotable clone, a promoted instance, and no second
+        machine holds the same address or writes the same data. Planned stops count as downtime.
 
         Parameters
         ----------

@@ -23,6 +23,7 @@ from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
 from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import format_seconds
 from hasim.linux.shell.quoting import quote_command
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
@@ -49,7 +50,7 @@ class AvoidableInterruption:
         values = {
             "service": self.service,
             "nodes": format_list(list(self.nodes), lang),
-            "seconds": max(1, round(self.seconds)),
+            "seconds": format_seconds(self.seconds),
         }
         events = translate("check.then", lang).join(event.describe(lang) for event in self.trace.events)
         events = events or translate("check.advisory.no-fault", lang)

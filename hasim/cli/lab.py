@@ -46,6 +46,7 @@ EXAMPLES = (
     "hasim lab",
     "hasim lab fencing --lang ja --tools pcs",
     "hasim lab sandbox",
+    "hasim lab demo",
     "hasim lab --cib cib.xml",
 )
 

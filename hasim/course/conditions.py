@@ -35,6 +35,7 @@ from hasim.course.exercise import ExerciseError, Inputs, NoClusterError, TaskGoa
 from hasim.course.solutions import parse_solution
 from hasim.data import load_toml
 from hasim.i18n import Message, format_list, join_sentences, translate
+from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
@@ -558,4 +559,4 @@ class ConditionChecker:
     def check_downtime(self, max: float) -> Iterator[Finding]:
         """Check that the website was down for at most `max` seconds."""
         seconds = predicates.measure_downtime(self._session)
-        yield self._report(seconds <= max, "downtime", seconds=round(seconds))
+        yield self._report(float(format_seconds(seconds)) <= max, "downtime", seconds=format_seconds(seconds))

@@ -25,6 +25,7 @@ from hasim.explain.reason_text import TIMED_OUT
 from hasim.explain.resource import explain_resource
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, join_sentences, translate
+from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
 from hasim.session import Session
 
@@ -260,15 +261,17 @@ class _Explainer:
         if sign := next((sign for sign in signs if getattr(sign, "left", True)), None):
             key = "phase.timeout" if sign.details.get("status") == TIMED_OUT else f"phase.{sign.kind}"
             time, period = sign.time, f"{sign.details.get('interval', 0) / 1000:g}"
-            yield self._say(key, **sign.details, period=period, seconds=f"{(time - start) / 1000:.1f}")
+            yield self._say(key, **sign.details, period=period, seconds=format_seconds((time - start) / 1000))
         for fenced in self._select(records.FenceSuccessRecord)[:1]:
             for request in self._select(records.FenceRequestRecord, target=fenced.target)[:1]:
-                time, seconds = fenced.time, f"{(fenced.time - request.time) / 1000:.1f}"
+                time, seconds = fenced.time, format_seconds((fenced.time - request.time) / 1000)
                 yield self._say("phase.fencing", node=fenced.target, seconds=seconds)
         failed = self._select(records.OperationRecord, failed=True)
         is_planned = time == start and not failed and self._select(records.OperationRecord, operation="stop")
         if end - time >= 100:
-            yield self._say("phase.planned" if is_planned else "phase.recovery", seconds=f"{(end - time) / 1000:.1f}")
+            yield self._say(
+                "phase.planned" if is_planned else "phase.recovery", seconds=format_seconds((end - time) / 1000)
+            )
         yield self._say("phase.failed", **failed[0].details, node=failed[0].node) if failed else ""
 
     def _explain_quorum(self, node: str) -> Iterator[str]:

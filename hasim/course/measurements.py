@@ -6,9 +6,7 @@ from math import inf
 from typing import Final
 
 from hasim.cib import INFINITY
-from hasim.cluster.status.http_client import OK, find_client_outages, find_floating_address, request_page
 from hasim.cluster.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
-from hasim.cluster.world import Simulation
 from hasim.replay.timeline import PlacementInterval
 from hasim.session import Session
 from hasim.views.cluster import FENCE
@@ -80,8 +78,7 @@ def read_scores(session: Session, resource: str) -> dict[str, int] | None:
 def measure_outage(session: Session, before: Session | None, resource: str = "") -> float | None:
     """Return the seconds of downtime since `before`, or None if the cluster does not recover by itself.
 
-    Without `resource`, measure the downtime seen by the web client. If no page is served, consider all services
-    instead.
+    Without `resource`, measure the main service (see `hasim.views.service`).
     """
     total = sum(end - start for start, end in find_outages(session, before, resource)[1])
     return total if total < inf else None
@@ -101,15 +98,9 @@ def find_outages(session: Session, before: Session | None, resource: str) -> tup
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
-    if not resource and (outages := find_client_outages(session.records())):
-        return [(outage.start, outage.end) for outage in outages]
-    if not resource and _is_client_served(session):
-        return []
     timeline = session.timeline()
-    return [(row.start, row.end) for row in timeline.select_outages([resource] if resource else timeline.services)]
-
-
-def _is_client_served(session: Session) -> bool:
-    cluster = Simulation(session.world)
-    address = find_floating_address(cluster)
-    return bool(address) and request_page(cluster, address).seen == OK
+    if resource:
+        return [(row.start, row.end) for row in timeline.select_outages([resource])]
+    spans = timeline.service_spans
+    current = spans[-1] if spans and spans[-1].end == session.world.time else None
+    return [(span.start / 1000, None if span is current else span.end / 1000) for span in spans if not span.nodes]

@@ -8,7 +8,6 @@ from __future__ import annotations
 from hasim.cib import Cib, Element
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running
 from hasim.cluster.status.http_client import OK, request_page
-from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
 from hasim.course.exercise import NoClusterError
 from hasim.engine import EventRecord
@@ -105,14 +104,10 @@ def get_site_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
 
 def measure_downtime(session: Session) -> float:
     """Return the seconds of downtime at the virtual IP address. The site must be up initially."""
-    total, down_since = 0.0, None
-    for record in (record for step in session.history for record in step.records if isinstance(record, ClientRecord)):
-        served = (record.seen, record.address) == (OK, VIRTUAL_ADDRESS)
-        if served and down_since is not None:
-            total, down_since = total + record.time / 1000 - down_since, None
-        elif not served and down_since is None:
-            down_since = record.time / 1000
-    return total if down_since is None else total + session.time - down_since
+    start = session.initial_world.time
+    # Subtracting the uptime also counts the periods in which the address was deleted or changed.
+    served = (span for span in session.timeline().service_spans if span.address == VIRTUAL_ADDRESS)
+    return (session.world.time - start - sum(max(0, span.end - max(span.start, start)) for span in served)) / 1000
 
 
 def was_multiple_active(session: Session, resource: str) -> bool:

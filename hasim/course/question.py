@@ -13,6 +13,7 @@ from hasim.course import measurements
 from hasim.course.name_checks import ValidNames
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import format_seconds
 from hasim.replay.errors import check_name
 from hasim.session import Session
 from hasim.views.resource_hierarchy import list_primitives
@@ -241,7 +242,7 @@ def _solve_downtime(question: ClusterQuestion, session: Session, before: Session
     seconds = measurements.measure_outage(session, before, question.resource)
     if seconds is None:
         return MANUAL
-    return f"{max(round(seconds, 1), 0.1):g}" if seconds else "0"
+    return format_seconds(seconds)
 
 
 _SCORE_LABELS: Final = {

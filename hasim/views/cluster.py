@@ -190,11 +190,17 @@ class HostView:
 
 @dataclass(frozen=True, slots=True)
 class ClientView:
-    """The result of a request to the floating address (see `http_client`) and the nodes that answer."""
+    """The result of a request to the floating address (see `http_client`) and the nodes that answer.
+
+    `misplaced` is a web server resource that runs only on nodes that lack the address. With `is_served_by_workers`, the
+    main process of the web server is dead, but its child processes still answer.
+    """
 
     address: str
     result: str
     servers: tuple[str, ...] = ()
+    misplaced: str = ""
+    is_served_by_workers: bool = False
 
     @property
     def served(self) -> bool:

@@ -12,7 +12,7 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.cluster import Simulation, World
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
-from hasim.cluster.status.http_client import probe_website
+from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
@@ -179,7 +179,7 @@ def _collect_world(world: World) -> ClusterView:
         resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
         hosts=tuple(_collect_hosts(world, cib if reports else None, mechanisms.quorum_device)),
         cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.is_connected(a, b)),
-        client=_collect_client(world),
+        client=_collect_client(world, cib, actual),
         has_status=bool(reports),
         time=world.time,
         clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
@@ -250,10 +250,20 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
     return pending
 
 
-def _collect_client(world: World) -> ClientView | None:
+def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequence[str]]) -> ClientView | None:
     """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
     response = probe_website(Simulation(world))
-    return ClientView(response.address, response.seen, response.servers) if response else None
+    if response is None or cib is None:
+        return None
+    client = ClientView(response.address, response.seen, response.servers)
+    names = [
+        item.id for item in list_primitives(cib) if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)
+    ]
+    if not names or any(node in running.get(name, ()) for name in names for node in response.servers):
+        return client
+    if response.seen == REFUSED:
+        return replace(client, misplaced=next((name for name in names if running.get(name)), ""))
+    return replace(client, is_served_by_workers=response.seen == OK and not any(map(running.get, names)))
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:

@@ -70,6 +70,7 @@ def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
     logged = {type(record) for step in steps for record in step.records}
     checks = {
         "result.inactive": lambda: not any(places),
+        "result.apart": lambda: places == [nodes] and nodes.isdisjoint(result.values["holder"]),
         "result.stopped": lambda: not any(nodes <= place for place in places),
         "result.undetected": lambda: not any(places) and all(believed),
         "result.awaiting_fencing": lambda: not any(places) and nodes <= unclean,

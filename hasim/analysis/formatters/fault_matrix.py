@@ -11,6 +11,7 @@ from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.formatters.terminal import format_columns, wrap_text
 from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import format_seconds
 
 MAX_ROWS: Final = 10
 """The maximum number of rows in the short report."""
@@ -98,7 +99,7 @@ def describe_cell(group: FailoverRowGroup, service: str, lang: str) -> str:
     nodes = format_list(list(first.nodes), lang)
     if first.downtime is None:
         return translate("check.cell.moves.untimed", lang, nodes=nodes)
-    seconds = [max(1, round(outcome.downtime or 0)) for outcome in outcomes]
-    span = "-".join(map(str, sorted({min(seconds), max(seconds)})))
+    seconds = [outcome.downtime or 0 for outcome in outcomes]
+    span = "-".join(dict.fromkeys(map(format_seconds, (min(seconds), max(seconds)))))
     duration = translate("check.cell.seconds", lang, seconds=span)
     return translate(f"check.cell.{first.verdict}", lang, nodes=nodes, duration=duration)

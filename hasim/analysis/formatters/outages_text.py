@@ -15,6 +15,7 @@ from hasim.analysis.outage_search import OutageFinding
 from hasim.analysis.verdict import CheckResult
 from hasim.explain.checks import ConfigError
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import format_seconds
 
 MAX_NAMES: Final = 5
 """The maximum number of service names per list."""
@@ -159,5 +160,9 @@ def describe_outcome(outcome: ServiceOutcome, lang: str, *, count: int = 1) -> s
     if outcome.downtime is None and outcome.verdict is ServiceVerdict.MOVES:
         return translate("check.outcome.moves.untimed", lang, count=count, nodes=nodes)
     return translate(
-        f"check.outcome.{outcome.verdict}", lang, count=count, nodes=nodes, seconds=max(1, round(outcome.downtime or 0))
+        f"check.outcome.{outcome.verdict}",
+        lang,
+        count=count,
+        nodes=nodes,
+        seconds=format_seconds(outcome.downtime or 0),
     )

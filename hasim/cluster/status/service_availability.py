@@ -1,4 +1,4 @@
-"""The definition of "the service is up", shared by ``Session.downtime``, the plots and ``hasim check``.
+"""Whether a service is up, judged by its resources. A website can also be tested with `http_client.probe_website`.
 
 A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
 that only monitor the cluster are not services. `assess_service` implements the definition.

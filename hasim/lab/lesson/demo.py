@@ -1,7 +1,8 @@
 """`demo`: the scripted lecture of a lesson, or an instructor's own.
 
 The built-in scripts are ``hasim/course/demos/NN-name.jsonl``. Inputs before the first note are applied before the
-lecture starts. Only the tests read the keys ``running`` (expected placement) and ``fails`` (expected command failure).
+lecture starts. Only the tests read the keys ``running`` (expected placement), ``fails`` (expected command failure)
+and ``prints`` (a pattern for the output that the note refers to).
 """
 
 from __future__ import annotations
@@ -13,12 +14,18 @@ from importlib.resources import files
 from os import PathLike
 from typing import Any
 
+import ipywidgets as widgets
+from IPython.display import display
+
 from hasim.course.exercise import convert_items
+from hasim.course.lessons import get_lesson
+from hasim.course.navigation import format_title
 from hasim.course.notebooks import language
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.model.lecture import ScriptRows, parse_scenes
+from hasim.lab.widgets.base import create_button
 from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
 
@@ -30,16 +37,18 @@ def list_demos() -> list[str]:
     return sorted(file.name.removesuffix(".jsonl") for file in _FOLDER.iterdir() if file.name.endswith(".jsonl"))
 
 
-def demo(source: str | PathLike[str] | ScriptRows, *, session: Session | None = None, lang: str | None = None) -> Board:
+def demo(
+    source: str | PathLike[str] | ScriptRows | None = None, *, session: Session | None = None, lang: str | None = None
+) -> Board:
     """Open a scripted lecture: the demo of a lesson, or your own.
 
     Parameters
     ----------
-    source : str, pathlib.Path or list of dict
+    source : str, pathlib.Path or list of dict, optional
         A lesson name such as ``"07-quorum"``, the path of a session file (``.jsonl``), or a list of steps. A step is a
         session input such as ``{"at": "node1", "run": "crm_mon -1"}``. The key ``note`` starts a new scene with that
         text, and ``"hide": True`` conceals its outcome until you reveal it. In a list, the cluster settles after each
-        step unless the next one is a ``wait``.
+        step unless the next one is a ``wait``. By default, start the first demo and display a list of the others.
     session : Session, optional
         The initial cluster for a list of steps. It is not modified. Defaults to the tutorial scenario.
     lang : str, optional
@@ -66,22 +75,61 @@ def demo(source: str | PathLike[str] | ScriptRows, *, session: Session | None = 
     >>> board = demo([{"note": "node1 loses power.", "fault": "power-off", "node": "node1"}])
     """
     demo_lang = lang or language()
+    start, script = _load_demo(list_demos()[0] if source is None else source, session, demo_lang)
+    # A saved session could belong to any demo in the list.
+    board = Board(start, lang=demo_lang, script=script, autosave=False if source is None else None)
+    board.large = True
+    if source is None:
+        board.controller.lecture.next_scene()
+        display(_create_chooser(board))
+    return board
+
+
+def _create_chooser(board: Board) -> widgets.HBox:
+    """Create a list of the built-in demos, and a button that starts the selected one on the Board."""
+    lang, options = board.lang, []
+    for name in list_demos():
+        lesson = get_lesson(int(name.partition("-")[0]))
+        title, is_second = format_title(lesson, lang), name != lesson.name
+        options.append((translate("lecture.second_part", lang, title=title) if is_second else title, name))
+    options.sort(key=lambda option: (option[1].partition("-")[0], option[0]))
+    choice = widgets.Dropdown(
+        options=options,
+        description=translate("lecture.choose", lang),
+        layout={"width": "auto"},
+        style={"description_width": "initial"},
+    )
+
+    def present() -> None:
+        start, script = _load_demo(choice.value, None, lang)
+        board.hidden = False
+        board.open(start, note=choice.label)
+        board.controller.lecture.load(script)
+        board.large = True
+        board.controller.lecture.next_scene()
+
+    button = create_button(translate("lecture.present", lang), present, icon="play")
+    return widgets.HBox([choice, button], layout={"flex_flow": "row wrap"})
+
+
+def _load_demo(
+    source: str | PathLike[str] | ScriptRows, session: Session | None, lang: str
+) -> tuple[Session, ScriptRows]:
+    """Return the cluster before the first scene, and the rest of the script."""
     if not isinstance(source, str | PathLike):
-        start = session.fork() if session is not None else Session("tutorial", lang=demo_lang)
+        start = session.fork() if session is not None else Session("tutorial", lang=lang)
         script = _add_settle_steps(convert_items(source, dict, "source"), start)
     elif session is not None:
         raise ValueError("session applies only to a list of steps; a lesson or a file has its own initial cluster")
     else:
-        header, rows = parse_session_file(_read_script(os.fspath(source), demo_lang))
-        start = Session.loads(json.dumps({**header, "lang": demo_lang}) + "\n")
+        header, rows = parse_session_file(_read_script(os.fspath(source), lang))
+        start = Session.loads(json.dumps({**header, "lang": lang}) + "\n")
         script = [row for _, row in rows]
         parse_scenes(script, start.nodes)
     if any("note" in row for row in script):
         while "note" not in script[0]:
             start.apply(script.pop(0))
-    board = Board(start, lang=demo_lang, script=script)
-    board.large = True
-    return board
+    return start, script
 
 
 def _read_script(name: str, lang: str) -> str:

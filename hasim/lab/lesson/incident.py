@@ -19,6 +19,7 @@ from hasim.course.navigation import format_title
 from hasim.course.notebooks import language
 from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
+from hasim.i18n.display import format_seconds
 from hasim.lab.board import Board
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
@@ -250,7 +251,7 @@ class IncidentPanel(ExercisePanel):
             cause=self._format_hint("cause"),
             evidence="\n".join(lines),
             fix=self._format_hint("fix"),
-            seconds=f"{round(Incident(self.exercise, self._checked).measure_added_downtime(), 1):g}",
+            seconds=format_seconds(Incident(self.exercise, self._checked).measure_added_downtime()),
             lesson=f"[{format_title(lesson, self.lang)}]({lesson.name}.ipynb)",
         )
 

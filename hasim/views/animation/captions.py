@@ -261,11 +261,12 @@ class EventCaptioner:
         """Caption the start of fencing."""
         return Caption("fencing", STEP, (), (record.target,), {"by": record.asker})
 
-    def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Caption:
+    def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Caption | None:
         """Caption successful or failed fencing."""
         target = record.target
         if not isinstance(record, records.FenceSuccessRecord):
-            return Caption("fencing.failed", RESULT, (), (target,))
+            # An attempt that was in progress during a manual confirmation still fails, but no longer matters.
+            return None if target in self.fenced_nodes else Caption("fencing.failed", RESULT, (), (target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
         if not record.devices:
@@ -346,6 +347,14 @@ def caption_failure(resource: str, node: str, failures: int, context: CaptionCon
     limit = context.thresholds.get(resource)
     key = "detected.no_threshold" if not limit else "detected" if failures < limit else "detected.threshold"
     return Caption(key, RESULT, (resource,), (node,), {"failures": failures, "limit": limit})
+
+
+def caption_misplaced_server(view: ClusterView) -> Caption | None:
+    """Explain that the website is down because its address and its web server are on different nodes, if they are."""
+    if view.client is None or not (name := view.client.misplaced):
+        return None
+    nodes = next(resource.running for resource in view.resources if resource.id == name)
+    return Caption("result.apart", CAUSE, (name,), nodes, {"holder": view.client.servers}, view.time)
 
 
 def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:

@@ -473,7 +473,7 @@ def _caption_view_changes(old: ClusterView, new: ClusterView, keyframe: Keyframe
     ]
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in dead[1] - dead[0]):
-        yield Caption("undetected", HINT)
+        yield Caption("undetected.workers" if new.client and new.client.is_served_by_workers else "undetected", HINT)
     quorate = {node.name for node in old.nodes if node.quorate} - joined
     if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
         yield Caption("quorum.lost", RESULT, nodes=lost)

@@ -181,6 +181,8 @@ def _find_combined_key(earlier: Caption, later: Caption) -> str:
         is_covered = (is_same_object and earlier.key.startswith("failure")) or (
             earlier.key == "killed" and earlier.nodes == later.nodes
         )
+    elif earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
+        is_covered = is_same_object
     elif later.key.startswith("split"):
         is_covered = earlier.key.startswith(("fault.cut", "split"))
     elif earlier.key == "cleared" and later.key in ("move_requested", "ban"):

@@ -13,14 +13,21 @@ from typing import Final
 
 from hasim.cluster import Simulation, World
 from hasim.cluster.corosync.totem import count_links, is_link_up
-from hasim.cluster.daemons import events
 from hasim.cluster.status.cluster_status import read_statuses
-from hasim.cluster.status.http_client import OK, REQUEST_INTERVAL_MS, find_client_outages
-from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
-from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.captions import (
+    CAUSE,
+    HINT,
+    MINOR,
+    RESULT,
+    START_KEYS,
+    STEP,
+    Caption,
+    caption_misplaced_server,
+)
 from hasim.views.animation.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
+from hasim.views.service import format_seconds, measure_step_downtime
 
 PROBLEM_KEYS: Final = (
     "result.split_brain",
@@ -43,6 +50,8 @@ def list_results(narrative: Narrative) -> list[Caption]:
     results = [*_list_promotions(narrative), *_list_resource_results(narrative), *_list_node_results(narrative)]
     damage = {(caption.key, caption.nodes): caption for caption in narrative.captions if caption.key in DAMAGE_KEYS}
     results += [replace(caption, priority=DAMAGE) for caption in damage.values()]
+    if narrative.captions and (misplaced := caption_misplaced_server(narrative.last)):
+        results = [*(item for item in results if item.key != "started"), misplaced]
     # Clones and fence devices are mentioned only if nothing else has changed.
     results = [caption for caption in results if caption.priority > MINOR] or results
     if not results and _has_spare_link(narrative):
@@ -233,23 +242,15 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
 def describe_client_impact(narrative: Narrative, lang: str) -> str:
     """Return a remark that gives the duration of the client's outage, or states that the outage is ongoing."""
     old, new = narrative.first.client, narrative.last.client
-    if new is None or any(instance.state == "dead" for instance in narrative.last.instances):
+    if new is None or new.misplaced:
         return ""
+    if any(instance.state == "dead" for instance in narrative.last.instances):
+        return translate("caption.impact.workers", lang) if new.is_served_by_workers else ""
     if not new.served:
         return "" if len(new.servers) > 1 else translate("caption.impact.down", lang)
-    seconds = round(_measure_downtime(narrative))
-    if seconds if old is None else not old.served:
+    if old is None:
+        return ""
+    if not old.served:
         return translate("caption.impact.restored", lang)
-    return translate("caption.impact.downtime", lang, seconds=seconds) if seconds else ""
-
-
-def _measure_downtime(narrative: Narrative) -> float:
-    """Return the downtime in seconds, including an outage whose end the client has not observed yet."""
-    before, end = narrative.before, narrative.last.time / 1000
-    records = [record for step in narrative.steps for record in step.records if isinstance(record, ClientRecord)]
-    pending = (event.data for event in (*before.agenda, *before.dormant.values()))
-    last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
-    next_change = records[0].time if records else narrative.last.time
-    if last is not None and last.seen != OK and next_change - before.time > REQUEST_INTERVAL_MS:
-        records.insert(0, ClientRecord(before.time, "", "", address="", seen=last.seen, servers=[]))
-    return sum((outage.end or end) - outage.start for outage in find_client_outages(records))
+    seconds = measure_step_downtime(narrative.before, narrative.steps)
+    return translate("caption.impact.downtime", lang, seconds=format_seconds(seconds)) if seconds else ""

@@ -8,6 +8,8 @@ from typing import Final
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
+from hasim.views.animation.captions import caption_misplaced_server
+from hasim.views.animation.sentences import format_sentence
 from hasim.views.diagram_data import (
     ClientData,
     DiagramLabels,
@@ -25,6 +27,8 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
     if view.client is None or view.client.served:
         return ""
+    if misplaced := caption_misplaced_server(view):
+        return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
     down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
     symptom = translate(f"caption.availability.{view.client.result}", lang)
     if not down:

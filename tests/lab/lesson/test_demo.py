@@ -1,17 +1,22 @@
 """Tests that the prepared lectures play to the end and match their notes."""
 
+import re
 from typing import Any
 
 import pytest
 
+from hasim.course.notebooks import find_lesson
 from hasim.i18n import LANGUAGES
 from hasim.lab import demo
 from hasim.lab.lesson.demo import list_demos
 from hasim.lab.model.lecture import LectureScene
 from hasim.session import Session
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.service import list_service_spans
 from tests.support.lesson_runner import LESSONS
 
 ALL = list_demos()
+OUTPUT_WORDS = re.compile(r"\b(output|warning|log|crm_mon|shows?|reports?|says?)\b")
 
 
 def script(name: str) -> tuple[Session, list[LectureScene]]:
@@ -35,19 +40,29 @@ def test_demos_are_short_and_have_translated_notes(name: str) -> None:
         assert not scene.get_note("ja").isascii()
         assert len(scene.get_note("en").split()) <= 18
         assert len(scene.get_note("ja")) <= 50
+        if OUTPUT_WORDS.search(scene.get_note("en")):
+            assert any("prints" in row for row in scene.inputs), scene.note
+        if scene.hide:  # Otherwise the diagram already shows the answer.
+            assert any(row.keys() & {"run", "fault", "wait"} for row in scene.inputs), scene.note
     assert any(scene.hide for scene in scenes)
     assert all("?" in scene.get_note("en") for scene in scenes if scene.hide)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
-def test_lecture_matches_expected_placement(name: str) -> None:
+def test_lecture_matches_expected_placement_and_output(name: str) -> None:
     session, scenes = script(name)
     checked = 0
     for scene in scenes:
         for row in scene.inputs:
             result = session.apply(row).result
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
+            assert re.search(row.get("prints", ""), result.stdout + result.stderr), (row, result)
+            if client := build_cluster_view(session).client:
+                assert list_service_spans(session)[-1].nodes == (client.servers if client.served else ())
+                # No note explains these states.
+                assert not client.is_served_by_workers, row
+                assert client.result != "error page", row
             if "running" in row:
                 expected: dict[str, Any] = dict(row["running"])
                 assert {resource: session.running()[resource] for resource in expected} == expected, scene.get_note(
@@ -64,6 +79,21 @@ def test_demo_uses_requested_language(lang: str) -> None:
     board.controller.lecture.next_scene()
     assert board.controller.lecture.note == {lang: board.controller.lecture.scenes[0].get_note(lang)}
     assert board.session.lang == lang
+
+
+def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert find_lesson("demo", "ja") == "26-demo"
+    shown: list[Any] = []
+    monkeypatch.setattr("hasim.lab.lesson.demo.display", shown.append)
+    board = demo(lang="en")
+    choice, button = shown[0].children
+    assert (choice.value, board.controller.lecture.position) == ("01-failover", 1)
+    assert sorted(dict(choice.options).values()) == ALL
+    board.controller.lecture.next_scene()
+    board.large, choice.value = False, "07-quorum"
+    button.click()
+    assert (len(board.session.nodes), board.large, board.hidden) == (3, True, False)
+    assert "votes" in board.controller.lecture.note["en"]
 
 
 def test_unknown_demo_lists_valid_names() -> None:

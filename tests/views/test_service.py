@@ -1,0 +1,85 @@
+"""Tests that the diagram, captions, timeline, questions and tables agree on availability."""
+
+import pytest
+
+from hasim import Session
+from hasim.course import predicates
+from hasim.course.measurements import measure_outage
+from hasim.replay.state_sampling import StateSampler
+from hasim.views.animation import build_animation, build_headline
+from hasim.views.animation.serialize import describe_outage
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.service import format_seconds, get_service_name, list_service_spans, measure_downtime
+from tests.support.caption_oracle import check_narration
+from tests.views.animation.helpers import animate, run_and_settle
+from tests.views.animation.test_fencing import create_session
+
+ADDRESS_ONLY = "property stonith-enabled=false\nprimitive vip IPaddr2 params ip=192.168.0.203 cidr_netmask=24"
+KILL_MAIN_PROCESS = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
+
+
+@pytest.mark.parametrize("command", ["pkill -9 httpd", KILL_MAIN_PROCESS, "crm node standby", "reboot"])
+def test_downtime_is_the_same_everywhere(command: str) -> None:
+    session = Session("tutorial")
+    summary = animate(session, *run_and_settle(command)).summary
+    seconds = measure_downtime(list_service_spans(session))
+    assert f"({format_seconds(seconds)} s of downtime)" in summary
+    others = measure_outage(session, None), predicates.measure_downtime(session), session.downtime("web").seconds.sum()
+    assert others == pytest.approx((seconds,) * 3)
+
+
+def test_website_is_down_if_address_and_server_are_apart() -> None:
+    session = Session("two-servers", configure=ADDRESS_ONLY)
+    assert (build_cluster_view(session).client, get_service_name(session)) == (None, "vip")
+    summary = animate(session, *run_and_settle("crm configure primitive httpd apache"), {"wait": 60}).summary
+    reason = "The website is down because its address is on node1 and httpd is on node2."
+    assert summary.endswith(reason)
+    assert describe_outage(build_cluster_view(session), "en") == reason
+    assert "サービスが停止" in check_narration(session.initial_world, session.history, "ja").summary
+    assert [span.nodes for span in list_service_spans(session)] == [()]
+    assert session.downtime("httpd").seconds.sum() == measure_downtime(list_service_spans(session)) >= 60
+
+
+@pytest.mark.parametrize("grouping", ["true", "crm configure modgroup web add extra"])
+def test_other_resources_do_not_add_to_website_downtime(grouping: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"crm configure primitive extra ocf:pacemaker:Dummy op monitor interval=10s; {grouping}")
+    session.settle()
+    session.kill("extra")
+    assert not session.downtime("extra").empty
+    assert session.downtime("web").empty
+    assert [span.nodes for span in list_service_spans(session)] == [("node1",)]
+
+
+def test_website_stays_down_while_all_nodes_are_off() -> None:
+    session = Session("tutorial")
+    for node in session.nodes:
+        session.power(node, on=False, settle=False)
+    session.wait(30)
+    assert measure_downtime(list_service_spans(session), 10_000, 60_000) == 20
+
+
+def test_caption_explains_why_dead_server_still_responds() -> None:
+    frames = animate(Session("tutorial"), *run_and_settle(KILL_MAIN_PROCESS)).frames
+    assert frames[0].text == "httpd was killed on node1. Its worker processes still serve clients."
+
+
+def test_caption_and_timeline_share_one_replay(monkeypatch: pytest.MonkeyPatch) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    build_headline(session.initial_world, session.history, "en")
+    monkeypatch.delattr(StateSampler, "_replay")
+    assert list_service_spans(session) is list_service_spans(session)
+
+
+@pytest.mark.parametrize("seconds", [30, 600])
+def test_confirmed_fencing_is_not_also_reported_as_failed(seconds: int) -> None:
+    session = create_session()
+    session.apply({"fault": "host-down", "host": "192.168.0.250"})
+    session.power("node1", on=False, settle=False)
+    before, count = session.wait(seconds).world, len(session.history)
+    session.run("node2", "stonith_admin --confirm node1")
+    session.settle()
+    for start, steps in ((before, session.history[count:]), (session.initial_world, session.history)):
+        assert "could not be fenced" not in build_animation(start, steps, "en").summary
+    assert "declared fenced" in build_headline(before, session.history[count:], "en")
