@@ -5,7 +5,8 @@ python benchmarks/click_latency.py [--clicks N] [--memory N]
 Each action is timed on the tutorial cluster and on 16 nodes with 100 resources, and then undone. The time from the
 click to the first changed frame is split into three phases: until the step starts in the kernel, until the kernel sends
 the first frame, and until the page draws it. The baseline is a plain ipywidgets button that changes its label, which
-measures one round trip to the kernel. The time from the click until the new plot is shown is reported separately.
+measures one round trip to the kernel. The time from the click until the new plot is shown is reported separately, and
+so is the time from a click on Next until the diagram and the plots have been painted.
 
 Typing in the terminal is timed from the key press to the next render, and must not send messages to the kernel.
 """
@@ -95,6 +96,12 @@ WATCH_PLOT = """(plot) => {
   }).observe(plot, { childList: true });
 }"""
 """JavaScript that records when the plot is next replaced, in milliseconds since the epoch."""
+CLICK_NEXT = """(button) => new Promise((resolve, reject) => {
+  const start = performance.now();
+  button.click();
+  if (document.querySelector('.hasim-plot').ariaBusy !== 'false') reject(new Error('the plots did not follow'));
+  requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - start)));
+})"""
 REACTION_TIME_MS = 250
 """The pause before each click, which mimics a user. The page may still be painting the previous change."""
 CLICK_REPEATEDLY = """async ([buttons, times]) => {
@@ -138,6 +145,7 @@ def main() -> None:
                 clicks = max(1, args.clicks // 3) if cell is LARGE_CLUSTER_CELL else args.clicks
                 times = [ms for action in ACTIONS for ms in time_action(page, action, clicks, baseline)]
                 print(f"  {'all clicks':10} median {statistics.median(times):4.0f} ms")
+                time_next(page, clicks)
                 if args.memory and cell is not LARGE_CLUSTER_CELL:
                     measure_growth(page, args.memory)
                 time_echo(page)
@@ -164,7 +172,7 @@ def click_action(page: Any, action: str) -> dict[str, float]:
         button = f"[data-hasim-menu-item='{action}']"
     page.wait_for_selector(button)
     page.wait_for_timeout(REACTION_TIME_MS)
-    page.locator(".hasim-plot").evaluate(WATCH_PLOT)
+    page.locator(".hasim-plot-image").evaluate(WATCH_PLOT)
     timings = browser.click(page, button, skip=True)
     return timings | {"plot": page.wait_for_function("window.plotTime").json_value() - timings["at"]}
 
@@ -201,6 +209,17 @@ def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]],
         f"plot {statistics.median(click['plot'] for click in clicks):.0f} ms",
         flush=True,
     )
+
+
+def time_next(page: Any, clicks: int) -> None:
+    """Step through the events of a failover, and print the time per event."""
+    click_action(page, "standby")
+    timings = []
+    for _ in range(clicks):
+        page.wait_for_timeout(REACTION_TIME_MS)
+        timings.append(page.locator(".hasim-step-next").evaluate(CLICK_NEXT))
+    print(f"  {'next':10} median {statistics.median(timings):4.0f} ms, maximum {max(timings):4.0f} ms of {clicks}")
+    click_action(page, "undo")
 
 
 def time_echo(page: Any) -> None:

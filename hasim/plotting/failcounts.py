@@ -108,9 +108,10 @@ def plot_failcounts(
     layout.label_axes([time for time, _ in states])
     marks = [layout.list_marks(time, view, legend=legend) for time, view in states]
     artists = draw_marks(ax, marks, layout.to_data + ax.transData, layout.styles)
-    _SERIES.update(dict.fromkeys(artists, series))
-    ax.callbacks.connect("xlim_changed", partial(_clip_artists, artists))
-    ax.callbacks.connect("ylim_changed", partial(_clip_artists, artists))
+    if not moments:  # The user can edit this plot.
+        _SERIES.update(dict.fromkeys(artists, series))
+        for event in ("xlim_changed", "ylim_changed"):
+            ax.callbacks.connect(event, partial(_clip_artists, artists))
     title = (earlier and get_title(ax)) or translate("plot.failcounts.title", lang)
     return finish_axes(ax, title, f"{ax.get_label()} {alt_text}" if earlier else alt_text)
 
@@ -250,6 +251,8 @@ class _TimelineLayout:
         ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= limit}
         ticks |= {level: "∞" if value >= INFINITY else str(value) for value, level in self.levels.items()}
         ax.set_yticks(list(ticks), list(ticks.values()))
+        for tick in ax.yaxis.majorTicks:
+            tick.set_gid("count")
         if reached := [time for item in self.series for time, count in item.points if count >= INFINITY]:
             ax.yaxis.get_major_ticks()[-1].set_gid(format_gid("infinity", [time >= min(reached) for time in times]))
         ax.spines[["top", "right"]].set_visible(False)
@@ -290,10 +293,12 @@ class _TimelineLayout:
             )
             width = max(self._locate(min(period.end, self._snap(time)))[0] - left, _MIN_OUTAGE_WIDTH)
             rect = Rect(left + width / 2, y, width, _STRIP_HEIGHT)
-            scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=period.gid))
+            is_current = period is visible[-1] and period.end >= time
+            gid = f"current-{period.gid}" if is_current else period.gid
+            scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=gid))
             if text := _fit_label(period.labels, width - 0.4):
                 scene.marks.append(Label(left + 0.3, y, text, get_background(self.ax) if is_down else None, "left"))
-            elif period is visible[-1] and period.end >= time:  # The current state has only just begun.
+            elif is_current:  # It has only just begun.
                 x = left + width + 0.25
                 if text := _fit_label(period.labels, self.width + 1 - x):
                     scene.marks.append(Label(x, y, text, period.fill if is_down else None, "left"))

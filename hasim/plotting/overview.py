@@ -62,12 +62,12 @@ def plot_overview(
         select_fonts([figure.suptitle(title, y=1 - padding / (height + banner))])
     x, y = (0, 0) if only else (0, height / 2) if is_stacked else (min(max(0.47 * width, 22 * em), 0.52 * width), 0)
     if only != "failcounts":
-        ax = _add_axes(figure, padding, y + padding, (x or width) - padding, height - header)
+        ax = _prepare_axes(figure, 0, padding, y + padding, (x or width) - padding, height - header)
         plot_placement(view, ax=ax, lang=lang, legend=legend, moments=[moment.view for moment in moments])
     if only != "placement":
         top, ticks = (y or height) - header, get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
         bottom = max(ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 2, top - _MAX_TIMELINE_HEIGHT * em)
-        ax = _add_axes(figure, x + _measure_count_labels(timeline), bottom, width - 1.2 * em, top)
+        ax = _prepare_axes(figure, 0 if only else 1, x + _measure_count_labels(timeline), bottom, width - 1.2 * em, top)
         plot_failcounts(timeline, ax=ax, lang=lang, legend=legend, votes=votes, moments=moments)
         # Fixed positions save matplotlib from measuring the ticks.
         ax.xaxis.set_label_coords(0.5, -ticks / get_size(ax)[1])
@@ -75,10 +75,18 @@ def plot_overview(
     return figure
 
 
-def _add_axes(figure: Figure, left: float, bottom: float, right: float, top: float) -> Axes:
-    """Add Axes whose edges are given in points."""
+def _prepare_axes(figure: Figure, index: int, left: float, bottom: float, right: float, top: float) -> Axes:
+    """Add Axes whose edges are given in points, or empty those of an earlier overview."""
     width, height = 72 * figure.get_size_inches()
-    return figure.add_axes((left / width, bottom / height, (right - left) / width, (top - bottom) / height))
+    bounds = (left / width, bottom / height, (right - left) / width, (top - bottom) / height)
+    if index == len(figure.axes):
+        return figure.add_axes(bounds)
+    ax = figure.axes[index]
+    for artist in (*ax.texts, *ax.patches, *ax.lines, *ax.collections):
+        artist.remove()
+    ax.set_position(bounds)
+    ax.set_autoscalex_on(True)
+    return ax
 
 
 def _measure_count_labels(timeline: Timeline) -> float:

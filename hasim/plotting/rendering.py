@@ -29,6 +29,8 @@ RENDER_LOCK: Final = RLock()
 CELL_WIDTH_PIXELS: Final = 520
 """The width of a cell's figure, which fits beside the Board on a laptop without being scaled down."""
 _MAX_PIXELS: Final = 4000
+_LAST_FIGURE: Final[dict[object, Figure]] = {}
+"""The figure of `render_moments`, which is reused because creating Axes and ticks takes a third of the time."""
 
 
 class TimeAxis(TypedDict):
@@ -123,7 +125,7 @@ def render_moments(
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
     `options` are passed to `plot_overview`.
     """
-    with open_figure(palette=palette) as figure:
+    with open_figure(palette=palette) as blank:
         from matplotlib import rcParams
         from matplotlib.backends.backend_svg import FigureCanvasSVG
 
@@ -132,14 +134,19 @@ def render_moments(
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         width, height = (pixels / CSS_DPI for pixels in size)
+        key = (palette, *options.items())
+        figure = _LAST_FIGURE.pop(key, blank)
         plot_overview(session, figure=figure, width=width, height=height, recent=True, moments=moments, **options)
         figure.set_frameon(False)
         canvas: Any = FigureCanvasSVG(figure)
         canvas.print_svg(file := io.StringIO(), metadata=dict.fromkeys(("Creator", "Date", "Format", "Type")))
+        _LAST_FIGURE.clear()
+        _LAST_FIGURE[key] = figure
+        alt_text, axis = get_alt_text(figure), _locate_time_axis(figure)
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
     svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", file.getvalue(), flags=re.DOTALL)
     svg = re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
-    return svg, get_alt_text(figure), _locate_time_axis(figure)
+    return svg, alt_text, axis
 
 
 def render_overview(

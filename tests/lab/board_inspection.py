@@ -47,18 +47,9 @@ def get_widget_states(board: Board) -> set[str]:
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 
 
-def request_plot(board: Board) -> dict[str, str]:
-    """Request the image of the Plots tab and return the reply."""
-    request = {
-        "revision": board.view.plots.plot.revision,
-        "width": 550,
-        "height": 200,
-        "ratio": 1,
-        "dark": False,
-    }
-    with patch.object(board.view.plots.plot, "send") as send:
-        board.view.plots.plot._handle_custom_msg({"plot": request}, [])
-    return dict(send.call_args.args[0])
+def request_plot(board: Board) -> dict[str, Any]:
+    """Request the plots at the size that they have on a laptop, and return the reply."""
+    return dict(board.view.plots.create_reply({"width": 640, "height": 245, "dark": False, "only": "", "version": 0}))
 
 
 def _walk_widgets(widget: Any) -> Iterator[widgets.Widget]:
