@@ -19,6 +19,7 @@ const en = {
   },
   continues: { step: "The lesson continues after this step.", question: "The lesson continues after your answer." },
   refresh: "Refresh",
+  runAbove: "Run the cell above to continue.",
   skip: "Skip",
   magics: { on: "Shell on ", write: "File on " },
 };
@@ -42,6 +43,7 @@ const ja: typeof en = {
   },
   continues: { step: "この課題を終えると、続きが表示されます。", question: "質問に答えると、続きが表示されます。" },
   refresh: "更新",
+  runAbove: "上のセルを実行すると、続きが表示されます。",
   skip: "スキップ",
   magics: { on: "シェル: ", write: "ファイル: " },
 };

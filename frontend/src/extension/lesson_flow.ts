@@ -12,6 +12,7 @@ import { getLanguage, isCodeCell, isRunning } from "./notebooks";
 const SKIPPED_KEY = "hasim_skipped";
 const ADDED_CELL_ID = /^[0-9a-f]{8}-[0-9a-f-]{27}$/; // Jupyter gives a new cell a UUID
 const ANIMATION_POLL_MS = 150;
+const PREVIEW_HEIGHT_PX = 120; // of what follows a finished cell, which shows that the lesson goes on
 const SCROLL_MARGIN_PX = 4;
 
 const getSource = (cell: Cell) => cell.model.sharedModel.getSource();
@@ -101,11 +102,13 @@ export class LessonFlow {
       const [box, anchorBox, viewport] = [cell.node, anchor.node, scroller].map((node) => node.getBoundingClientRect());
       if (!box.height) return;
       const above = anchorBox.top - viewport.top - SCROLL_MARGIN_PX;
-      const distance = Math.min(above, box.bottom - viewport.bottom + SCROLL_MARGIN_PX);
+      const margin = readProgress(cell).state === "finished" ? PREVIEW_HEIGHT_PX : SCROLL_MARGIN_PX;
+      const distance = Math.min(above, box.bottom - viewport.bottom + margin);
       if (distance > 0) scroller.scrollTop += distance;
       else if (above < 0 && anchor === cell && box.height < viewport.height) scroller.scrollTop += above;
     });
-    this.sizeObserver.observe(cell.node);
+    const index = this.cells.indexOf(cell);
+    for (const { node } of this.cells.slice(index, index + 2)) this.sizeObserver.observe(node);
   }
 
   private onInput({ type, target }: Event): void {
@@ -181,6 +184,7 @@ export class LessonFlow {
     const previous = progress
       .slice(0, index)
       .findLastIndex(({ kind }, other) => kind !== "text" && isOriginal(cells[other]));
+    cell.toggleClass("hasim-waiting", progress[previous]?.state === "new");
     const isReady =
       panel.hasClass("hasim-connected") &&
       this.connection.kernel?.status === "idle" &&
@@ -211,8 +215,8 @@ export class LessonFlow {
       controls.append(
         createBox(
           "hasim-continues",
-          createText("", texts.continues[kind]),
-          createButton("hasim-skip", texts.skip, () => this.skip(cell)),
+          createText("", state === "new" ? texts.runAbove : texts.continues[kind]),
+          createButton("hasim-skip", texts.skip, () => (state === "new" ? this.run(cell) : this.skip(cell))),
         ),
       );
   }

@@ -46,6 +46,6 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
         stop = page.locator(f".hasim-stop[data-hasim-cell={kind}]")
         stop.scroll_into_view_if_needed()
         stop.get_by_role("button", name="Skip").click()
-    page.get_by_text("has reached its migration threshold on both nodes").wait_for()
+    page.locator("p", has_text="has reached its migration threshold on both nodes").wait_for()
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == []
     lab_page.save_screenshot("flow-skipped")
