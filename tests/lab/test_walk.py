@@ -43,7 +43,6 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
         except Exception:
             wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(DISPLAYED_STATE)}")
     assert before, "the lesson displayed no cluster"
-    lab_page.open_tab("plots")  # The last Board usually belongs to an exercise.
     page.wait_for_selector(f"{browser.PLOT}:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
     lab_page.save_screenshot(f"walk-{name[:2]}")

@@ -103,7 +103,7 @@ class ClusterAnimator:
 
     def forget(self) -> None:
         """Show the next state without an animation, even if it continues the one that is shown."""
-        self._origin = self._episode = None
+        self._origin = self._episode = self._shown_world = None
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""

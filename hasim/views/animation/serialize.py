@@ -124,11 +124,7 @@ def _serialize_node(
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
     """Serialize a node's rows for the resources that have failed there."""
-    allowed = {
-        item.id
-        for item in view.resources
-        if node in item.fail_counts and node not in item.banned and not item.has_reached_threshold(node)
-    }
+    allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
     return [
         {
             "id": name,

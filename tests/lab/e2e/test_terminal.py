@@ -136,7 +136,7 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
     page.wait_for_function(BACKGROUND, arg=False)
 
-    lab_page.open_tab("history")
+    lab_page.open_tab("inputs")
     lab_page.open_tab("terminal")
     right.wait_for_text("Started node1")
     lab_page.save()

@@ -7,6 +7,7 @@ import { canEnlarge, countColumns, DENSITIES, findScale, getMaxFontSize, type Sc
 import { formatPath, routeWires } from "./wires";
 
 const MOVE_DURATION_MS = 600;
+const MAX_CACHED_SCALES = 50;
 
 /** The position of each resource instance, by its key. */
 export type ResourceBoxes = Map<string | undefined, { element: HTMLElement; x: number; y: number; node?: string }>;
@@ -78,6 +79,7 @@ export function createRenderer(viewport: HTMLElement) {
   let layoutKey = "";
   let moveEndTime = 0;
   let shared: { scale: Scale; height: number } | null = null; // the scale and height of the current animation
+  const resultScales = new Map<string, Scale>(); // saves the search when an undo returns to an earlier diagram
   const getMaxSize = () => getMaxFontSize(viewport.closest(".hasim-large") !== null, innerHeight);
   const measureResources = (): ResourceBoxes =>
     new Map(
@@ -161,9 +163,13 @@ export function createRenderer(viewport: HTMLElement) {
     const common = shared && context.isResult && DENSITIES[shared.scale.density].name === "minimal" ? null : shared;
     if (isPreview && scale) applyScale(viewport, [diagram], scale);
     else {
-      if (common) scale = common.scale;
+      const resultKey = [viewportKey, viewport.clientHeight, key].join();
+      const known = common?.scale ?? resultScales.get(resultKey);
+      if (known) scale = known;
       else if (context.isResult) resetIfTooSmall(diagram);
       fit(diagram);
+      if (resultScales.size >= MAX_CACHED_SCALES) resultScales.clear();
+      if (context.isResult && scale) resultScales.set(resultKey, scale);
       // A longer caption may have reduced the viewport since the shared height was measured.
       if (common) diagram.style.minHeight = `${Math.min(common.height, viewport.clientHeight)}px`;
     }
