@@ -11,7 +11,7 @@ from hasim.course.exercise import ExerciseError
 from hasim.course.exercise_data import load_data_tasks, load_quiz, load_task
 from hasim.course.registry import load_exercises
 from hasim.data import load_toml
-from tests.support.exercise_cases import build_data_case
+from tests.support.exercise_cases import ExerciseCase, extend_case
 
 
 def test_every_table_belongs_to_an_exercise() -> None:
@@ -40,7 +40,7 @@ def example(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 @pytest.mark.exhaustive
 def test_data_task_accepts_solutions_and_detects_misconceptions(example: dict[str, Any]) -> None:
     (task,) = load_data_tasks()
-    case, start = build_data_case(task.name, example), task.setup.create_session()
+    case, start = extend_case(ExerciseCase(task.name), example), task.setup.create_session()
     assert task.evaluate(start).hint == "migration-threshold of httpd is 3, not 2."
     for name, inputs in {"right": case.right, **case.also_right, **case.wrong}.items():
         session = start.fork()

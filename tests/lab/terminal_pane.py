@@ -25,11 +25,12 @@ class PaneDriver:
 
     page: Any
     index: int = 0
+    within: str = "body"
 
     @property
     def root(self) -> Any:
         """The locator of the pane."""
-        return self.page.locator(".hasim-terminal:visible").nth(self.index)
+        return self.page.locator(f"{self.within} .hasim-terminal:visible").nth(self.index)
 
     def focus(self) -> None:
         """Put the keyboard focus on the input line."""
@@ -54,7 +55,8 @@ class PaneDriver:
         else:
             self.page.keyboard.insert_text(line)
             self.page.keyboard.press("Enter")
-        self.wait_for_mode("prompt", "running", "editor", "closed")
+        # A card removes its terminal when the command completes the task.
+        self.root.and_(self.page.locator("[data-hasim-mode=busy]")).wait_for(state="detached")
 
     def paste(self, text: str) -> None:
         """Paste text into the element that has the focus."""
@@ -104,7 +106,8 @@ class PaneDriver:
         from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
 
         function = f"""([index, text]) => {{
-          const pane = [...document.querySelectorAll('.hasim-terminal')].filter((each) => each.offsetParent)[index];
+          const pane = [...document.querySelectorAll('{self.within} .hasim-terminal')]
+            .filter((each) => each.offsetParent)[index];
           const screen = pane && ({READ_SCREEN})(pane);
           return pane && {condition};
         }}"""

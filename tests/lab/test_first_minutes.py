@@ -27,7 +27,7 @@ def test_first_failover_is_reached_within_90_seconds(lab_page: LabPage, lang: st
     for action in ("introduction", "set-up", "first kill", "step", "click", "prediction"):
         if action == "click":
             page.click(".hasim-action-kill")
-            page.wait_for_selector("[data-hasim-step=done]")
+            page.wait_for_selector(".hasim-step[data-hasim-card=done]")
         else:
             page.keyboard.press("Shift+Enter")
         actions += 1

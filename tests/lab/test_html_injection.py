@@ -20,6 +20,7 @@ from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.panels.area import PANELS
 from hasim.lab.widgets.base import ClickableHtml
+from hasim.lab.widgets.card import Card
 from tests.support import ROOT
 from tests.support.lesson_kernel import open_kernel, read_code_cells
 
@@ -48,6 +49,8 @@ def pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
         found.append(bundle.get("text/html", ""))
 
     def watch_widget(widget: widgets.Widget) -> None:
+        if isinstance(widget, Card):
+            widget.observe(lambda change: found.append(change.owner.html), "content")
         if isinstance(widget, widgets.HTML | ClickableHtml):
             trait = "html" if isinstance(widget, ClickableHtml) else "value"
             found.append(getattr(widget, trait))

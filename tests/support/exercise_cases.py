@@ -41,8 +41,8 @@ def power_cycle(node: str) -> Inputs:
     return ({"fault": "power-off", "node": node}, SETTLE, {"fault": "power-on", "node": node}, SETTLE)
 
 
-def build_data_case(name: str, table: Mapping[str, Any]) -> ExerciseCase:
-    """Return the case of a task that is defined in the data file."""
+def extend_case(case: ExerciseCase, table: Mapping[str, Any]) -> ExerciseCase:
+    """Add the solutions and the examples from a task's table in the data file."""
     nodes = table.get("setup", {}).get("nodes", ["node1", "node2"])
 
     def parse(solution: Solution) -> Inputs:
@@ -50,10 +50,16 @@ def build_data_case(name: str, table: Mapping[str, Any]) -> ExerciseCase:
 
     others = {"pcs": table["pcs_solution"]} if "pcs_solution" in table else {}
     return ExerciseCase(
-        name,
+        case.name,
         parse(table["solution"]),
-        {key: parse(mistake["example"]) for key, mistake in table["misconceptions"].items()},
-        {key: parse(solution) for key, solution in (others | table.get("alternatives", {})).items()},
+        {
+            key: parse(mistake["example"])
+            for key, mistake in table.get("misconceptions", {}).items()
+            if key not in case.wrong
+        }
+        | dict(case.wrong),
+        {key: parse(solution) for key, solution in (others | table.get("alternatives", {})).items()}
+        | dict(case.also_right),
     )
 
 
@@ -61,9 +67,6 @@ def cases() -> dict[str, ExerciseCase]:
     """Return all cases, keyed by exercise name."""
     folder = Path(__file__).parents[1] / "course" / "solutions"
     modules = [import_module(f"tests.course.solutions.{path.stem}") for path in sorted(folder.glob("*.py"))]
-    in_data = {
-        name: build_data_case(name, table)
-        for name, table in load_toml("exercises").items()
-        if {"solution", "misconceptions"} <= table.keys()
-    }
-    return {case.name: case for module in modules for case in module.CASES} | in_data
+    found = {case.name: case for module in modules for case in module.CASES}
+    tables = {name: table for name, table in load_toml("exercises").items() if "solution" in table}
+    return found | {name: extend_case(found.get(name, ExerciseCase(name)), table) for name, table in tables.items()}

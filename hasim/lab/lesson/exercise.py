@@ -216,7 +216,7 @@ class ExercisePanel:
 
     @property
     def _is_watching(self) -> bool:
-        return self.board.controller.branches.name == self._trial_branch
+        return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.header
 
     def _follow_cluster(self) -> None:
         if self._is_live and not (self.result or self._is_watching) and self.session.world is not self._checked.world:

@@ -59,12 +59,12 @@ class TaskCard(TerminalPane, Card):
     def render_transcript(self, steps: Sequence[Step]) -> str:
         """Render commands and faults with their output, which is folded except for the last command."""
         attempts, rows = list_attempts(steps), []
-        mode = self._terminals[self._node].mode if self._node in self._terminals else None
+        live = self._terminals[self._node].live_output if self._node in self._terminals else ""
         for step in attempts:
             command, _, rest = format_inputs([step.input.to_json()], self._lang).partition("\n")
             output, is_last = step.result.stdout + step.result.stderr, step is attempts[-1]
-            if is_last and isinstance(mode, RunningMode):
-                output = mode.screen or output
+            if is_last and not output:
+                output = live
             output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")
             body = f"<summary>{escape(command)}</summary><pre>{escape(output)}</pre>"
             rows.append(f"<details{' open' * is_last}>{body}</details>" if output else f"<pre>{escape(command)}</pre>")

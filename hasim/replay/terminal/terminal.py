@@ -119,6 +119,11 @@ class Terminal:
         return "".join(self._state.scrollback) + self._get_stream()
 
     @property
+    def live_output(self) -> str:
+        """The current output of a program that runs until it is interrupted, if there is one."""
+        return self._live[2] if self._live else ""
+
+    @property
     def host(self) -> str:
         """The node that receives the commands, which differs from `node` after ``ssh``."""
         return self._state.logins[-1].node if self._state.logins else self.node

@@ -10,7 +10,6 @@ GROUP: Final = typed("node1", "crm configure group web vip httpd")
 CASES: Final = (
     ExerciseCase(
         "building/finish",
-        right=(*PAGE, *GROUP),
         wrong={
             "one-server-unprepared": GROUP,
             "repaired-not-told": (*GROUP, *PAGE),
@@ -20,7 +19,6 @@ CASES: Final = (
         also_right={
             "the group first, then the page": (*GROUP, *PAGE, *typed("node1", "crm resource cleanup httpd")),
             "a colocation": (*PAGE, *typed("node2", "crm configure colocation together inf: httpd vip")),
-            "pcs": (*PAGE, *typed("node1", "pcs resource group add web vip httpd")),
         },
     ),
 )

@@ -5,7 +5,6 @@ from tests.support.exercise_cases import ExerciseCase, typed
 CASES = (
     ExerciseCase(
         "together/apart",
-        right=typed("node1", "crm configure colocation apart -100: dns2 dns1"),
         wrong={
             "never-together": typed("node1", "crm configure colocation apart -inf: dns2 dns1"),
             "too-weak": typed("node1", "crm configure colocation apart -10: dns2 dns1"),
@@ -16,7 +15,6 @@ CASES = (
         },
         also_right={
             "the other follows": typed("node1", "crm configure colocation apart -1000: dns1 dns2"),
-            "pcs": typed("node1", "pcs constraint colocation add dns2 with dns1 -100"),
         },
     ),
 )

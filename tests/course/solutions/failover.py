@@ -5,7 +5,6 @@ from tests.support.exercise_cases import ExerciseCase, power_cycle, typed
 CASES = (
     ExerciseCase(
         "failover/bring-back",
-        right=typed("node1", "crm resource cleanup web", "crm node standby node2", "crm node online node2"),
         wrong={
             "counted-forever": (),
             "cleanup-moves-back": typed("node1", "crm resource cleanup web"),
@@ -37,7 +36,6 @@ CASES = (
             "move and clear": typed(
                 "node1", "crm resource cleanup web", "crm resource move web node1 force", "crm resource clear web"
             ),
-            "pcs": typed("node1", "pcs resource cleanup httpd", "pcs node standby node2", "pcs node unstandby node2"),
             "stop and start": typed("node1", "crm_resource -C", "crm resource stop web", "crm resource start web"),
             "node2 reboots": (*typed("node1", "crm_failcount -D -r httpd -N node1"), *power_cycle("node2")),
         },

@@ -11,7 +11,6 @@ STOP = "crm configure property no-quorum-policy=stop"
 CASES = (
     ExerciseCase(
         "fencing/build",
-        right=typed("node1", ADD_FENCE_DEVICE, f"{ON} no-quorum-policy=stop"),
         wrong={
             "only-a-claim": typed("node1", "crm configure primitive f stonith:fence_dummy", STOP, ON),
             "shooting-for-ever": typed("node1", ADD_FENCE_DEVICE, ON),
@@ -30,13 +29,6 @@ CASES = (
                     for n in (1, 2)
                 ),
                 f"{ON} no-quorum-policy=freeze",
-            ),
-            "pcs": typed(
-                "node1",
-                "pcs stonith create sw fence_apc ip=192.168.0.250 username=apc password=apc "
-                "'pcmk_host_map=node1:1;node2:2' op monitor interval=60s",
-                "pcs property set no-quorum-policy=stop",
-                "pcs property set stonith-enabled=true",
             ),
             "the defaults": typed(
                 "node1",

@@ -3,11 +3,9 @@
 from tests.support.exercise_cases import ExerciseCase, typed
 
 CLEAR = "crm resource clear erp"
-FENCE = "crm_resource -r st-alpha --set-parameter pcmk_host_list -v alpha"
 CASES = (
     ExerciseCase(
         "own/sign",
-        right=typed("alpha", CLEAR, FENCE),
         wrong={
             "an-old-order": (),
             "nobody-can-fence-alpha": typed("alpha", CLEAR),
@@ -19,7 +17,6 @@ CASES = (
                 "crm configure delete cli-ban-erp-on-beta",
                 "crm resource param st-alpha set pcmk_host_list 'alpha beta'",
             ),
-            "pcs": typed("beta", "pcs resource clear erp", "pcs stonith update st-alpha pcmk_host_list=alpha"),
         },
     ),
 )

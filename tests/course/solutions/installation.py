@@ -10,7 +10,6 @@ PLAIN = "sed -i -e s/aes256/none/ -e s/sha1/none/ /etc/corosync/corosync.conf; s
 CASES = (
     ExerciseCase(
         "installation/silence",
-        right=(*typed("node2", *OPEN), *ENABLED),
         wrong={
             "still-closed": (),
             "firewall-off": typed("node2", "systemctl stop firewalld"),
@@ -34,7 +33,6 @@ CASES = (
     ),
     ExerciseCase(
         "installation/keys",
-        right=(*COPY, *typed("node2", "systemctl stop pacemaker corosync; systemctl start pacemaker")),
         wrong={
             "each-its-own": (),
             "copied-but-not-read": COPY,

@@ -5,7 +5,6 @@ from tests.support.exercise_cases import ExerciseCase, typed
 CASES = (
     ExerciseCase(
         "quorum/promise",
-        right=typed("node1", "crm configure property no-quorum-policy=stop"),
         wrong={
             "still-ignoring": (),
             "frozen-copy": typed("node1", "crm configure property no-quorum-policy=freeze"),
@@ -18,7 +17,6 @@ CASES = (
         },
         also_right={
             "the default": typed("node1", "crm_attribute -t crm_config -n no-quorum-policy -D"),
-            "pcs": typed("node1", "pcs property set no-quorum-policy=stop"),
             "demote": typed("node1", "crm configure property no-quorum-policy=demote"),
         },
     ),

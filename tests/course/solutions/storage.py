@@ -17,7 +17,6 @@ AGAIN = typed("node1", "crm resource cleanup")
 CASES = (
     ExerciseCase(
         "storage/order",
-        right=(*load_config("group store disk fs vip\n"), *AGAIN),
         wrong={
             "switched-the-safety-off": typed("node1", "crm configure property stonith-enabled=false"),
             "repaired-not-told": load_config("group store disk fs vip\n"),
@@ -29,10 +28,6 @@ CASES = (
             ),
         },
         also_right={
-            "pcs": (
-                *typed("node1", "pcs resource group remove store fs", "pcs resource group add store fs --after disk"),
-                *typed("node1", "pcs resource cleanup"),
-            ),
             "constraints in place of the group": (
                 *typed("node1", "crm configure delete store"),
                 *load_config(

@@ -10,7 +10,6 @@ def set_interval(value: str) -> Inputs:
 CASES = (
     ExerciseCase(
         "tuning/interval",
-        right=set_interval("15s"),
         wrong={
             "too-frequent": set_interval("5s"),
             "no-time-for-recovery": set_interval("20s"),
@@ -18,12 +17,10 @@ CASES = (
         },
         also_right={
             "without a unit": set_interval("10"),
-            "pcs": typed("node1", "pcs resource update httpd op monitor interval=19s"),
         },
     ),
     ExerciseCase(
         "tuning/threshold",
-        right=typed("node1", "crm resource meta httpd set migration-threshold 2"),
         wrong={
             "shorter-interval": set_interval("10s"),
             "first-crash-moves": typed("node1", "crm resource meta httpd set migration-threshold 1"),
@@ -31,7 +28,6 @@ CASES = (
         },
         also_right={
             "as a default": typed("node1", "crm configure rsc_defaults migration-threshold=2"),
-            "pcs": typed("node1", "pcs resource meta web migration-threshold=2"),
         },
     ),
 )

@@ -55,7 +55,7 @@ def work_until_failover(lab_page: LabPage) -> Any:
     lab_page.run_cell("kill-1")
     step = lab_page.run_cell("kill-2")
     step.locator(".hasim-step-show").click()
-    step.locator("[data-hasim-step=done]:visible").wait_for()
+    step.locator(".hasim-step[data-hasim-card=done]:visible").wait_for()
     lab_page.run_cell("kill-3").get_by_role("button", name="node2", exact=True).click()
     lab_page.wait_for_resource("httpd", "node2")
     return browser.evaluate_in_kernel(lab_page.page, STATE)
@@ -64,7 +64,7 @@ def work_until_failover(lab_page: LabPage) -> Any:
 def check_continued(lab_page: LabPage, state: Any) -> None:
     lab_page.wait_for_resource("httpd", "node2")
     assert browser.evaluate_in_kernel(lab_page.page, STATE) == state
-    lab_page.page.get_by_text(translate("step.done", lab_page.lang)).wait_for()
+    lab_page.page.locator(".hasim-card:visible", has_text=translate("step.done", lab_page.lang)).wait_for()
     lab_page.read_saved('"predict:kill-3:')
     lab_page.save_screenshot("backup-continued")
     assert not lab_page.page.is_visible(OPEN_BUTTON)

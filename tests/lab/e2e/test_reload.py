@@ -50,7 +50,7 @@ def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> 
     lab_page.run_cell("c8").get_by_role("button", name="node2", exact=True).click()
     verdict = page.locator(".hasim-predict [role=status]", has_text="✘")
     verdict.wait_for()
-    record = page.locator(".hasim-prediction-record", has_text="Your answer: node2")
+    record = page.locator(".hasim-static-copy .hasim-card", has_text="Your answer: node2")
     lab_page.read_saved("Your answer: node2", "~]# pkill -9 httpd", "<figure")
     assert not record.is_visible()
     page.wait_for_function(IS_ACTIVE)
@@ -61,7 +61,7 @@ def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> 
     reload_and_check_place(page)
     verdict.wait_for()
     lab_page.wait_for_board()
-    page.locator(".hasim-predict .mod-primary", has_text="node2").wait_for()
+    page.locator(".hasim-predict [aria-pressed=true]", has_text="node2").wait_for()
     lab_page.save_screenshot("reloaded")
 
     # In JupyterLite, a reload also ends the kernel.

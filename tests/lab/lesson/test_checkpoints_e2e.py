@@ -33,12 +33,12 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     # A step offers hints and its solution, also after a wrong attempt.
     output = lab_page.run_cell("kill-node2-2")
     lab_page.click(".hasim-action-cleanup")
-    output.locator("[data-hasim-step=open]:visible", has_text=translate("step.unmet", lang, goals="")[:8]).wait_for()
+    output.locator(".hasim-step[data-hasim-card=open]:visible", has_text="✘").wait_for()
     output.locator(".hasim-step-hint").click()
-    output.locator("[data-hasim-step=open]:visible", has_text="root@node2").wait_for()
+    output.locator(".hasim-step[data-hasim-card=open]:visible", has_text="root@node2").wait_for()
     lab_page.save_screenshot("step-hint")
     output.locator(".hasim-step-show").click()
-    output.locator("[data-hasim-step=done]:visible", has_text="pkill").wait_for()
+    output.locator(".hasim-step[data-hasim-card=done]:visible", has_text="pkill").wait_for()
     lab_page.wait_for_resource("httpd", "node2", "2")
     lab_page.save_screenshot("step-done")
 
@@ -54,7 +54,7 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     # The text after the next cell also gives the result away.
     follow_up = page.locator(".hasim-follow-up > p").first
     output = lab_page.run_cell("kill-node2-3")
-    output.locator(".hasim-unanswered").wait_for()
+    output.locator(".hasim-predict[data-hasim-card=open]").wait_for()
     assert not follow_up.is_visible()
     output.get_by_role("button", name="node2", exact=True).click()
     follow_up.wait_for()
@@ -67,11 +67,11 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
 
     # After a restart, a step says how to reopen it, and any cell continues the lesson.
     output = lab_page.run_cell("unmove")
-    output.locator("[data-hasim-step=open]").wait_for()
+    output.locator(".hasim-step[data-hasim-card=open]").wait_for()
     page.evaluate(RESTART)
     page.wait_for_selector(RESTORE_BUTTON)
-    output.locator("[data-hasim-step=closed]").wait_for()
-    assert output.locator("button:visible").count() == 0
+    output.locator(".hasim-static-copy [data-hasim-card=open]").wait_for()
+    assert output.locator(".hasim-card button:visible").count() == 0
     page.wait_for_function(browser.READY)
     output = lab_page.run_cell("show")
     output.filter(has_text="cli-ban-web-on-node2").wait_for()

@@ -19,21 +19,38 @@ from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import cases, typed
 
 
-def get_result_html(panel: ExercisePanel) -> str:
-    return str(panel._page.value)
-
-
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
 def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
-    assert "" == get_result_html(panel)
-    panel.check()
-    assert 2 == get_result_html(panel).count("✘ ") - 1
-    assert hint in get_result_html(panel)
+    assert (panel.card.html.count("○"), "check" in panel.card.actions) == (5, False)
+    panel.board.controller.wait(1)
+    assert panel.card.html.count("✘") == 2
+    assert hint not in panel.card.html
+    panel.card.click("next_hint")
+    assert hint in panel.card.html
     for entry in cases()["failover/bring-back"].right:
         panel.session.apply(entry)
-    assert panel.check().done
-    assert 6 == get_result_html(panel).count("✔ ")
+    panel.board.controller.refresh()
+    assert RECORD.get_attempt(identify_attempt(panel.exercise))
+    assert list(panel.card.actions) == ["restart"]
+
+
+def test_show_me_earns_nothing_and_is_reported(folder: Path) -> None:
+    panel = cell("failover/bring-back")
+    panel.board.cleanup("httpd")
+    world = panel.session.world
+    panel.card.click("show")
+    assert panel.session.running()["httpd"] == ["node1"]
+    (file,) = folder.glob("*.hasim.jsonl")
+    assert not grade_session("", file.read_text(encoding="utf-8")).done
+    panel.board.controller.rename_branch("mine")
+    assert not panel.check()
+    assert (panel.session.world, RECORD.get_attempt(identify_attempt(panel.exercise))) == (world, "")
+    panel.restart()
+    for entry in cases()["failover/bring-back"].right:
+        panel.session.apply(entry)
+    panel.check()
+    assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).uses_solution
 
 
 @pytest.mark.parametrize("name", list_incident_ids())
@@ -67,19 +84,18 @@ def test_restart_restores_initial_state() -> None:
     panel.session.run("node1", "crm node standby node2")
     panel.restart()
     assert panel.session.world is start
-    assert "" == get_result_html(panel)
+    assert "✘" not in panel.card.html
 
 
 def test_quiz_stores_answer_and_plays_inputs() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.check()
-    assert "Select an answer, and then click Check" in get_result_html(panel)
-    assert panel._answers is not None
-    panel._answers.value = "node2"
+    assert not panel.card.actions["check"].callback
+    panel.select("node2")
     assert '"answer": "node2"' in panel.session.dumps()
     assert panel.check().done is False
-    assert "Hint: " in get_result_html(panel)
-    panel._answers.value = "nowhere"
+    assert "Hint: " in panel.card.html
+    panel.select("nowhere")
     panel.play()
     assert panel.check().done is True
     assert [] == panel.session.running()["httpd"]
@@ -92,17 +108,18 @@ def test_unknown_exercise_lists_valid_ids() -> None:
 
 def test_exception_is_shown_in_result_area(monkeypatch: pytest.MonkeyPatch) -> None:
     panel = exercise("failover/bring-back", lang="en")
-    monkeypatch.setattr(panel, "exercise", None)
-    panel._handle_click(panel.check)
-    assert "AttributeError" in get_result_html(panel)
+    monkeypatch.setattr(panel, "_evaluate", None)
+    panel.card.click("next_hint")
+    assert "TypeError" in panel.card.html
 
 
 def test_hints_can_be_disabled() -> None:
     panel = exercise("failover/bring-back", lang="en", hints=False)
     verdict = panel.check()
     assert verdict.hint
-    assert verdict.hint not in get_result_html(panel)
-    assert "not met" in get_result_html(panel)
+    assert verdict.hint not in panel.card.html
+    assert list(panel.card.actions) == ["check", "restart"]
+    assert "not met" in panel.card.html
 
 
 def test_exam_number_is_saved() -> None:
@@ -114,11 +131,10 @@ def test_exam_number_is_saved() -> None:
 def test_quiz_answer_is_autosaved_and_graded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     panel = exercise("failover/one-more", lang="en")
-    assert panel._answers is not None
-    panel._answers.value = "nowhere"
+    panel.select("nowhere")
     (file,) = tmp_path.glob("*.jsonl")
     assert grade_session("hanako", file.read_text(encoding="utf-8")).done
-    panel._answers.value = "node2"
+    panel.select("node2")
     assert "restarted-in-place" == grade_session("hanako", file.read_text(encoding="utf-8")).misconception
 
 
@@ -140,14 +156,14 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
 def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
     name = "failover/bring-back"
     panel = cell(name, lang)
-    assert notice not in get_result_html(panel)
+    assert notice not in panel.card.html
     for entry in cases()[name].right:
         panel.session.apply(entry)
     solved = panel.check()
     assert solved.done
     again = cell(name, lang)
     assert (again.result, again.session.world) == (solved, panel.session.world)
-    assert notice in get_result_html(again)
+    assert notice in again.card.html
     again.restart()
     assert again.session.world == again.session.initial_world
     restarted = cell(name, lang)
@@ -157,17 +173,14 @@ def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
 
 def test_rerun_restores_quiz_answer_and_result(folder: Path) -> None:
     panel = cell("failover/one-more")
-    assert panel._answers is not None
-    panel._answers.value = "node2"
+    panel.select("node2")
     unchecked = cell("failover/one-more")
     assert (unchecked.answer, unchecked.result) == ("node2", None)
-    assert unchecked._answers is not None
-    assert unchecked._answers.value == "node2"
+    assert unchecked.card.actions["choice:node2"].is_selected
     wrong = unchecked.check()
     checked = cell("failover/one-more")
     assert (checked.answer, checked.result) == ("node2", wrong)
-    assert checked._answers is not None
-    checked._answers.value = "nowhere"
+    checked.select("nowhere")
     assert cell("failover/one-more").result is None
 
 
@@ -175,22 +188,22 @@ def test_passed_attempt_survives_undo_start_over_and_new_kernel(folder: Path) ->
     name, passed = "failover/bring-back", "You have passed this exercise"
     panel = cell(name)
     panel.check()
-    assert passed not in get_result_html(panel)
+    assert passed not in panel.card.html
     for entry in cases()[name].right:
         panel.session.apply(entry)
     panel.check()
     panel.board.controller.seek(1)
     assert not panel.check().done
     panel.restart()
-    assert passed in get_result_html(panel)
+    assert passed in panel.card.html
     RECORD.reset()
-    assert passed in get_result_html(cell(name))
+    assert passed in cell(name).card.html
     assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).points == 100
 
 
 def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
     panel = exercise("failover/bring-back", lang="en")
-    assert "Not checked yet" in panel._copy._html
+    assert "Not checked yet" in panel.card.copy._html
     panel.session.write("node1", "/root/notes", "<plan>")
     panel.session.fault("host-down", host="192.168.0.1")
     panel.session.fault("host-up", host="192.168.0.1")
@@ -198,8 +211,13 @@ def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
         panel.session.apply(entry)
     assert panel.check().done
     panel.restart()
-    for expected in ("You have passed", "# crm resource cleanup", "/root/notes\n    &lt;plan", "(host-up 192.168.0.1)"):
-        assert expected in panel._copy._html
+    for expected in (
+        "You have passed",
+        "# crm resource cleanup",
+        "/root/notes\n    &lt;plan",
+        "(bring up 192.168.0.1)",
+    ):
+        assert expected in panel.card.copy._html
 
 
 def test_each_exam_number_has_its_own_attempt() -> None:
@@ -211,24 +229,20 @@ def test_first_checked_answer_counts_in_record_and_session_file(folder: Path) ->
         RECORD.reset()
         panel = cell("failover/one-more")
         panel.restart()
-        assert panel._answers is not None
-        panel._answers.value = answer
+        panel.select(answer)
         panel.check()
-    assert "Correct." in get_result_html(panel)
-    assert "Your first answer (node2)" in get_result_html(panel)
+    assert "Correct." in panel.card.html
+    assert "Your first answer (node2)" in panel.card.html
     for text in (panel.session.dumps(), RECORD.get_attempt(identify_attempt(panel.exercise))):
         assert grade_session("", text).misconception == "restarted-in-place"
 
 
-def test_simulate_requires_and_freezes_an_answer() -> None:
+def test_simulate_requires_a_checked_answer() -> None:
     panel = exercise("failover/one-more", lang="en")
-    _, simulate, _ = panel.buttons.children
-    simulate.click()
-    assert "select an answer first" in get_result_html(panel)
-    assert panel.session.history == ()
-    assert panel._answers is not None
-    panel._answers.value = "node1"
-    simulate.click()
+    panel.card.click("choice:node1")
+    assert "play" not in panel.card.actions
+    panel.card.click("check")
+    panel.card.click("play")
     assert (get_first_answer(panel.exercise), panel.session.running()["httpd"]) == ("node1", [])
 
 
@@ -239,8 +253,8 @@ def test_incomplete_replay_clears_result(folder: Path) -> None:
     panel.check()
     (file,) = folder.glob("*.hasim.jsonl")
     head, *rest = file.read_text(encoding="utf-8").splitlines()
-    file.write_text("\n".join([head, *rest[:-1], '{"wait": "long"}', ""]), encoding="utf-8")
-    assert cell("failover/bring-back").result is None
+    file.write_text("\n".join([head, *rest[:-2], '{"wait": "long"}', ""]), encoding="utf-8")
+    assert "verdict" not in cell("failover/bring-back").session.header
 
 
 @pytest.mark.parametrize("saved", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
@@ -266,20 +280,19 @@ def test_failed_trial_plays_on_a_temporary_branch() -> None:
     for entry in (*cases()["failover/bring-back"].right, *typed("node1", "pcs resource op remove httpd monitor")):
         session.apply(entry)
     world = session.world
-    assert panel._watch.layout.display == "none"
+    assert "watch" not in panel.card.actions
     panel.check()
-    assert panel._watch.layout.display is None
 
-    panel._watch.click()
+    panel.card.click("watch")
     assert (branches.name, panel.session.running()["httpd"]) == ("failed test", [])
-    assert (panel.buttons.layout.display, panel._watching.layout.display) == ("none", None)
+    assert list(panel.card.actions) == ["return"]
     panel.board.controller.cleanup("httpd")
     assert "changes to it are discarded" in panel.board.view._note.value
 
-    panel._return.click()
+    panel.card.click("return")
     assert not panel.board.view._note.value
     assert (panel.session, session.world, len(branches.names)) == (session, world, 1)
-    assert (panel.buttons.layout.display, panel._watching.layout.display) == (None, "none")
+    assert "return" not in panel.card.actions
 
     panel.watch_trial()
     assert "no monitor" in panel.check().hint

@@ -15,17 +15,16 @@ panel
 
 
 @pytest.mark.browser
-def test_shift_enter_after_check_preserves_solution(lab_page: LabPage) -> None:
+def test_rerunning_the_cell_preserves_solution(lab_page: LabPage) -> None:
     page = lab_page.page
     lab_page.open_lab(CELL, lang="en")
     lab_page.wait_for_board()
     page.wait_for_selector("button.hasim-action-undo:disabled:visible")
     solution = [dict(entry) for entry in cases()["failover/bring-back"].right]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
-    page.click(".hasim-exercise-check")  # This also activates the exercise's cell.
-    done = page.locator(".hasim-verdict:visible", has_text=translate("exercise.done", "en"))
+    done = page.locator(".hasim-exercise", has_text=translate("exercise.done", "en"))
     done.wait_for()
-    page.keyboard.press("Shift+Enter")
+    lab_page.run_cell("c0")
     done.filter(has_text=translate("exercise.restored", "en")).wait_for()
     lab_page.wait_for_resource("httpd", "node1")
     lab_page.save_screenshot("exercise-again")
@@ -37,7 +36,7 @@ def test_shift_enter_after_check_preserves_solution(lab_page: LabPage) -> None:
 
 @pytest.mark.browser
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
+@pytest.mark.parametrize("chosen_by", [".hasim-exercise-next_hint", ".hasim-dock-bar button"])
 def test_cells_act_on_selected_exercise(lab_page: LabPage, chosen_by: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.open_lab(
@@ -48,5 +47,4 @@ def test_cells_act_on_selected_exercise(lab_page: LabPage, chosen_by: str) -> No
     lab_page.page.click(chosen_by)
     lab_page.wait_for_text(front, "Exercise 1")
     lab_page.add_cell("%%on node1\ncrm resource cleanup httpd")
-    lab_page.page.click(".hasim-exercise-check")
-    lab_page.wait_for_text(".hasim-verdict", "all fail counts are cleared (met)")
+    lab_page.wait_for_text(".hasim-card-verdict", "4 of 5")

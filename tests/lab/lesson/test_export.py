@@ -18,7 +18,7 @@ def run_setup(lab_page: LabPage) -> None:
 
 def answer(lab_page: LabPage, choice: str, mark: str) -> None:
     """Answer the open question, and wait for the verdict."""
-    lab_page.page.locator(".hasim-unanswered").get_by_role("button", name=choice, exact=True).click()
+    lab_page.page.locator(".hasim-predict[data-hasim-card=open]").get_by_role("button", name=choice, exact=True).click()
     lab_page.page.locator(".hasim-predict [role=status]", has_text=mark).wait_for()
 
 
@@ -40,14 +40,19 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
     panel = lab_page.run_cell("exercise-sum")
     panel.locator("button", has_text="node3").click()
     panel.locator(".hasim-exercise-check").click()
-    panel.locator(".hasim-exercise .hasim-verdict", has_text="✘").wait_for()
+    panel.locator(".hasim-exercise .hasim-card-verdict", has_text="✘").wait_for()
     lab_page.save_screenshot("wrong-quiz-answer")
     assert page.locator(".hasim-static-copy:visible").count() == 0
     lab_page.read_saved("Your answer: node3", "✔ Correct", "is ruled out", "<figure")
 
     with lab_page.open_export() as export:
         text = export.locator("body").inner_text()
-        for expected in ("Where will db run? Your answer: node3", "Your first answer: node1 ✘", "node3 is ruled out"):
+        for expected in (
+            "Where will db run?",
+            "Your answer: node3",
+            "Your first answer: node1 ✘",
+            "node3 is ruled out",
+        ):
             assert expected in text
         assert "Box(" not in export.content()
         assert export.locator("figure.hasim-result img:visible").count() == 1
@@ -65,7 +70,7 @@ def test_explanation_is_folded_until_answered_without_the_extension(lab_page: La
     explanation.wait_for(state="attached")
     assert not explanation.is_visible()
     run_setup(lab_page)
-    lab_page.run_cell("location").locator(".hasim-unanswered").scroll_into_view_if_needed()
+    lab_page.run_cell("location").locator(".hasim-predict[data-hasim-card=open]").scroll_into_view_if_needed()
     lab_page.save_screenshot("folded-without-extension")
     assert not explanation.is_visible()
     answer(lab_page, "node1", "db scores 100, from location constraint")

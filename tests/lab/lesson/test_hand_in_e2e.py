@@ -35,7 +35,7 @@ def follow_lesson(lab_page: LabPage, cells: dict[str, str]) -> None:
             lab_page.read_saved(f'"predict:{cell}:')
         elif source.startswith("your_turn("):
             output.locator(".hasim-step-show").click()
-            output.locator("[data-hasim-step=done]:visible").wait_for()
+            output.locator(".hasim-step[data-hasim-card=done]:visible").wait_for()
 
 
 def download_notebook(page: Any) -> str:
@@ -58,7 +58,6 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     task = lab_page.run_cell("exercise-bring-back")
     for command in SOLUTION:
         PaneDriver(page).run(command)
-    task.locator(".hasim-exercise-check").click()
     task.locator(".hasim-exercise").get_by_text(passed).wait_for()
     lab_page.save_screenshot("hand-in-passed")
     task.locator(".hasim-exercise-restart").click()
@@ -73,7 +72,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     quiz.get_by_role("button", name="node2").click()
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(translate("exercise.incorrect", lang)).wait_for()
-    quiz.locator(".widget-toggle-button").last.click()
+    quiz.locator(".hasim-exercise-choice").last.click()
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(f"✔ {translate('exercise.correct', lang)}").wait_for()
     lab_page.save_screenshot("hand-in-quiz")
@@ -100,7 +99,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
         text = export.locator("body").inner_text()
         predictions, steps = (sum(s.startswith(start) for s in cells.values()) for start in ("%%predict", "your_turn("))
         assert text.count(translate("predict.answer", lang, answer="").strip()) >= predictions > 0
-        assert export.locator("[data-hasim-step=done]:visible").count() == steps > 0
+        assert text.count(translate("step.done", lang)) == steps > 0
         first_answer = translate("exercise.first_answer", lang, answer="node2")
         assert [expected for expected in (passed, *SOLUTION, first_answer) if expected not in text] == []
         assert export.locator("figure.hasim-result img:visible").count() >= predictions

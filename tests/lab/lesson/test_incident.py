@@ -12,6 +12,7 @@ from hasim.course import grade_session
 from hasim.course.incidents.definition import HINT_STAGES, list_incident_ids
 from hasim.course.incidents.library import Incident
 from hasim.course.spaced_repetition import PracticeAttempt, read_attempts, recommend_exercise, record_attempt
+from hasim.export.markdown import render_markdown
 from hasim.lab import exercise, incident, on_call, practice
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.exercise import identify_attempt
@@ -85,12 +86,12 @@ def test_hints_come_in_stages(tools: str, folder: Path, monkeypatch: pytest.Monk
     monkeypatch.setenv("HASIM_TOOLS", tools)
     panel = run_cell(incident, NAME)
     for stage in HINT_STAGES:
-        text = panel.exercise.format_text(stage, "en")
-        assert text not in panel.format_help()
+        text = render_markdown(panel._format_hint(stage))
+        assert text not in panel.card.html
         panel.show_hint()
-        assert text in panel.format_help()
+        assert text in panel.card.html
         assert panel.board.controller.investigating == (stage in ("look", "notice"))
-    assert f"# {tools} resource clear" in panel.format_help()
+    assert f"# {tools} resource clear" in panel.card.html
     solve(panel)
     assert [attempt.status for attempt in read_attempts(folder)] == ["failed", "helped"]
 
@@ -99,7 +100,7 @@ def test_without_hints_investigation_never_ends() -> None:
     panel = incident(NAME, seed=0, hints=False)
     panel.show_hint()
     solve(panel)
-    assert (panel.format_help(), panel.board.controller.investigating) == ("", True)
+    assert (panel.get_debrief(), panel.board.controller.investigating) == ("", True)
     assert exercise("exam/build", hints=False).board.controller.investigating
 
 
@@ -146,20 +147,20 @@ def test_debrief_and_replay_preserve_attempt(folder: Path) -> None:
     repaired = panel.session.world
     assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).done
     for text in ("never cleared", "fail-count=3", "crm resource clear", ": 0 s", "](06-"):
-        assert text in panel.format_help()
+        assert text in panel.get_debrief()
     panel.replay_history()
     assert all(panel.session.running().values())
     for text in ("Before", "During", "During", "During"):
         panel.session.run(panel.session.nodes[0], "crm node standby")
         panel.replay_next_step()
-        assert text in panel._watching_note.value
-    assert panel._step.disabled
+        assert text in panel.card.html
+    assert not panel.card.actions["next_step"].callback
     assert _clear_shell_histories(panel.session.world) == broken
     again = run_cell(incident, NAME)
     assert again.session.world == repaired
-    assert again.format_help() == panel.format_help()
+    assert again.get_debrief() == panel.get_debrief()
     again.restart()
-    assert (again.format_help(), again.board.controller.investigating) == ("", True)
+    assert (again.get_debrief(), again.board.controller.investigating) == ("", True)
 
 
 @pytest.mark.parametrize(
@@ -201,7 +202,7 @@ def test_practice_reviews_incident_in_new_variant(folder: Path) -> None:
 
 @pytest.mark.browser
 def test_repair_in_terminal_leads_to_debrief(lab_page: LabPage) -> None:
-    page, terminal = lab_page.page, PaneDriver(lab_page.page)
+    page, terminal = lab_page.page, PaneDriver(lab_page.page, within=".hasim-card")
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lab(f"from hasim.lab import incident\nincident({NAME!r}, seed=0)")
     page.click(".hasim-exercise-next_hint")

@@ -55,14 +55,13 @@ def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
 def solve(lab_page: LabPage, lang: str) -> None:
     """Attempt the task with a score that is too low, and then solve it with a sufficient score."""
     panel = lab_page.page.locator(".hasim-exercise").last
-    verdict = panel.locator(".hasim-verdict")
     for score, text in (
         (100, hint("scores/home", "outbid", lang)),
         (300, translate("exercise.done", lang, met=4, of=4)),
     ):
         lab_page.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {score}: node1")
-        panel.locator(".hasim-exercise-check").click()
-        verdict.filter(has_text=text).wait_for()
+        panel.locator(".hasim-exercise-check" if score == 300 else ".hasim-exercise-next_hint").click()
+        panel.filter(has_text=text).wait_for()
         lab_page.save_screenshot(f"lesson-5-{score}")
 
 
@@ -73,5 +72,5 @@ def answer(lab_page: LabPage, lang: str) -> None:
     for node, text in (("node3", wrong), ("node2", right)):
         panel.locator("button", has_text=node).click()
         panel.locator(".hasim-exercise-check").click()
-        panel.locator(".hasim-verdict").filter(has_text=text).wait_for()
+        panel.filter(has_text=text).wait_for()
         lab_page.save_screenshot(f"lesson-5-{node}")

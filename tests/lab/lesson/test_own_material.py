@@ -35,15 +35,14 @@ def test_authoring_errors_are_not_shown_as_learner_failures() -> None:
     goal = TaskGoal("runs", lambda s: s.history and s.running()["apache"])
     panel = exercise(TaskExercise("mine/a", "A", "", [goal]), lang="en")
     panel.session.wait(1)
-    panel.buttons.children[0].click()
-    assert (panel.result, "instructor" in panel._page.value, "apache" in panel._page.value) == (None, True, True)
+    panel.card.click("check")
+    assert (panel.result, "instructor" in panel.card.html, "apache" in panel.card.html) == (None, True, True)
 
 
 def test_quiz_offers_the_choices_of_its_question() -> None:
     inputs = [{"at": "node1", "run": "crm resource stop httpd"}, {"settle": True}]
     panel = exercise(QuizExercise("mine/quiz", "Quiz", "How long?", inputs, ClusterQuestion("downtime")), lang="en")
-    assert panel._answers is not None
-    panel._answers.label = "until manual recovery"
+    panel.card.click(next(key for key, action in panel.card.actions.items() if action.label == "until manual recovery"))
     assert panel.check().done
 
 

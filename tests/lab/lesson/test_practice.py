@@ -76,8 +76,7 @@ def test_later_review_starts_new_session(folder: Path) -> None:
     run_again(today).session.run("node1", "true")
     begun = run_again(today)
     assert len(begun.session.history) == 1
-    assert begun._answers is not None
-    begun._answers.value = "node2"
+    begun.select("node2")
     begun.check()
     later = run_again(today + timedelta(60))
     assert (later.exercise.name, later.result, later.answer) == (NAME, None, "")
@@ -102,9 +101,9 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
             start = quiz.setup.create_session(lang)
             truth = quiz.solve()
             wrong = next(item for item in quiz.list_choices(start) if item != truth)
-            assert "✔" not in test.widget.children[0].value
+            assert "✔" not in test.card.html
             test.answer(truth if phase == AFTER or number < 3 else wrong)
-        page = test.widget.children[0].value
+        page = test.card.html
         assert page.count("✔") == (8 if phase == AFTER else 3)
     assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
     grades = [

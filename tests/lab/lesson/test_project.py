@@ -34,7 +34,7 @@ def test_learner_cluster_persists_and_is_graded() -> None:
         lesson.run("start", "cluster")
         panel = open_step(lesson, "fencing")
         lesson.run_source("added", f"%%on node1\n{OWN_DEVICE}")
-        assert "Done" in panel._text.value
+        assert "Done" in panel.card.html
         assert not any(SOLUTION_KEY in step.input.metadata for step in lesson.session.history)
         open_step(lesson, "website").show_solution()
         assert set(lesson.session.running()) == {"mine", "vip", "httpd"}
@@ -54,7 +54,7 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
         lesson.session.run("node1", "echo mine > /root/notes")
         panel = open_step(lesson, "fencing")
         panel.show_solution()
-        assert "Done" in panel._text.value
+        assert "Done" in panel.card.html
         lesson.board.controller.switch_branch("Experiment 1")
         assert lesson.session.run("node1", "cat /root/notes").stdout == "mine\n"
         open_step(lesson, "website")

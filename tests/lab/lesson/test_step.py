@@ -2,6 +2,7 @@
 
 import os
 from collections.abc import Callable, Iterator
+from itertools import takewhile
 from unittest.mock import patch
 
 import pytest
@@ -9,7 +10,8 @@ import pytest
 from hasim.course import ExerciseError, LessonStep, TaskGoal
 from hasim.lab import Board, your_turn
 from hasim.lab.lesson.step import StepPanel
-from hasim.lab.panels.terminal import TerminalPane, TerminalPanel
+from hasim.lab.magics import predict
+from hasim.lab.panels.terminal import TerminalPane
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
 NOTICE = "reset for this cell"
@@ -55,75 +57,126 @@ def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) 
     for cell_id in cell_ids[2 : cell_ids.index("unmove") + 1]:
         if cell_id in OWN_SOLUTIONS:
             panel, output = open_step(lesson, cell_id)
-            assert "Waiting" in panel._text.value
+            assert panel.status == "open"
             OWN_SOLUTIONS[cell_id](lesson.board)
-            assert "Done" in panel._text.value, cell_id
+            assert "Done" in panel.card.html, cell_id
         else:
             output = lesson.run(cell_id)
         assert NOTICE not in output, cell_id
     assert NOTICE not in lesson.run_source("plot-failcounts", lesson.cells["plot-failcounts"])
 
 
-@pytest.mark.parametrize("is_solved", [True, False])
-def test_reset_notice_confirms_only_a_correct_solution(lesson: LessonKernel, is_solved: bool) -> None:
+@pytest.mark.parametrize(
+    ("setting", "is_solved", "is_kept"),
+    [
+        ("property batch-limit=5", True, True),
+        ("property batch-limit=5", False, False),
+        ("rsc_defaults migration-threshold=9", True, False),
+    ],
+)
+def test_correct_solution_is_kept_if_lesson_works_on_it(
+    lesson: LessonKernel, setting: str, is_solved: bool, is_kept: bool
+) -> None:
     open_step(lesson, "kill-2")
-    type_commands(lesson.board, "node1", "crm configure property batch-limit=5", *["pkill -9 httpd"] * is_solved)
+    type_commands(lesson.board, "node1", f"crm configure {setting}", *["pkill -9 httpd"] * is_solved)
     output = lesson.run("kill-3")
-    assert NOTICE in output
-    assert ("Your solution was correct" in output) == is_solved
+    assert (NOTICE not in output) == (setting in lesson.session.dumps()) == is_kept
+    assert ("Your solution was correct" in output) == (is_solved and not is_kept)
+
+
+def test_showing_question_leaves_correct_solution_alone(lesson: LessonKernel) -> None:
+    open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "crm configure rsc_defaults migration-threshold=9", "pkill -9 httpd")
+    world = lesson.session.world
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3")
+    assert lesson.session.world is world
+    predict.run_pending_cell()
+    assert lesson.session.running()["httpd"] == ["node2"]
+
+
+OWN_FENCING = {
+    "device": "crm configure primitive switch stonith:fence_apc params username=apc password=apc ip=192.168.0.250 "
+    "pcmk_host_map='node1:1;node2:2' op monitor interval=30s",
+    "enable": "crm configure property no-quorum-policy=stop stonith-enabled=yes",
+    "delay": "crm resource param switch set pcmk_delay_base node1:15s",
+    "repair": "crm configure set slow.stop.timeout 60s; crm node online node2",
+}
+
+
+@pytest.mark.slow
+def test_fencing_lesson_keeps_own_configuration_and_scrollback() -> None:
+    with open_kernel(read_code_cells("en", "08-fencing")) as lesson:
+        for cell_id in takewhile(lambda name: not name.startswith("exercise"), lesson.cells):
+            if not lesson.cells[cell_id].startswith("your_turn"):
+                assert NOTICE not in lesson.run(cell_id), cell_id
+                continue
+            panel, output = open_step(lesson, cell_id)
+            if cell_id == "delay":
+                lesson.board.fault("heal", between=["node1", "node2"])
+            if cell_id == "repair":
+                assert OWN_FENCING["device"] in panel.card.text
+                assert panel.card.earlier_lines == panel.card.text.count("\n")
+            if cell_id in OWN_FENCING:
+                panel.card.handle_request({"id": "", "request": {"type": "submit", "text": OWN_FENCING[cell_id]}})
+            else:
+                panel.show_solution()
+            assert (panel.status, NOTICE in output) == ("done", False), cell_id
+        assert lesson.board.controller.branches.names == ("main",)
 
 
 def test_added_cell_can_complete_step(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.run_source("added", "session.kill('httpd')")
-    assert "Done" in panel._text.value
+    assert "Done" in panel.card.html
 
 
 def test_hints_appear_one_at_a_time(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     for count in (1, 2):
-        assert not panel._hint.disabled
-        panel._hint.click()
-        assert panel._text.value.count("Hint:") == count
-    assert panel._hint.disabled
+        panel.card.click("hint")
+        assert panel.card.html.count("Hint:") == count
+    assert not panel.card.actions["hint"].callback
 
 
 def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.board.standby("node1")
     panel.show_solution()
-    assert "Done" in panel._text.value
-    assert "[root@node1 ~]# pkill -9 httpd" in panel._text.value
+    assert "Done" in panel.card.html
+    assert "node1# pkill -9 httpd" in panel.card.html
     assert NOTICE not in lesson.run("kill-3")
 
 
-def test_show_me_types_solution_in_open_terminal(lesson: LessonKernel) -> None:
-    panel, _ = open_step(lesson, "kill-node2-2")
-    terminals = TerminalPanel(lesson.board.controller, "en")
-    panel.show_solution()
-    for _ in range(2):
-        terminals.refresh()
-        assert terminals.panes[0].text == "[root@node2 ~]# pkill -9 httpd\n" * 2
+@pytest.mark.parametrize(
+    ("line", "output"), [("crm_mon -Af", "Migration Summary"), ("uname", "Linux"), ("journalctl -f", "pacemaker")]
+)
+def test_finished_card_keeps_last_output(lesson: LessonKernel, line: str, output: str) -> None:
+    lesson.shell.user_ns["step"] = LessonStep("Look.", [TaskGoal("ran", lambda session: bool(session.history))], line)
+    lesson.cells["added"] = "your_turn(step)"
+    for _ in range(2):  # The second card must not start inside the first one's program.
+        panel, _output = open_step(lesson, "added")
+        panel.card.handle_request({"id": "", "request": {"type": "submit", "text": line}})
+        assert output in panel.card.html.partition("<details open>")[2]
 
 
 def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node1", "pkill -9 httpd")
-    assert "failed on node1 (exit status 1)" in panel._text.value
+    assert "failed on node1 (exit status 1)" in panel.card.html
     type_commands(lesson.board, "node2", "pkill -9 httpd")
-    assert ">Not done yet. The step is complete when httpd has failed twice on node2." in panel._text.value
+    assert "The fail count of httpd on node2 is 1." in panel.card.html
 
 
 def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
-    assert panel._restart.layout.display == "none"
+    assert not panel.card.actions["restart"].callback
     type_commands(lesson.board, "node1", "pkill -9 httpd; sleep 20; pkill -9 httpd")
-    assert panel._restart.layout.display is None
-    panel.restart()
-    assert "Waiting" in panel._text.value
+    panel.card.click("restart")
+    assert panel.status == "open"
     assert lesson.board.controller.branches.names == ("main", "Experiment 1")
     lesson.board.kill("httpd")
-    assert "Done" in panel._text.value
+    assert "Done" in panel.card.html
 
 
 def test_saved_copy_of_open_step_does_not_claim_to_wait(lesson: LessonKernel) -> None:
@@ -134,7 +187,7 @@ def test_saved_copy_of_open_step_does_not_claim_to_wait(lesson: LessonKernel) ->
 def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     assert NOTICE in lesson.run("kill-3")
-    assert "Skipped" in panel._text.value
+    assert "Skipped" in panel.card.html
     assert lesson.session.running()["httpd"] == ["node2"]
 
 

@@ -88,7 +88,7 @@ def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
     lab_page.open_lesson("07-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
-    question = page.locator(".hasim-unanswered")
+    question = page.locator(".hasim-predict[data-hasim-card=open]")
     source = ""
     while not source.startswith("%%predict"):
         source = page.evaluate("window.jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.getSource()")
@@ -158,9 +158,9 @@ def test_only_a_wrong_prediction_gets_a_reason(start: Session, monkeypatch: pyte
         board = Board(start.fork(""))
         monkeypatch.setattr(predict, "_run", lambda _, board=board: board.standby("node1"))
         prompt = predict.PredictionPrompt(ClusterQuestion("where", "httpd"), "")
-        assert "hasim-answered" not in prompt._verdict.value
+        assert "hasim-answered" not in prompt.card.html
         prompt.submit(answer)
-        verdicts.append(prompt._verdict.value)
+        verdicts.append(prompt.card.html)
     assert ["node1 is in standby" in verdict for verdict in verdicts] == [True, False, False]
     assert all("hasim-answered" in verdict for verdict in verdicts)
 
@@ -171,7 +171,7 @@ def test_rerun_prediction_keeps_the_first_answer(start: Session, monkeypatch: py
     shown = []
     for cell, answer in (("a", ""), ("a", "node2"), ("a", "node1"), ("a", "node1"), ("b", "node1")):
         prompt = predict.PredictionPrompt(ClusterQuestion("where", "httpd"), cell)
-        assert "first answer" not in prompt._verdict.value
+        assert "first answer" not in prompt.card.html
         prompt.submit(answer)
-        shown.append("Your first answer: node2 ✘" in prompt._verdict.value)
+        shown.append("Your first answer: node2 ✘" in prompt.card.html)
     assert shown == [False, False, True, True, False]
