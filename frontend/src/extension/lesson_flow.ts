@@ -99,7 +99,9 @@ export class LessonFlow {
     const scroller = this.panel.content.outerNode;
     this.sizeObserver?.disconnect();
     this.sizeObserver = new ResizeObserver(() => {
-      const [box, anchorBox, viewport] = [cell.node, anchor.node, scroller].map((node) => node.getBoundingClientRect());
+      // A task can fill the viewport, so a notice above it may have to leave.
+      const first = anchor.node.querySelector(".hasim-card:has(> .hasim-terminal)") ?? anchor.node;
+      const [box, anchorBox, viewport] = [cell.node, first, scroller].map((node) => node.getBoundingClientRect());
       if (!box.height) return;
       const above = anchorBox.top - viewport.top - SCROLL_MARGIN_PX;
       const margin = readProgress(cell).state === "finished" ? PREVIEW_HEIGHT_PX : SCROLL_MARGIN_PX;

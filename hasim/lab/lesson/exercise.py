@@ -466,11 +466,12 @@ class ExercisePanel:
 
     def _render_quiz(self, quiz: QuizExercise, remark: str) -> None:
         lang, result, feedback, verdict = self.lang, self.result, "", ""
+        chosen = self.answer and translate("exercise.answer", lang, answer=quiz.format_choice(self.answer, lang))
         if result is not None and result.done is not None:
             verdict = render_verdict(
                 translate("exercise.correct" if result else "exercise.incorrect", lang), result.done
             )
-            feedback = render_checklist(result.goals, (), lang) if self.feedback else ""
+            feedback = "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
         if self.is_graded:
             first = get_first_answer(quiz)
             key = "exercise.first_answer" if first else "exercise.first_counts"
@@ -494,6 +495,7 @@ class ExercisePanel:
             details=self._render_hints(),
             verdict=verdict,
             actions=actions,
+            saved=render_note(chosen),
         )
 
     def _display_panel(self) -> None:

@@ -6,6 +6,7 @@ import os
 from typing import Any
 
 from hasim.course import ExerciseError, LessonStep
+from hasim.course.checkpoints import summarize_configuration
 from hasim.course.exercise import list_observations
 from hasim.course.notebooks import language
 from hasim.course.step_data import list_step_ids, load_step
@@ -123,11 +124,20 @@ class StepPanel:
     def display(self) -> None:
         """Display the card and start watching the cluster."""
         self._lesson.leave_step()
+        self._open()
+        self.card.display()
+
+    def _open(self) -> None:
+        self.status = "open"
         self._check()
         if self.status == "open":
             self._controller.observe(self._on_refresh, "revision")
             self._lesson.on_leave = self._close
-        self.card.display()
+
+    def _reopen(self) -> None:
+        self._lesson.leave_step()
+        self.restart()
+        self._open()
 
     def show_hint(self) -> None:
         """Reveal one more hint."""
@@ -195,6 +205,8 @@ class StepPanel:
             text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
                 text = translate("step.failed", lang, node=action.node, status=status)
+                if summarize_configuration(session.world) != summarize_configuration(self._start.world):
+                    self._feedback += render_note(translate("step.blocked", lang))
             self._verdict = render_note(text)
         else:
             goals = [(text, is_met or None) for text, is_met in result.goals]
@@ -212,7 +224,8 @@ class StepPanel:
         instruction = render_instruction(translate("step.title", lang), self._step.task.text.render(lang))
         if self.status != "open":
             transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
-            self.card.show(self.status, instruction, details=transcript, verdict=self._verdict)
+            actions = [CardAction("restart", translate("step.reopen", lang), self._reopen)] * (self.status == "skipped")
+            self.card.show(self.status, instruction, details=transcript, verdict=self._verdict, actions=actions)
             return
         has_changed = session.world is not self._start.world
         self.card.show(

@@ -189,6 +189,9 @@ def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> N
     assert NOTICE in lesson.run("kill-3")
     assert "Skipped" in panel.card.html
     assert lesson.session.running()["httpd"] == ["node2"]
+    panel.card.click("restart")
+    lesson.board.kill("httpd")
+    assert panel.status == "done"
 
 
 @pytest.mark.usefixtures("lesson")
