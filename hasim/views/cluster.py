@@ -208,16 +208,6 @@ class ClientView:
         return self.result == "ok"
 
 
-@dataclass(frozen=True, slots=True)
-class MoveConstraintView:
-    """A location constraint that a move or ban command has left behind. It prefers `node` unless it `is_ban`."""
-
-    id: str
-    resource: str
-    node: str
-    is_ban: bool
-
-
 @dataclass(frozen=True)
 class ClusterView:
     """The state of a cluster at one time. Views of the same state at different times compare equal.
@@ -242,7 +232,6 @@ class ClusterView:
         The same time, formatted for display.
     mechanisms : Mechanisms
         Votes, links, fencing, storage and timers.
-    move_constraints : tuple of MoveConstraintView
     scheduler_input : SchedulerInput or None
         The source of the constraints, which are evaluated only for a plot.
     """
@@ -257,7 +246,6 @@ class ClusterView:
     time: int = field(default=0, compare=False)
     clock: str = field(default="", compare=False)
     mechanisms: Mechanisms = field(default_factory=Mechanisms, compare=False)
-    move_constraints: tuple[MoveConstraintView, ...] = field(default=(), compare=False)
     scheduler_input: SchedulerInput | None = field(default=None, compare=False, repr=False)
 
     @cached_property

@@ -26,7 +26,6 @@ from hasim.views.cluster import (
     ClientView,
     ClusterView,
     HostView,
-    MoveConstraintView,
     NodeView,
     ResourceView,
 )
@@ -185,16 +184,7 @@ def _collect_world(world: World) -> ClusterView:
         clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
         mechanisms=mechanisms,
         scheduler_input=current,
-        move_constraints=tuple(_collect_move_constraints(cib)) if cib and reports else (),
     )
-
-
-def _collect_move_constraints(cib: Cib) -> Iterator[MoveConstraintView]:
-    """Yield the constraints of move and ban commands, except those with a lifetime, which expire by themselves."""
-    for location in cib.constraints.all("rsc_location"):
-        resource, node = location.get("rsc"), location.get("node")
-        if resource and node and location.id.startswith(("cli-prefer-", "cli-ban-")):
-            yield MoveConstraintView(location.id, resource, node, location.id.startswith("cli-ban-"))
 
 
 def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.ClusterStatus], kind: str) -> NodeView:

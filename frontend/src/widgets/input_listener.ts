@@ -148,7 +148,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const target = getTarget(event);
     // The focused diagram was just replaced, or the Board fills the window.
     const isFocusLost = target === document.body && (focused !== null || findView()?.closest(".hasim-fullscreen"));
-    isActive = !!isFocusLost || root.contains(target);
+    isActive = (!!isFocusLost && root.offsetParent !== null) || root.contains(target);
     if (!target || !isActive) return;
     const link = target.closest<HTMLElement>(LINK);
     if (link && event.key === "Enter") {
