@@ -45,12 +45,14 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
     online = {node.name for node in decision.cluster.nodes if node.online}
     winners = [leaf for leaf in instances if not top.promotable or leaf.next_role is Role.PROMOTED]
     chosen = {leaf.assigned.name for leaf in winners if leaf.assigned}
+    nodes = {node: _serialize_score(item, node in chosen, lang) for node, item in records.items() if node in online}
+    for node in chosen & nodes.keys():
+        if any(records[other].score == records[node].score for other in nodes.keys() - chosen):
+            nodes[node]["terms"].append(["", translate("diagram.scores.tie", lang)])
     return {
         "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
         "members": members,
-        "nodes": {
-            node: _serialize_score(record, node in chosen, lang) for node, record in records.items() if node in online
-        },
+        "nodes": nodes,
     }
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.cluster.status.http_client import find_client_outages
+from tests.support.client_outages import find_client_outages
 
 
 def test_healthy_cluster_has_no_outage() -> None:

@@ -94,16 +94,16 @@ def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> N
 
 @pytest.mark.slow
 @pytest.mark.parametrize("task", [task for task in TASKS if not isinstance(task, IncidentExercise)], ids=ids)
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
-    expected = {mistake.name: mistake.hint.render(lang) for mistake in task.misconceptions}
-    results = {
-        name: task.evaluate(apply_inputs(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()
-    }
-    assert expected == {result.misconception: result.hint for result in results.values()}
-    assert list(results) == [result.misconception for result in results.values()]
-    assert not any(result.done for result in results.values())
-    assert len(expected) >= 2
+def test_each_misconception_is_detected(task: TaskExercise) -> None:
+    mistakes = {mistake.name: mistake for mistake in task.misconceptions}
+    assert mistakes.keys() == CASES[task.name].wrong.keys()
+    assert len(mistakes) >= 2
+    for name, inputs in CASES[task.name].wrong.items():
+        session = apply_inputs(task, inputs)
+        for lang in LANGUAGES:
+            result = task.evaluate(session, "", lang)
+            assert (result.misconception, result.hint) == (name, mistakes[name].hint.render(lang))
+            assert not result.done
 
 
 @pytest.mark.slow
@@ -144,17 +144,17 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:
+def test_each_distractor_is_detected(quiz: QuizExercise) -> None:
     before = quiz.setup.create_session()
     after = quiz.apply_inputs(before)
     answers = {distractor.name: distractor.answer(before, after) for distractor in quiz.distractors}
     assert len(set(answers.values())) == len(answers) >= 2
     assert set(answers.values()) <= set(quiz.list_choices(before)) - {quiz.solve()}
-    seen = {name: quiz.evaluate(before, answer, lang) for name, answer in answers.items()}
     for distractor in quiz.distractors:
-        assert seen[distractor.name].misconception == distractor.name
-        assert seen[distractor.name].hint.endswith(distractor.hint.render(lang))
+        for lang in LANGUAGES:
+            result = quiz.evaluate(before, answers[distractor.name], lang)
+            assert result.misconception == distractor.name
+            assert result.hint.endswith(distractor.hint.render(lang))
 
 
 def test_every_task_has_test_case() -> None:

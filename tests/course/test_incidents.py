@@ -14,7 +14,7 @@ from hasim.course.solutions import Solution
 from hasim.replay.sandbox import simulate
 
 IDS = list_incident_ids()
-SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.exhaustive) for seed in range(1, 20))]
+SEEDS = [pytest.param(seed, marks=pytest.mark.exhaustive(sample=0 if seed else 18)) for seed in range(20)]
 CLEANUP = {"at": "all", "run": "crm_resource --cleanup"}
 GENERIC_ATTEMPTS: dict[str, Solution] = {
     "nothing": [],

@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 from nbformat import NotebookNode
 
-from hasim.cluster.status.http_client import REQUEST_INTERVAL_MS
 from hasim.course.notebooks import resolve_lesson_language
 from hasim.course.question import KINDS, is_correct
 from hasim.i18n import LANGUAGES
@@ -94,9 +93,22 @@ def format_transcript(notebook: NotebookNode) -> str:
     return text
 
 
+SAMPLED_PCS_LESSONS = ("01", "02", "03", "05", "06", "08", "10", "11")
+SNAPSHOT_CASES = [
+    pytest.param(
+        lesson,
+        edition,
+        tools,
+        id=f"{lesson}-{tools}",
+        marks=() if tools == "crm" or lesson.startswith(SAMPLED_PCS_LESSONS) else pytest.mark.exhaustive,
+    )
+    for lesson in LESSONS
+    for edition, tools in (("en", "crm"), ("ja-pcs", "pcs"))
+]
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize(("edition", "tools"), [("en", "crm"), ("ja-pcs", "pcs")], ids=["crm", "pcs"])
-@pytest.mark.parametrize("lesson", LESSONS)
+@pytest.mark.parametrize(("lesson", "edition", "tools"), SNAPSHOT_CASES)
 def test_lesson_runs_and_matches_snapshot(
     lesson: str, edition: str, tools: str, lessons: LessonRunner, snapshots: Snapshots
 ) -> None:
@@ -118,16 +130,15 @@ def test_predictions_match_text(lesson: str, lessons: LessonRunner) -> None:
 def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str, lessons: LessonRunner) -> None:
     """The "ja" run also compares the plots with the tools after every step.
 
-    The answers must be identical, except for the downtime that the web client measures. crmsh and pcs take different
-    times to apply a change, which shifts later monitors, so a recovery can end just before or just after a request.
-    That downtime may differ by one request interval, but the same choice must be correct in both editions.
+    The answers must be identical, except for the website's downtime. crmsh and pcs take slightly different times to
+    apply a change, which shifts later monitors. The same choice must still be correct in both editions.
     """
     notebook = lessons.run(lang, lesson)
     crm, pcs = read_answers(notebook), read_answers(lessons.run(f"{lang}-pcs", lesson))
     for cell in notebook.cells:
         if cell.source.startswith("%%predict downtime\n") and crm[cell.id] != pcs[cell.id]:
             (crm_seconds,), (pcs_seconds,) = (re.findall(r"\d+(?:\.\d+)?", each.pop(cell.id)) for each in (crm, pcs))
-            assert abs(float(crm_seconds) - float(pcs_seconds)) <= REQUEST_INTERVAL_MS / 1000
+            assert abs(float(crm_seconds) - float(pcs_seconds)) < 0.25
             for choice in KINDS["downtime"].labels:
                 assert is_correct(choice, crm_seconds) == is_correct(choice, pcs_seconds)
     assert crm == pcs

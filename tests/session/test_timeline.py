@@ -4,8 +4,8 @@ import pytest
 from pandas.testing import assert_frame_equal
 
 from hasim import Session
-from hasim.cluster.status.http_client import find_client_outages
 from hasim.lab.model.kill_and_move_targets import list_killable
+from tests.support.client_outages import find_client_outages
 from tests.support.input_strategies import start_session
 
 NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"

@@ -6,10 +6,10 @@ from importlib.resources import files
 import pytest
 
 from hasim import Session
-from hasim.cluster.status.http_client import find_client_outages
 from hasim.replay.admin_node import read_resources
 from hasim.replay.inputs import parse_session_file
 from hasim.session import SessionError, VerbError
+from tests.support.client_outages import find_client_outages
 
 CONFIG = """
 primitive app ocf:pacemaker:Dummy op monitor interval=5

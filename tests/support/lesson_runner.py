@@ -8,6 +8,7 @@ from filelock import FileLock
 from nbclient import NotebookClient
 
 from hasim.course import lessons
+from tests import support
 
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
 LESSONS = {lesson.name for lesson in lessons.LESSONS}
@@ -30,6 +31,8 @@ EDITIONS = {
     "ja-pcs": (SKIP_FIGURES, ""),
 }
 """Maps each lesson edition to its setup and teardown code. Only one edition per language renders cell figures."""
+SAMPLED_FIGURES = ("01", "07")
+"""The lessons whose cell figures are rendered without ``--exhaustive``."""
 
 
 class LessonRunner:
@@ -56,6 +59,8 @@ class LessonRunner:
 def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
     notebook = nbformat.read(NOTEBOOKS / edition / lesson, as_version=4)
     first, last = map(nbformat.v4.new_code_cell, EDITIONS[edition])
+    if edition == "en" and not (support.EXHAUSTIVE or lesson.startswith(SAMPLED_FIGURES)):
+        first.source = SKIP_FIGURES
     notebook.cells = [first, *notebook.cells, last]
     client = NotebookClient(notebook, timeout=600, kernel_name="python3", allow_errors=True)
     # Disable prediction prompts, which need a user.

@@ -179,6 +179,7 @@ CASES = [(spec, option) for spec in list_option_summaries() if spec.program not 
 
 
 @pytest.mark.slow
+@pytest.mark.exhaustive(sample=200)
 @pytest.mark.parametrize(("spec", "option"), CASES, ids=[f"{spec.program} {option}" for spec, option in CASES])
 def test_option_has_effect(spec: OptionSummary, option: str) -> None:
     assert has_effect(spec, option)

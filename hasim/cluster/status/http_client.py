@@ -11,7 +11,6 @@ because the records are accurate only to a second.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -22,7 +21,7 @@ from hasim.cluster.primitive_lookup import list_primitives_in, read_parameters
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
-from hasim.engine import EventRecord, ScheduledEvent, on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
 from hasim.linux.services.httpd import HttpRequest
 from hasim.util.fast_replace import replace
@@ -49,16 +48,6 @@ class ClientResponse:
     address: str
     seen: str
     servers: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, slots=True)
-class ClientOutage:
-    """An outage observed by the client, in seconds since the start. ``end`` is None if it is ongoing."""
-
-    start: float
-    end: float | None
-    seen: str
-    address: str
 
 
 def start_client(world: World) -> World:
@@ -180,20 +169,3 @@ def request_page(sim: Simulation, address: str) -> ClientResponse:
 def _has_address(sim: Simulation, name: str, address: str) -> bool:
     machine = sim.machines[name]
     return machine.on and name not in sim.network.unplugged and address in machine.addresses
-
-
-def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
-    """Return the outages in a session's records. Multiple errors within one outage are joined with commas."""
-    periods: list[ClientOutage] = []
-    for record in records:
-        if not isinstance(record, ClientRecord):
-            continue
-        now, seen, address = record.time / 1000, record.seen, record.address
-        lasting = periods[-1] if periods and periods[-1].end is None else None
-        if lasting is not None:
-            words = lasting.seen.split(", ")
-            joined = lasting.seen if seen == OK or seen in words else f"{lasting.seen}, {seen}"
-            periods[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
-        elif seen != OK:
-            periods.append(ClientOutage(now, None, seen, address))
-    return periods

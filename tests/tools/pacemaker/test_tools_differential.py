@@ -47,7 +47,7 @@ def play(sequence: list[str], tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=500)
+@pytest.mark.exhaustive(sample=170)
 @pytest.mark.parametrize("sequence", SEQUENCES)
 def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
     play(sequence.split("; "), tmp_path)

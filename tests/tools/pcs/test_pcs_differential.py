@@ -66,7 +66,7 @@ def test_old_schema_uses_legacy_role_names(real: RealPcs) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=12)
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("seed", generate_seeds(120))
 def test_generated_commands_match_real_pcs(real: RealPcs, seed: int) -> None:
     assert_same_results(real, generate_sequence(seed), INITIAL_CIB)

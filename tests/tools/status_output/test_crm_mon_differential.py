@@ -26,7 +26,7 @@ def _compare(path: Path, option_set: str, turn: int) -> str:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=37)
+@pytest.mark.exhaustive(sample=12)
 @pytest.mark.parametrize("option_set", OPTION_SETS)
 def test_corpus_output_matches_real_crm_mon(option_set: str) -> None:
     """Each option set is tested on a different sample of six clusters from the corpus."""
