@@ -219,7 +219,7 @@ class _TimelineLayout:
             Affine2D().scale((self.right - self.left) / self.width, -1 / self.unit).translate(self.left, self.y_max)
         )
         self.styles: list[dict[str, Any]] = [
-            {"color": self.palette.text, "linewidth": 1, "marker": "o", "markevery": [0], "zorder": 2.4},
+            {"color": self.palette.text, "linewidth": 1, "marker": "o", "markevery": [0], "zorder": 1.9},
             {"color": self.palette.muted, "linewidth": 0.8, "linestyle": DASHED, "zorder": 1.5},
             {"color": self.palette.muted, "linewidth": 1.8},
             *(item.style for item in series),
@@ -268,9 +268,8 @@ class _TimelineLayout:
             scene.place(Label(self.width, 0.6, text, self.palette.error, "right", gid="downtime") for text in texts)
         scene.add(Label(0, self.top - 0.7, translate("plot.failcounts.axis", self.lang), align="left"))
         if view is not None:
-            ends = ((time, -_BASELINE / self.unit), (time, self.y_max - 1.2 / self.unit))
-            # Events that are less than a pixel apart share their artists.
-            scene.marks.append(Curve(tuple((self._snap(x), y) for x, y in ends), _CURSOR_STYLE, "cursor"))
+            ends = ((self._snap(time), -_BASELINE / self.unit), (self._snap(time), self.highest))
+            scene.add_line(Curve(ends, _CURSOR_STYLE, "cursor"), [self._locate(*end) for end in ends])
         lines = list(self._add_lines(scene, time, view))
         self._add_thresholds(scene, time)
         for text, color, corners in sorted(lines, key=lambda line: line[2][-1][1]) if legend else ():
@@ -278,6 +277,7 @@ class _TimelineLayout:
         return scene.marks
 
     def _snap(self, time: float) -> float:
+        """Round a time to a pixel, so that events in quick succession share their artists."""
         step = (self.right - self.left) / self.width / 12
         return self.timeline.end - step * int((self.timeline.end - time) / step)
 
@@ -335,7 +335,7 @@ class _TimelineLayout:
         raised = [plateau for plateau in plateaus if plateau[0] < self._locate(0)[1]]
         for offsets in ((-0.75, 0.8), (0.8 + LINE_HEIGHT, -0.75 - LINE_HEIGHT, 0.8 + 2 * LINE_HEIGHT)):
             for y, left, right in (raised or plateaus)[:6]:
-                for x in (left + 0.3, left - width - 0.4, right + 0.4):
+                for x in (left + 0.3, right - width - 0.4, left - width - 0.4, right + 0.4):
                     if x > 0 and x + width <= self.width:
                         yield from (Label(x, y + offset, text, color, "left") for offset in offsets)
         yield Label(self.width - 0.6, plateaus[0][0] + 0.8, text, color, "right")

@@ -143,7 +143,7 @@ def describe_outages(timeline: Timeline, lang: str) -> str:
 def describe_downtime(timeline: Timeline, time: float, lang: str) -> list[str]:
     """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds."""
     end = round(1000 * time)
-    outages = [span for span in timeline.service_spans if not span.nodes and span.start < end]
+    outages = [span for span in timeline.service_spans if not span.nodes and span.start <= end]
     if not outages:
         return []
     seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (outages[-1:], outages))

@@ -82,7 +82,7 @@ def find_disagreements(board: Board) -> Iterator[str]:
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
         seconds, plotted = measure_downtime(spans, 0, scene["time"]), read_numbers(svg, index)
-        if plotted[-1:] != ([format_seconds(seconds)] if seconds else []):
+        if ["0", *plotted][-1] != format_seconds(seconds):
             problems.append(f"the plot shows a downtime of {plotted}, not {seconds}")
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     remark = re.escape(translate("caption.impact.downtime", data["lang"], seconds="@")).replace("@", f"({NUMBER})")

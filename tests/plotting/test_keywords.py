@@ -28,7 +28,7 @@ def test_size_and_title_position_follow_rcparams() -> None:
     with plt.rc_context({"figure.figsize": (9, 3), "axes.titlelocation": "right"}):
         ax = get_sample_session("failover").plot.failcounts()
     assert tuple(ax.figure.get_size_inches()) == (9, 3)
-    assert ax.get_title("right") == "Fail counts over time"
+    assert ax.get_title("right") == "Timeline"
 
 
 @pytest.mark.parametrize("kind", ["placement", "history", "scores"])
@@ -59,15 +59,16 @@ def test_labels_follow_new_limits(kind: str) -> None:
     ax.set_xlim(second - 1, second + 1)
     assert find_defects(ax.figure) == []
     visible = [text for text in ax.texts if text.get_visible()]
-    assert [text.get_text() for text in visible].count("kill") == 1
+    assert [text.get_text() for text in visible].count("kill") == (kind == "history")
     assert all(ax.bbox.x0 <= text.get_window_extent().x0 < ax.bbox.x1 for text in visible)
 
 
 def test_two_sessions_share_axes_with_different_colors() -> None:
     ax = get_sample_session("failover").plot.failcounts(label="first")
     get_sample_session("outage").plot.failcounts(ax=ax, label="second", lw=3)
-    assert len({line.get_color() for line in ax.lines}) == len(ax.lines) == 2
-    assert ax.lines[-1].get_linewidth() == 3
+    first, second = (line for line in ax.lines if line.get_gid().startswith("failcount:"))
+    assert first.get_color() != second.get_color()
+    assert second.get_linewidth() == 3
     texts = read_texts(ax.figure)
     assert {"first", "second"} <= set(texts)
     assert find_defects(ax.figure) == []

@@ -19,7 +19,7 @@ from hasim.plotting.overview import plot_overview
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
 from tests.plotting.inspection import find_defects
 
-BOARD_SIZE_PIXELS = (645, 204)
+BOARD_SIZE_PIXELS = (640, 245)
 MIN_TEXT_PIXELS = 11
 MIN_COUNT_AXES_PIXELS = 110
 RECORDED_LESSONS = [lesson.name for lesson in LESSONS if get_builtin_path(lesson.name, "crm").exists()]
@@ -37,11 +37,11 @@ def iter_steps(lesson: str) -> Iterator[tuple[str, Session, str]]:
             yield cell.id, session, next(languages)
 
 
-def find_overview_defects(session: Session, lang: str, size: tuple[int, int], scores_of: str = "") -> list[str]:
+def find_overview_defects(session: Session, lang: str, size: tuple[int, int]) -> list[str]:
     with open_figure() as figure:
         figure.set_dpi(CSS_DPI)
         width, height = (pixels / CSS_DPI for pixels in size)
-        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, scores_of=scores_of)
+        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True)
         defects = find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS)
     ax = figure.axes[-1]
     if any(line.get_ydata()[-1] for line in ax.lines if str(line.get_gid()).startswith("failcount:")):
@@ -50,17 +50,13 @@ def find_overview_defects(session: Session, lang: str, size: tuple[int, int], sc
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lesson", RECORDED_LESSONS)
 def test_figure_of_each_step_is_legible(lesson: str) -> None:
     defects = []
     for cell, session, lang in iter_steps(lesson):
-        variants = [(BOARD_SIZE_PIXELS, ""), ((CELL_WIDTH_PIXELS, 0), "")]
-        if session.timeline().primitives and not session.timeline().fail_counts:
-            variants.append((BOARD_SIZE_PIXELS, session.timeline().primitives[-1]))
-        defects += [
-            (cell, variant, found) for variant in variants if (found := find_overview_defects(session, lang, *variant))
-        ]
+        for size in (BOARD_SIZE_PIXELS, (CELL_WIDTH_PIXELS, 0)):
+            defects += [(cell, size, defect) for defect in find_overview_defects(session, lang, size)]
     assert defects == []
 
 

@@ -42,7 +42,7 @@ def plot_small(source: ViewSource, lang: str = "en") -> Figure:
 
 
 def read_gids(ax: Axes, prefix: str = "running") -> set[str]:
-    parts = ((patch.get_gid() or "").partition(":") for patch in ax.patches)
+    parts = ((artist.get_gid() or "").partition(":") for artist in ax.get_children())
     return {name for kind, _, name in parts if kind == prefix}
 
 
@@ -77,14 +77,14 @@ def test_plot_shows_manually_started_and_crashed_instances() -> None:
 @pytest.mark.parametrize(
     ("lang", "labels"),
     [
-        ("en", ["online · DC", "standby", "no quorum", "banned", "not yet detected", "Stopped: httpd"]),
-        ("ja", ["スタンバイ", "クォーラムなし", "配置禁止", "未検知", "停止中: httpd"]),
+        ("en", ["standby", "no quorum", "banned", "down", "stopped"]),
+        ("ja", ["スタンバイ", "クォーラムなし", "配置禁止", "ダウン", "停止中"]),
     ],
 )
-def test_plot_labels_failures_and_cut_links(lang: str, labels: list[str]) -> None:
-    figure = plot_small(BROKEN, lang)
+def test_plot_labels_states_and_edges(lang: str, labels: list[str]) -> None:
+    figure = plot_placement(BROKEN, lang=lang).figure
     text = "|".join(read_texts(figure))
-    for label in (*labels, "web", "✖ 3/3", "✖ ∞", "✂ node2", "✂ 192.168.0.1"):
+    for label in (*labels, "web"):
         assert label in text
     assert find_defects(figure) == []
 
@@ -99,26 +99,36 @@ def test_alt_text_describes_cluster_state() -> None:
     )
 
 
-def test_resource_keeps_row_after_failover() -> None:
+def test_vertices_stay_in_place_after_failover() -> None:
     before, after = (
         {text.get_text(): text.get_position() for text in plot_small(get_sample_session(name)).axes[0].texts}
         for name in ("settled", "failover")
     )
-    assert before["vip"][1] == after["vip"][1]
-    assert before["vip"][0] < after["vip"][0]
+    assert all(before[name] == after[name] for name in ("node1", "node2", "vip", "httpd", "ping"))
+
+
+def test_constraints_are_edges_of_group_members() -> None:
+    session = get_sample_session("settled").fork()
+    for line in ("location home web 50: node1", "location never web -inf: node2", "colocation near 10: web clone_ping"):
+        assert session.run("node1", f"crm configure {line}").exit == 0
+    ax = plot_placement(session)
+    assert read_gids(ax, "ban") == {"vip@node2", "httpd@node2"}
+    assert read_gids(ax, "prefers") == {"vip@node1"}
+    assert read_gids(ax, "colocation") == {"vip@ping"}
+    assert "vip@httpd" in read_gids(ax, "order")
+    assert {"banned", "prefers +50", "then"} <= set(read_texts(ax.figure))
 
 
 @pytest.mark.parametrize("nodes", [1, 2, 5, 16])
 def test_small_plot_shows_number_of_omitted_resources(nodes: int) -> None:
     figure = plot_small(create_view(nodes, 100))
-    omitted = sum(int(text.split()[0]) for text in read_texts(figure) if text.endswith(" more"))
-    assert len(read_gids(figure.axes[0])) + omitted == 100
+    assert f"resources: {100 - len(read_gids(figure.axes[0], 'resource'))}" in "".join(read_texts(figure))
     assert find_defects(figure) == []
 
 
 def test_small_plot_shows_number_of_omitted_nodes() -> None:
     figure = plot_small(create_view(32, 100))
-    assert f"Nodes not shown: {32 - len(read_gids(figure.axes[0], 'node'))}" in read_texts(figure)
+    assert f"nodes: {32 - len(read_gids(figure.axes[0], 'node'))}" in "".join(read_texts(figure))
 
 
 def test_default_size_shows_entire_large_cluster() -> None:
@@ -150,11 +160,6 @@ def test_remote_node_shares_vertex_with_connection() -> None:
     vertex = build_placement_graph(view).nodes["far"]
     assert (vertex["is_node"], vertex["is_resource"], vertex["node_type"]) == (True, True, "remote")
     assert read_gids(plot_placement(view)) == {"far@node1", "db@far"}
-
-
-def test_highlight_marks_nodes_and_resources() -> None:
-    ax = plot_placement(BROKEN, highlight=["node:node1", "resource:vip@node2"])
-    assert read_gids(ax, "highlight") == {"node1", "vip@node2"}
 
 
 def test_plotting_into_axes_does_not_change_global_state() -> None:

@@ -5,17 +5,18 @@ import io
 import pytest
 from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
-from matplotlib.colors import to_hex
 
 from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.failcounts import plot_failcounts
+from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_overview
-from hasim.plotting.rendering import render_overview
+from hasim.plotting.rendering import render_moments
 from hasim.replay.timeline import ActionMarker, Timeline
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
+from hasim.views.timeline_series import Moment
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.plot_oracle import assert_plots_match, read_failcounts
 from tests.support.sample_sessions import get_sample_session
@@ -27,14 +28,15 @@ def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
     return [tuple(path.get_extents().extents) for each in collections for path in each.get_paths()]
 
 
-def test_fail_count_lines_and_outage_bands_match_tables() -> None:
+def test_fail_count_lines_and_service_strip_match_tables() -> None:
     session = get_sample_session("outage")
     ax = session.plot.failcounts()
     assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
     assert ax.lines[0].get_drawstyle() == "steps-post"
-    bands = [[left, right] for left, _, right, _ in read_extents(ax, "outages")]
-    assert bands == session.downtime()[["start", "end"]].to_numpy().tolist()
-    assert {"Simulated time (s)", "Fail count", "migration-threshold=3", "kill ×3"} <= set(read_texts(ax.figure))
+    outages = [patch for patch in ax.patches if patch.get_gid().endswith("service:")]
+    starts = [patch.get_window_extent().transformed(ax.transData.inverted()).x0 for patch in outages]
+    assert starts == pytest.approx(session.downtime()["start"].tolist(), abs=1e-6)
+    assert {"Simulated time (s)", "Fail count", "migration-threshold", "Website"} <= set(read_texts(ax.figure))
 
 
 def test_bars_match_placement_table() -> None:
@@ -52,10 +54,10 @@ def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     session.kill("httpd")
     ax = session.plot.failcounts()
     assert read_failcounts(ax) == {"httpd@node1": "INFINITY"}
-    [(_, level, right, _)] = read_extents(ax, "threshold")
+    [(right, level)] = [line.get_xydata()[-1] for line in ax.lines if line.get_gid().startswith("threshold")]
     assert level == 3
     assert right <= removed
-    assert read_extents(Session("two-servers").plot.failcounts(), "threshold") == []
+    assert [line.get_gid() for line in Session("two-servers").plot.failcounts().lines] == ["zero"]
 
 
 def test_instance_started_outside_cluster_is_plotted() -> None:
@@ -141,7 +143,7 @@ def test_small_figure_shows_changed_and_failed_resources_and_readable_ticks() ->
         session.wait(5)
     upper, lower = session.plot.history(figsize=(6, 1.35)), session.plot.failcounts(figsize=(6, 1))
     assert [label.get_text() for label in upper.get_yticklabels()] == ["a", "d"]
-    assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "INFINITY"]
+    assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "∞"]
 
 
 def test_outage_total_includes_outages_before_recent_view() -> None:
@@ -150,40 +152,31 @@ def test_outage_total_includes_outages_before_recent_view() -> None:
         session.wait(20)
         session.fault("plug", node="node1")
     total = session.downtime()["seconds"].sum()
-    (label,) = [text for text in read_texts(plot_overview(session, recent=True)) if text.startswith("outage")]
-    assert float(label.split()[1]) == pytest.approx(total, abs=0.5)
+    (label,) = [text for text in read_texts(plot_overview(session, recent=True)) if text.startswith("down for")]
+    assert float(label.partition("(")[2].split()[0]) == pytest.approx(total, abs=0.5)
 
 
 def test_label_names_every_marker_below_it() -> None:
     actions = (ActionMarker(500, "cut"), ActionMarker(503, "fenced"))
-    figure = plot_failcounts(Timeline(1, 505, actions=actions)).figure
+    figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=actions)).figure
     assert "link down, fenced" in read_texts(figure)
-
-
-def test_overview_shrinks_fail_counts_to_strip_until_first_failure() -> None:
-    quiet, failed = (get_sample_session(name).plot(figsize=(6.5, 2.3)) for name in ("settled", "failover"))
-    assert [ax.get_title() for ax in quiet.axes] == ["Resource placement", "Placement over time", ""]
-    assert "all fail counts 0" in read_texts(quiet)
-    assert quiet.axes[-1].bbox.height < 40 < 110 < failed.axes[-1].bbox.height
 
 
 def test_overview_shows_votes_after_partition() -> None:
     session = Session("tutorial", nodes=["node1", "node2", "node3"])
     session.fault("unplug", node="node1")
     session.settle()
-    placement, history, _ = session.plot(figsize=(10, 3)).axes
-    labels = {text.get_gid(): text.get_text() for text in history.texts}
-    assert (labels["votes:node1"], labels["votes:node2"]) == ("no quorum 1/3", "quorum 2/3")
-    colors = {patch.get_gid(): to_hex(patch.get_edgecolor()) for patch in placement.patches}
-    assert colors["node:node1"] == LIGHT.warning
-    assert colors["node:node2"] in LIGHT.series
+    assert {"Votes", "2/3", "no quorum"} <= set(read_texts(session.plot(votes=True)))
 
 
-def test_rendered_plot_locates_time_axis() -> None:
-    session = get_sample_session("failover")
-    plot = render_overview(session, "en", (650, 210), pixel_ratio=1)
-    assert (plot.width, plot.height) == (650, 210)
-    assert plot.time_axis is not None
-    assert plot.time_axis["start"] < 0 < session.time < plot.time_axis["end"]
-    assert 0.3 < plot.time_axis["left"] < plot.time_axis["right"] < 1
-    assert 0 < plot.time_axis["top"] < 0.2 < plot.time_axis["bottom"] < 1
+def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
+    def render(name: str, lang: str = "en") -> object:
+        session = get_sample_session(name)
+        return render_moments(
+            session, [Moment(session.world.time, build_cluster_view(session))], (640, 250), LIGHT, lang=lang
+        )
+
+    render("settled", "ja")  # The next call starts with a new figure.
+    expected = render("settled")
+    assert render("failover") != expected
+    assert render("settled") == expected

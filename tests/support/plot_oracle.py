@@ -17,7 +17,7 @@ from hasim.tools.runtime.shell_runner import run_line
 
 def read_failcounts(ax: Axes) -> dict[str, str]:
     """Return the final value of each fail count line, keyed by ``resource@node``. Zero values are omitted."""
-    labels = {label.get_position()[1]: label.get_text() for label in ax.get_yticklabels()}
+    labels = {label.get_position()[1]: label.get_text().replace("∞", "INFINITY") for label in ax.get_yticklabels()}
     lines = [line for line in ax.lines if str(line.get_gid()).startswith("failcount:")]
     heights = {line.get_gid().removeprefix("failcount:"): line.get_ydata()[-1] for line in lines}
     return {key: labels.get(y, f"{y:g}") for key, y in heights.items() if y}

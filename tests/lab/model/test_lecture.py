@@ -138,12 +138,11 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
     assert "httpd" in get_items(board)["node1"]
     board.view.panels.open("keys")
     before, seen = get_widget_states(board), board.view.cluster_widget.view_data
-    plot_revision = board.view.plots.plot.revision
     board.controller.lecture.next_scene()
     assert board.hidden
     assert board.view.cluster_widget.view_data["question"] == translate("lecture.placeholder", board.lang)
     hidden_view = board.view.cluster_widget.view_data
-    assert (hidden_view["frames"], board.view.plots.plot.revision) == (seen["frames"][-1:], plot_revision)
+    assert hidden_view["frames"] == [seen["frames"][-1] | {"events": []}]
     assert (hidden_view["summary"], hidden_view["translation"], hidden_view["moved"]) == ("", "", {})
     for key in PANELS:
         board.view.panels.open(key)

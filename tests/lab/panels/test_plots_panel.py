@@ -1,38 +1,37 @@
-"""Tests that the Plots tab shows the selected plot for the current state and can save it to a file."""
+"""Tests for the Board's plots, and for the panel that shows and saves the other plots."""
 
+import re
 from base64 import b64decode
 from unittest.mock import patch
 
 import pytest
-from matplotlib.figure import Figure
 
-from hasim.i18n import LANGUAGES
 from hasim.lab import Board
-from hasim.plotting.accessor import PLOT_KINDS
-from hasim.session import Session
+from hasim.lab.panels.more_plots import KINDS
 from tests.lab.board_inspection import request_plot
 
 
-@pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("kind", PLOT_KINDS)
-def test_each_plot_can_be_chosen_and_has_alternative_text(start: Session, kind: str, lang: str) -> None:
-    board = Board(start.fork(""), lang=lang)
-    board.view.plots._kind.value = kind
-    ax = getattr(board.session.plot, kind)(Figure().add_subplot(), lang=lang)
-    assert request_plot(board)["alt"] == ax.get_label()
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize("kind", KINDS)
+def test_each_plot_can_be_chosen_and_saved(board: Board, kind: str) -> None:
+    panel = board.view.panels.open("plots")
+    panel.kind.value = kind
+    assert re.match(r'<img alt="[^"]', panel.image.value)
+    files = re.findall(r'download="(.*?)" href=".*?,(.*?)"', panel.links.value)
+    signatures = {name: b64decode(data)[:4] for name, data in files}
+    assert signatures == {f"hasim-{kind}-0s.png": b"\x89PNG", f"hasim-{kind}-0s.svg": b"<?xm"}
 
 
-def test_plot_updates_after_each_step_and_undo(board: Board) -> None:
-    board.view.plots._kind.value = "scores"
+def test_plots_update_after_each_step_and_undo(board: Board) -> None:
     before = request_plot(board)
     board.standby("node1")
-    assert request_plot(board)["src"] != before["src"]
+    assert request_plot(board)["svg"] != before["svg"]
     board.undo()
-    assert request_plot(board)["src"] == before["src"]
+    assert request_plot(board)["svg"] == before["svg"]
 
 
-def test_plot_is_rendered_only_on_request(board: Board) -> None:
-    with patch.object(board.view.plots, "_render") as render:
+def test_plots_are_rendered_only_on_request(board: Board) -> None:
+    with patch("hasim.lab.panels.plots.render_moments") as render:
         board.standby("node1")
     render.assert_not_called()
 
@@ -40,23 +39,10 @@ def test_plot_is_rendered_only_on_request(board: Board) -> None:
 def test_past_transition_can_be_chosen(board: Board) -> None:
     for _ in range(3):
         board.kill("httpd", "node1")
-    board.view.plots._kind.value = "transition"
-    number = board.view.plots._transition
-    last, first = number.options[1][1], number.options[-1][1]
-    assert number.label == "current or latest"
-    assert last > first
-    number.value = first
-    alt = request_plot(board)["alt"]
+    panel = board.view.panels.open("plots")
+    panel.kind.value = "transition"
+    assert panel.transition.label == "current or latest"
+    panel.transition.value = first = panel.transition.options[-1][1]
+    alt = panel.image.value.partition("src=")[0]
     assert f" {first}" in alt
     assert "node2" not in alt
-    board.undo()
-    assert all(last != each for _, each in number.options)
-
-
-@pytest.mark.parametrize(("file_format", "signature"), [("png", b"\x89PNG"), ("svg", b"<?xml")])
-def test_plot_can_be_saved(board: Board, file_format: str, signature: bytes) -> None:
-    with patch.object(board.view.plots.plot, "send") as send:
-        board.view.plots._save(file_format)
-    (message,) = send.call_args.args
-    assert message["download"] == f"hasim-overview-0s.{file_format}"
-    assert b64decode(message["src"].partition(",")[2]).startswith(signature)

@@ -115,9 +115,9 @@ def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
     before = request_plot(board)
     board.hidden = True
     board.standby("node1")
-    assert request_plot(board) == before
+    assert request_plot(board)["svg"] == before["svg"]
     board.hidden = False
-    assert "httpd: node1 → stopped → node2" in request_plot(board)["alt"]
+    assert "httpd runs on node2" in request_plot(board)["alt"]
 
 
 WITHOUT_LIBRARIES = """
@@ -143,7 +143,7 @@ assert "httpd failed" in output.data["text/html"] and status in output.data["tex
 assert request_plot(board)["status"] == status
 for name in PANELS:
     board.view.panels.open(name).refresh()
-assert [(True, status)] * 2 == [(button.disabled, button.tooltip) for button in board.view.plots._save_buttons]
+assert board.view.panels.open("plots").links.value == ""
 assert "httpd on node1: 0" in render_report(board.session)
 """
 
