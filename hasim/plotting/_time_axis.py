@@ -30,7 +30,7 @@ from hasim.plotting._axes import (
 from hasim.replay.errors import check_name
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, merge_outages
+from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, list_outages
 
 _MIN_SECONDS = 20
 
@@ -100,7 +100,7 @@ def convert_to_points(ax: Axes, time: float) -> float:
 
 def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> list[PolyCollection]:
     """Shade the outages up to `top` (a fraction of the height) and return the legend handle, if any."""
-    periods = merge_outages(timeline)
+    periods = list_outages(timeline)
     if not periods:
         return []
     bands = PolyCollection(

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import groupby, pairwise
+from math import inf
 from typing import Any, Final, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -86,6 +87,7 @@ def plot_failcounts(
     label: str | None = None,
     votes: bool = False,
     moments: Sequence[Moment] = (),
+    since: float = inf,
     **style: Any,
 ) -> Axes:
     """Plot a session or timeline up to its end, or up to each of the `moments`. See `PlotAccessor.failcounts`."""
@@ -106,7 +108,7 @@ def plot_failcounts(
     states: list[tuple[float, ClusterView | None]] = [(moment.locate(timeline), moment.view) for moment in moments]
     states = states or [(timeline.end, None)]
     layout.label_axes([time for time, _ in states])
-    marks = [layout.list_marks(time, view, legend=legend) for time, view in states]
+    marks = [layout.list_marks(time, view, since, legend=legend) for time, view in states]
     artists = draw_marks(ax, marks, layout.to_data + ax.transData, layout.styles)
     if not moments:  # The user can edit this plot.
         _SERIES.update(dict.fromkeys(artists, series))
@@ -258,13 +260,13 @@ class _TimelineLayout:
         ax.spines[["top", "right"]].set_visible(False)
         ax.spines["left"].set_bounds(0, self.linear_max)
 
-    def list_marks(self, time: float, view: ClusterView | None, *, legend: bool) -> list[Mark]:
+    def list_marks(self, time: float, view: ClusterView | None, since: float, *, legend: bool) -> list[Mark]:
         """Return what has happened up to `time`. With a `view`, a cursor marks that time."""
         scene = Scene(self.ax, self.width, self.height)
         for row, (name, periods) in enumerate(self.strips):
             self._add_strip(scene, row * _STRIP_PITCH, name, periods, time)
         if self.strips:
-            texts = describe_downtime(self.timeline, time, self.lang)
+            texts = describe_downtime(self.timeline, time, self.lang, since)
             scene.place(Label(self.width, 0.6, text, self.palette.error, "right", gid="downtime") for text in texts)
         scene.add(Label(0, self.top - 0.7, translate("plot.failcounts.axis", self.lang), align="left"))
         if view is not None:

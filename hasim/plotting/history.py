@@ -42,7 +42,7 @@ from hasim.plotting._time_axis import (
 )
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
+from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history, list_outages
 
 LEAD_IN_FRACTION = 0.13
 """The space for the initial placement and its label, as a fraction of the elapsed time."""
@@ -88,7 +88,7 @@ def plot_history(
         return show_message(ax, title, translate("plot.history.empty", lang))
     (width, height), size, palette = get_size(ax), get_small_font_size(), get_palette(ax)
     tick_size, total = get_font_size(mpl.rcParams["ytick.labelsize"]), len(lanes)
-    legend = legend and bool(timeline.select_outages(timeline.services))
+    legend = legend and bool(list_outages(timeline))
     top = max(0.4, 1 - (bool(timeline.actions) * get_action_height() + legend * 1.4 * size) / height)
     lanes = _select_lanes(lanes, timeline, max(2, int(top * height / (1.25 * tick_size))))
     hidden = total - sum(len(lane.names) for lane in lanes)

@@ -6,6 +6,7 @@ It sets its margins directly, because a layout engine would draw everything twic
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import inf
 
 import matplotlib as mpl
 from matplotlib.axes import Axes
@@ -38,16 +39,18 @@ def plot_overview(
     votes: bool = False,
     moments: Sequence[Moment] = (),
     only: str = "",
+    since: float = inf,
 ) -> Figure:
     """Plot the placement graph and the timeline. See `PlotAccessor.__call__`.
 
     `width` and `height` are in inches, and a missing length fits the cluster. `recent` limits the timeline to the last
     actions. With `moments`, the figure has the artists of all of them; see `hasim.plotting._marks`. `only` selects
-    either "placement" or "failcounts".
+    either "placement" or "failcounts". `since` is the time in seconds at which the latest step began.
     """
     timeline, lang = resolve_source(session, lang, 0)
+    since = min([since, *(moment.time / 1000 for moment in moments)])
     if recent:
-        timeline = crop_to_recent(timeline, min((moment.time / 1000 for moment in moments), default=timeline.end))
+        timeline = crop_to_recent(timeline, since)
     view, em = build_cluster_view(session), get_font_size()
     header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
     (graph_width, graph_height), banner, padding = measure_graph(view), 1.3 * header if title else 0, _PADDING * em
@@ -68,7 +71,7 @@ def plot_overview(
         top, ticks = (y or height) - header, get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
         bottom = max(ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 2, top - _MAX_TIMELINE_HEIGHT * em)
         ax = _prepare_axes(figure, 0 if only else 1, x + _measure_count_labels(timeline), bottom, width - 1.2 * em, top)
-        plot_failcounts(timeline, ax=ax, lang=lang, legend=legend, votes=votes, moments=moments)
+        plot_failcounts(timeline, ax=ax, lang=lang, legend=legend, votes=votes, moments=moments, since=since)
         # Fixed positions save matplotlib from measuring the ticks.
         ax.xaxis.set_label_coords(0.5, -ticks / get_size(ax)[1])
         ax.yaxis.set_label_coords(-0.1, 0.5)

@@ -157,14 +157,14 @@ def render_overview(
     palette: Palette = LIGHT,
     pixel_ratio: float = 2,
     file_format: str = "png",
-    votes: bool = False,
+    **options: Any,
 ) -> RenderedPlot:
     """Render the placement and the recent fail counts at `size` CSS pixels, or compactly for a cell's output."""
     with open_figure(palette=palette) as figure:
         from hasim.plotting.overview import plot_overview
 
         width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
-        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, votes=votes)
+        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, **options)
         return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import replace
 from itertools import pairwise
+from math import inf
 from typing import NamedTuple
 
 from hasim.cib import INFINITY
@@ -37,7 +38,11 @@ class Moment(NamedTuple):
     def locate(self, timeline: Timeline) -> float:
         """Return the position on the timeline in seconds. The view of an event may already include its effects."""
         changes = [*(span.start / 1000 for span in timeline.service_spans), *(row.time for row in timeline.fail_counts)]
-        return max([self.time / 1000, *(time for time in changes if time <= self.view.time / 1000)])
+        time, client = max([self.time / 1000, *(at for at in changes if at <= self.view.time / 1000)]), self.view.client
+        for span in timeline.service_spans:
+            if client and span.start == self.view.time > 0 and bool(span.nodes) != client.served:
+                return min(time, (span.start - 1) / 1000)  # The change comes later within the same millisecond.
+        return time
 
 
 def crop_to_recent(timeline: Timeline, keep_from: float) -> Timeline:
@@ -63,12 +68,11 @@ def crop_to_recent(timeline: Timeline, keep_from: float) -> Timeline:
 
 
 def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
-    """Limit a timeline to some primitives and their outages."""
+    """Limit a timeline to some primitives."""
     primitives = tuple(name for name in timeline.primitives if name in names)
     return replace(
         timeline,
         primitives=primitives,
-        services=primitives,
         placement=tuple(row for row in timeline.placement if row.resource in names),
         fail_counts=tuple(row for row in timeline.fail_counts if row.resource in names),
     )
@@ -120,34 +124,29 @@ def _split(intervals: list[PlacementInterval], timeline: Timeline) -> tuple[Plac
     return tuple(segments)
 
 
-def merge_outages(timeline: Timeline) -> list[tuple[float, float]]:
-    """Return the (start, end) periods in which at least one service was down."""
-    periods: list[tuple[float, float]] = []
-    for outage in timeline.select_outages(timeline.services):
-        start, end = outage.start, timeline.resolve_end(outage.end)
-        if periods and start <= periods[-1][1]:
-            periods[-1] = periods[-1][0], max(end, periods[-1][1])
-        else:
-            periods.append((start, end))
-    return periods
+def list_outages(timeline: Timeline) -> list[tuple[float, float]]:
+    """Return the (start, end) periods in which the service was down."""
+    return [(span.start / 1000, span.end / 1000) for span in timeline.service_spans if not span.nodes]
 
 
 def describe_outages(timeline: Timeline, lang: str) -> str:
     """Return a short label with the total downtime, or "" if there was no outage."""
-    periods = merge_outages(timeline)
-    total = sum(end - start for start, end in periods)
-    seconds = "<0.1" if total < 0.05 else f"{total:.{int(total < 10)}f}"
-    return translate("plot.outage", lang, seconds=seconds) if periods else ""
+    seconds = format_seconds(measure_downtime(timeline.service_spans))
+    return translate("plot.outage", lang, seconds=seconds) if list_outages(timeline) else ""
 
 
-def describe_downtime(timeline: Timeline, time: float, lang: str) -> list[str]:
-    """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds."""
+def describe_downtime(timeline: Timeline, time: float, lang: str, since: float = inf) -> list[str]:
+    """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds.
+
+    The outages after `since` count as one, as they do in the caption of the step that began then.
+    """
     end = round(1000 * time)
     outages = [span for span in timeline.service_spans if not span.nodes and span.start <= end]
     if not outages:
         return []
-    seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (outages[-1:], outages))
-    keys = ("latest", "latest.short", "total") if outages[1:] else ("downtime",)
+    latest = [span for span in outages if span.end / 1000 > since] or outages[-1:]
+    seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (latest, outages))
+    keys = ("latest", "latest.short", "total") if latest != outages else ("downtime",)
     return [translate(f"plot.service.{key}", lang, seconds=seconds, total=total) for key in keys]
 
 

@@ -58,5 +58,5 @@ def test_diagram_renders_from_traits_in_any_order(page: Any) -> None:
     later = data | {"number": data["number"] + 1, "skip_animation": True}
     send("present", {"number": later["number"], "frame": data["frames"][-1] | {"time": 10**6, "clock": "later"}})
     send("view_data", later)
-    assert page.locator(".hasim-clock").text_content() == "later"
+    assert page.locator("[data-hasim-stage]").evaluate("(stage) => stage.moment.clock") == "later"
     assert page.evaluate("traits.view_data") == later

@@ -19,7 +19,7 @@ from tests.lab.board_inspection import request_plot
 
 MIN_TEXT_POINTS = 8.25  # 11 px
 INSTANCE = re.compile(r"(?:running|reported|promoted|duplicate|untracked|pending|dead|failed|blocked):(.*)")
-NUMBER = r"<?\d+(?:\.\d+)?"
+NUMBER = r"\d+(?:\.\d+)?"
 
 
 def iter_visible(element: Element, index: int) -> Iterator[Element]:
@@ -81,9 +81,11 @@ def find_disagreements(board: Board) -> Iterator[str]:
     svg, frames, spans = fromstring(reply["svg"]), data["frames"], list_service_spans(board.session)
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
-        seconds, plotted = measure_downtime(spans, 0, scene["time"]), read_numbers(svg, index)
-        if ["0", *plotted][-1] != format_seconds(seconds):
-            problems.append(f"the plot shows a downtime of {plotted}, not {seconds}")
+        # The diagram may draw an event with its immediate effects, such as the result of an election.
+        times = sorted([scene["time"], board.view.animator.moments[index].view.time])
+        low, high = (float(format_seconds(measure_downtime(spans, 0, time))) for time in times)
+        if not low <= (total := float(["0", *read_numbers(svg, index)][-1])) <= high:
+            problems.append(f"the plot shows a downtime of {total}, not {low}")
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     remark = re.escape(translate("caption.impact.downtime", data["lang"], seconds="@")).replace("@", f"({NUMBER})")
     if (stated := re.search(remark, data["summary"])) and stated[1] not in (

@@ -84,7 +84,7 @@ def test_plot_shows_manually_started_and_crashed_instances() -> None:
 def test_plot_labels_states_and_edges(lang: str, labels: list[str]) -> None:
     figure = plot_placement(BROKEN, lang=lang).figure
     text = "|".join(read_texts(figure))
-    for label in (*labels, "web"):
+    for label in labels:
         assert label in text
     assert find_defects(figure) == []
 

@@ -166,7 +166,7 @@ def test_overview_shows_votes_after_partition() -> None:
     session = Session("tutorial", nodes=["node1", "node2", "node3"])
     session.fault("unplug", node="node1")
     session.settle()
-    assert {"Votes", "2/3", "no quorum"} <= set(read_texts(session.plot(votes=True)))
+    assert {"Votes", "2/3 quorum", "no quorum"} <= set(read_texts(session.plot(votes=True)))
 
 
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:

@@ -115,7 +115,7 @@ def _build_bundle(
     data, metadata = {"text/plain": sentence}, {}
     body = f"<small>{escape(status)}</small>" if status else ""
     if with_plot and not status:
-        plot = render_overview(session, lang, votes=votes)
+        plot = render_overview(session, lang, votes=votes, since=change.before.time / 1000)
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.

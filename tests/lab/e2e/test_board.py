@@ -50,7 +50,7 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
         assert lab_page.click(".hasim-action-kill")["blank"] == 0
         assert get_button_boxes(lab_page) == before
     lab_page.wait_for_resource("httpd", "node2")
-    lab_page.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
+    lab_page.page.wait_for_selector(".hasim-plot-image[aria-label*='0 → 1']")
     lab_page.wait_for_text(".hasim-log", "kill -9")
     lab_page.page.click(".hasim-why-link")
     lab_page.wait_for_text(".hasim-cause", "httpd")
@@ -69,7 +69,7 @@ PLAYING = """() =>
 
 
 @pytest.mark.exhaustive
-def test_animation_can_be_skipped_replayed_and_stepped_through(lab_page: Any) -> None:
+def test_animation_can_be_skipped_and_stepped_through(lab_page: Any) -> None:
     page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
     lab_page.open_lab()
@@ -78,8 +78,6 @@ def test_animation_can_be_skipped_replayed_and_stepped_through(lab_page: Any) ->
     page.keyboard.press("Escape")
     assert page.get_attribute("[data-hasim-stage]", "data-hasim-playing") == "false"
     lab_page.wait_for_resource("httpd", "node1", "1/3")
-    lab_page.click_and_observe(".hasim-replay", PLAYING)
-    lab_page.wait_for_resource("httpd", "node1", "1/3")  # Wait for the animation to finish.
     page.click(".hasim-step-next")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hasim-resource.dead[data-key=httpd]")
     page.click(".hasim-step-next", click_count=2)

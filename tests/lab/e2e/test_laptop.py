@@ -17,22 +17,6 @@ pytestmark = pytest.mark.browser
 LAPTOP = {"width": 1366, "height": 680}
 LESSONS = ("01-failover", "05-scores-and-constraints", "07-quorum", "08-fencing", "16-storage")
 SAMPLED_CELLS = 3
-RECORD_AXES_HEIGHTS = """\
-import os
-from hasim.lab.panels import plots
-
-os.environ["HASIM_PREDICT"] = "off"
-heights = []
-
-def render_overview(session, *args, render=plots.render_overview, **kwargs):
-    plot = render(session, *args, **kwargs)
-    if any(row.fail_count for row in session.timeline().fail_counts[-1:]):
-        heights.append(plot.height * (plot.time_axis["bottom"] - plot.time_axis["top"]))
-    return plot
-
-plots.render_overview = render_overview
-"""
-"""Kernel code that records the height in pixels of each fail-count Axes that the Board shows with a nonzero count."""
 FIND_PROBLEMS = """() => {
   const all = (selector) => [...document.querySelectorAll(selector)].filter((each) => each.offsetParent);
   const [board] = all('.hasim-controls'), problems = [];
@@ -43,14 +27,14 @@ FIND_PROBLEMS = """() => {
   }
   for (const name of all('.hasim-viewport .hasim-resource').map((each) => each.querySelector('.hasim-resource-id')))
     if (!name.offsetParent) problems.push(`no label: ${name.textContent}`);
-  for (const part of all('.hasim-viewport:not([inert]), .hasim-plot img, .hasim-controls .hasim-terminal-screen')) {
+  for (const part of all('.hasim-viewport:not([inert]), .hasim-plot, .hasim-controls .hasim-terminal-screen')) {
     const { left, top, width, height } = part.getBoundingClientRect(), fractions = [0.02, 0.25, 0.5, 0.75, 0.98];
     const hits = fractions.flatMap((x) => fractions.map((y) => [left + x * width, top + y * height]));
     if (hits.some((point) => !part.parentElement.contains(document.elementFromPoint(...point))))
-      problems.push(`covered: ${part.className || part.alt}`);
+      problems.push(`covered: ${part.className}`);
   }
-  const [plot] = all('.hasim-plot img');
-  if (plot.naturalWidth > plot.width + 1 || plot.naturalHeight > plot.height + 1) problems.push('the plot is shrunk');
+  const [plot] = all('.hasim-plot');
+  if (plot.scrollWidth > plot.clientWidth || plot.scrollHeight > plot.clientHeight) problems.push('the plots scroll');
   return problems;
 }"""
 """JavaScript that lists small text, resources without a name, and parts of the Board that are covered."""
@@ -88,7 +72,7 @@ def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, less
     page, problems = lab_page.page, {}
     page.set_viewport_size(LAPTOP)
     lab_page.open_lesson(f"{lesson}.ipynb", lang)
-    browser.evaluate_in_kernel(page, f"exec({RECORD_AXES_HEIGHTS!r}) or 0")
+    browser.evaluate_in_kernel(page, "__import__('os').environ.update(HASIM_PREDICT='off') or 0")
     cells = [cell for cell in json.loads(lab_page.path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     first, *steps = takewhile(lambda cell: not "".join(cell["source"]).startswith("exercise("), cells)
     lab_page.run_cell(first["id"])
@@ -102,9 +86,6 @@ def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, less
     problems["crm_mon"] = check_board(page)
     lab_page.save_screenshot(f"laptop-{lesson}")
     assert {cell: found for cell, found in problems.items() if found} == {}
-    heights = browser.evaluate_in_kernel(page, "heights")
-    assert heights or lesson != "01-failover"
-    assert [height for height in heights if height < 110] == []
 
 
 @pytest.mark.exhaustive

@@ -34,9 +34,8 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
   };
   look();
   const scrubber = board.querySelector(".hasim-scrubber");
-  for (let position = 0; position <= Number(scrubber.max); position++) {
-    scrubber.value = position;
-    scrubber.dispatchEvent(new Event("input"));
+  for (let position = 0; position <= Number(scrubber.ariaValueMax); position++) {
+    board.querySelector(".hasim-step-next").click();
     look();
   }
   return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...cut.map((each) => each.innerText)];

@@ -1,4 +1,4 @@
-"""Tests that the plot in the Plots tab is up to date and visible after every step."""
+"""Tests that the Board's plots are up to date and visible after every step."""
 
 import json
 
@@ -20,17 +20,17 @@ def open_lesson(lab_page: LabPage, number: str, lang: str) -> dict[str, str]:
     return {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
 
 
-def read_plot(lab_page: LabPage, attribute: str = "alt") -> str:
+def read_plot(lab_page: LabPage, attribute: str = "ariaLabel") -> str:
     lab_page.page.wait_for_selector(f"{browser.PLOT}:visible")
     lab_page.page.wait_for_function(DIAGRAM_IN_VIEW)
-    return str(lab_page.page.get_attribute(f"{browser.PLOT}:visible", attribute))
+    return str(lab_page.page.locator(".hasim-plot-image:visible").evaluate("(image, key) => image[key]", attribute))
 
 
 @pytest.mark.exhaustive
 def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     page = lab_page.page
     lab_page.run_cell(next(iter(open_lesson(lab_page, "01", "en"))))
-    images, box = {read_plot(lab_page, "src")}, page.locator(".hasim-plot").bounding_box()
+    images, box = {read_plot(lab_page, "innerHTML")}, page.locator(".hasim-plot").bounding_box()
     for action, node, counts in (
         ("kill", "node1", "0 → 1"),
         ("cleanup", "node1", "0 → 1 → 0"),
@@ -45,31 +45,33 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
         query = "session.fork('').run('node1', 'crm_failcount -G -r httpd -N node1').stdout"
         assert f"value={counts[-1]}" in browser.evaluate_in_kernel(page, query)
         assert page.locator(".hasim-plot").bounding_box() == pytest.approx(box, abs=1)
-        images.add(read_plot(lab_page, "src"))
+        images.add(read_plot(lab_page, "innerHTML"))
     assert len(images) == 4
     lab_page.save()
     page.reload()
     assert read_plot(lab_page) == alt
     lab_page.save_screenshot("plot-reloaded")
-    light = read_plot(lab_page, "src")
+    light = read_plot(lab_page, "innerHTML")
     page.evaluate("document.body.dataset.jpThemeLight = 'false'")
     page.wait_for_function(
-        "([plot, old]) => (document.querySelector(plot)?.src ?? old) !== old", arg=[browser.PLOT, light]
+        "([plot, old]) => (document.querySelector(plot)?.parentElement.innerHTML ?? old) !== old",
+        arg=[browser.PLOT, light],
     )
     lab_page.click(".hasim-action-undo")
     assert "httpd runs on node1;" in read_plot(lab_page)
-    page.select_option(".hasim-plot-kind select", label="Scores")
-    page.wait_for_selector(f"{browser.PLOT}[width]")
+    lab_page.open_tab("plots")
+    page.select_option(".hasim-more-plots select", label="Scores")
+    page.wait_for_selector("a[download^=hasim-scores]")
     lab_page.save_screenshot("plot-scores")
     with page.expect_download() as download:
-        page.click(".hasim-plot-svg")
+        page.click("a[download$=svg]")
     assert download.value.path().read_bytes().startswith(b"<?xml")
 
 
 @pytest.mark.exhaustive
 def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     lab_page.open_lab(browser.BOARD, "%%predict where httpd\n%%on node1\ncrm node standby node1")
-    assert "httpd: node1;" in read_plot(lab_page)
+    assert "httpd runs on node1;" in read_plot(lab_page)
     lab_page.page.locator(".hasim-predict-choice").first.click()
     lab_page.page.wait_for_selector(".hasim-predict [role=status]")
     assert "node2" in lab_page.page.locator("figure.hasim-result img").first.get_attribute("alt")
@@ -77,7 +79,7 @@ def test_answered_prediction_saves_its_figure(lab_page: LabPage) -> None:
     lab_page.wait_for_text(".hasim-headline", "moved to node2")
     # The caption is not shown twice.
     lab_page.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")
-    assert "httpd: node1 → stopped → node2;" in read_plot(lab_page)
+    assert "httpd runs on node2;" in read_plot(lab_page)
     saved = json.loads(lab_page.save())["cells"][1]["outputs"][-1]["data"]
     assert "image/png" in saved
     assert "moved to node2" in "".join(saved["text/html"])
@@ -88,9 +90,11 @@ def test_wide_plot_scrolls_instead_of_shrinking(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1024, "height": 680})
     lab_page.open_lab(browser.BOARD, "%%on node1\ncrm node standby node1")
-    page.select_option(".hasim-plot-kind select", label="Transition")
-    image = page.locator(f"{browser.PLOT}[width]")
+    lab_page.open_tab("plots")
+    page.select_option(".hasim-more-plots select", label="Transition")
+    page.wait_for_selector("a[download^=hasim-transition]")
+    image = page.locator(".hasim-more-plots img")
     width = int(image.get_attribute("width"))
     assert image.bounding_box()["width"] == pytest.approx(width, abs=1)
     assert page.locator(".hasim-plot").bounding_box()["width"] < width
-    assert page.locator(".hasim-plot-transition option:checked").text_content().split() == ["current", "or", "latest"]
+    assert page.locator(".hasim-more-plots option:checked").last.text_content().split() == ["current", "or", "latest"]

@@ -19,13 +19,16 @@ Board(session)"""
 READ_STEP = """() => {
   const view = document.querySelector('[data-hasim-stage]'), diagram = view.querySelector('.hasim-diagram');
   const locate = (element) => ['x', 'y'].map((axis) => element.getBoundingClientRect()[axis]);
+  const shown = (gid) => [...document.querySelectorAll(`.hasim-plot [data-gid^='${gid}']`)]
+    .filter((each) => each.getBoundingClientRect().height);
   return {
     caption: view.querySelector('.hasim-headline').textContent,
     log: view.querySelector('.hasim-log-line').textContent,
     messages: [...view.querySelectorAll('.hasim-message')].map(
       (each) => `${each.closest('[data-node]').dataset.node} ${each.textContent}`),
     time: Number(view.dataset.hasimTime),
-    cursor: document.querySelector('.hasim-time-cursor:not([hidden])')?.offsetLeft,
+    cursor: shown('cursor').map((each) => locate(each)[0]),
+    plotted: shown('node:node2').map((each) => each.dataset.gid),
     scale: [diagram.dataset.density, diagram.style.fontSize],
     places: [...view.querySelectorAll('.hasim-node')].flatMap(locate),
   };
@@ -43,11 +46,9 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
     page.wait_for_selector(".hasim-step-next[aria-disabled=false]")
     page.wait_for_selector(browser.PLOT)
     result = page.evaluate(READ_STEP)
-    page.focus("[data-hasim-stage]")
-    for _ in range(2):
-        page.keyboard.press("Tab")
+    page.focus(".hasim-step-next")
     steps = []
-    for number in range(int(page.get_attribute(".hasim-scrubber", "max"))):
+    for number in range(int(page.get_attribute(".hasim-scrubber", "aria-valuemax"))):
         page.keyboard.press("Enter")
         steps.append(page.evaluate(READ_STEP))
         lab_page.save_screenshot(f"fence-race-{number + 1}")
@@ -72,14 +73,18 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
         values = [step[name] for step in steps]
         assert values == sorted(values)
         assert values[0] < values[-1]
-    assert result["cursor"] is None
+    assert steps[0]["plotted"] == ["node:node2=online"]
+    assert ["node:node2=fencing"] in [step["plotted"] for step in steps]
 
     page.keyboard.press("Space")
     assert page.evaluate(READ_STEP) == result
     page.keyboard.press("ArrowLeft")
     assert page.evaluate(READ_STEP) == steps[-1]
-    page.keyboard.press("Tab")
+    page.focus(".hasim-scrubber")
     page.keyboard.press("Home")
     assert page.evaluate(READ_STEP) == steps[0]
     page.keyboard.press("Escape")
     assert page.evaluate(READ_STEP) == result
+    box = page.locator(".hasim-scrubber").bounding_box()
+    page.mouse.click(steps[1]["cursor"][0] + 4, box["y"] + 50)  # The center of the cursor's knob.
+    assert page.evaluate(READ_STEP)["cursor"] == pytest.approx(steps[1]["cursor"], abs=4)
