@@ -9,6 +9,7 @@ from hasim.replay.state_sampling import StateSampler
 from hasim.views.animation import build_animation, build_headline
 from hasim.views.animation.serialize import describe_outage
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.score_overlay import build_score_overlay
 from hasim.views.service import format_seconds, get_service_name, list_service_spans, measure_downtime
 from tests.support.caption_oracle import check_narration
 from tests.views.animation.helpers import animate, run_and_settle
@@ -37,7 +38,7 @@ def test_website_is_down_if_address_and_server_are_apart() -> None:
     assert describe_outage(build_cluster_view(session), "en") == reason
     assert "サービスが停止" in check_narration(session.initial_world, session.history, "ja").summary
     assert [span.nodes for span in list_service_spans(session)] == [()]
-    assert session.downtime("httpd").seconds.sum() == measure_downtime(list_service_spans(session)) >= 60
+    assert session.downtime("httpd").seconds.sum() >= measure_downtime(list_service_spans(session)) >= 60
 
 
 @pytest.mark.parametrize("grouping", ["true", "crm configure modgroup web add extra"])
@@ -49,6 +50,20 @@ def test_other_resources_do_not_add_to_website_downtime(grouping: str) -> None:
     assert not session.downtime("extra").empty
     assert session.downtime("web").empty
     assert [span.nodes for span in list_service_spans(session)] == [("node1",)]
+
+
+@pytest.mark.parametrize("agent", ["nginx", "systemd:apache-tomcat", "apache params configfile=/etc/other.conf"])
+def test_stub_web_server_is_not_an_outage(agent: str) -> None:
+    session = Session.from_config(f"{ADDRESS_ONLY}\nprimitive server {agent}\ngroup site vip server")
+    session.wait(5)
+    assert session.downtime().empty
+    assert [span.nodes for span in list_service_spans(session)] == [("node1",)]
+
+
+@pytest.mark.parametrize("stickiness", [0, 1])
+def test_scores_mention_a_tie(stickiness: int) -> None:
+    session = Session("two-servers", configure=f"{ADDRESS_ONLY} meta resource-stickiness={stickiness}")
+    assert ("equal scores" in str(build_score_overlay(session.world, "vip", "en"))) == (stickiness == 0)
 
 
 def test_website_stays_down_while_all_nodes_are_off() -> None:

@@ -23,7 +23,7 @@ from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
-from hasim.linux.services.httpd import HttpRequest
+from hasim.linux.services.httpd import HttpRequest, find_listeners
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -97,8 +97,8 @@ def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientRespons
 def probe_website(sim: Simulation) -> ClientResponse | None:
     """Return the response that the client would get now, or None if the cluster has no website.
 
-    A cluster has a website if its floating address has served the page, or if it has a web server and a single floating
-    address, which are then assumed to belong together.
+    A cluster has a website if its floating address has served the page, or if it has a running web server and a single
+    floating address, which are then assumed to belong together.
     """
     cib = get_current_cib(sim)
     address, is_website = _read_site(cib.resources) if cib is not None else ("", False)
@@ -111,9 +111,9 @@ def probe_website(sim: Simulation) -> ClientResponse | None:
     response = request_page(sim, address)
     if last is not None or response.seen == OK:
         return response
-    processes = (process for node in response.servers for process in sim.machines[node].processes.by_pid.values())
-    has_other_port = response.seen == REFUSED and any("server" in process.data for process in processes)
-    return response if is_website and not has_other_port else None
+    # A stub or a server on another port could never answer, so its silence is not an outage.
+    is_listening = is_website and any(find_listeners(machine, address, PORT) for machine in sim.machines.values())
+    return response if is_listening else None
 
 
 def _read_site(resources: Element) -> tuple[str, bool]:

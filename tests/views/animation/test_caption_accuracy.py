@@ -99,7 +99,7 @@ location db-on-3 db 100: node3
 def test_resource_that_moves_and_then_stops_is_reported_as_stopped() -> None:
     session = Session("tutorial")
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
-    assert animation.summary.endswith("vip and httpd are stopped.")
+    assert animation.summary.endswith("vip and httpd are stopped (the website is down).")
 
 
 def test_single_instance_is_not_reported_as_duplicate() -> None:
