@@ -9,10 +9,8 @@ from scripts import browser
 
 pytestmark = pytest.mark.browser
 
-VIEWPORTS = {"en": {"width": 1920, "height": 1080}, "ja": {"width": 1280, "height": 720}}
-"""The layout scales with the window, so each language uses one size. The bilingual notes get the smaller one."""
-MIN_FONT_RATIO = 0.02
-"""The minimum font size in the diagram, as a fraction of the window height."""
+PROJECTOR = {"width": 1280, "height": 720}
+MIN_FONT_SIZE_PX = 20
 
 FIND_CLIPPED_ELEMENTS = """async (smallest) => {
   await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
@@ -29,8 +27,12 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     cut.push(...elements.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
-    cut.push(...all(".hasim-resource").filter(
-      (each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
+    const texts = document.createTreeWalker(board, NodeFilter.SHOW_TEXT);
+    while (texts.nextNode()) {
+      const { data, parentElement: parent } = texts.currentNode, { a, b } = parent.getScreenCTM?.() ?? { a: 1, b: 0 };
+      const size = parseFloat(getComputedStyle(parent).fontSize) * Math.hypot(a, b);
+      if (data.trim() && parent.getBoundingClientRect().width > 1 && size < smallest - 0.1) cut.push(parent);
+    }
   };
   look();
   const scrubber = board.querySelector(".hasim-scrubber");
@@ -38,7 +40,8 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     board.querySelector(".hasim-step-next").click();
     look();
   }
-  return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...cut.map((each) => each.innerText)];
+  const names = new Set(cut.map((each) => each.textContent));
+  return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...names];
 }"""
 
 
@@ -103,15 +106,13 @@ class TestDemos:
     @pytest.mark.parametrize("name", list_demos())
     def test_every_scene_fits_in_viewport(self, name: str, lang: str, notebook: Any) -> None:
         page = notebook.page
-        page.set_viewport_size(VIEWPORTS[lang])
+        page.set_viewport_size(PROJECTOR)
         open_demo(notebook, name, lang)
-        if lang == "ja":
-            press_and_wait(page, "b", "board.controller.lecture.bilingual")  # Notes in both languages need more space.
         last, position, hidden = browser.evaluate_in_kernel(page, "len(board.controller.lecture.scenes)"), 0, False
         found = []
         while hidden or position < last:
             position, hidden = press_and_wait(page, "PageDown", "(board.controller.lecture.position, board.hidden)")
-            filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_RATIO)
+            filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX)
             if cut or not filled:
                 found.append(f"scene {position}, {hidden=}: {filled=}, {cut=}")
                 notebook.save_screenshot(f"projector-{name}-{position}-{lang}")
