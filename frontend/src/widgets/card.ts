@@ -67,6 +67,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     SECTIONS.forEach((name, index) => {
       if (!hasChanged(sections[index], content[name])) return;
       sections[index].innerHTML = content[name];
+      if (name === "feedback" && content.verdict) text.scrollTop = text.scrollHeight; // below a long instruction
       if (name !== "details") return;
       const latest = details.querySelector<HTMLElement>(":is(.hasim-card-hint, .hasim-card-transcript > *):last-child");
       details.scrollTop = latest?.offsetTop ?? 0;

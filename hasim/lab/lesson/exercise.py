@@ -25,7 +25,7 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.task_card import TaskCard, render_inputs
+from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
@@ -217,6 +217,12 @@ class ExercisePanel:
     @property
     def _is_watching(self) -> bool:
         return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.header
+
+    @property
+    def _is_outdated(self) -> bool:
+        """Whether the learner has done more than wait since the last check."""
+        now, checked = ([id(step) for step in list_attempts(each.history)] for each in (self.session, self._checked))
+        return now != checked
 
     def _follow_cluster(self) -> None:
         if self._is_live and not (self.result or self._is_watching) and self.session.world is not self._checked.world:
@@ -420,10 +426,11 @@ class ExercisePanel:
         )
 
     def _render_goals(self) -> str:
-        if self.result is not None and self.feedback:
-            return render_checklist(self.result.goals, self._observations, self.lang)
         # A ticket or an exam task states its own requirements, and needs the room for the terminal.
-        if self.feedback is not FeedbackLevel.ALL or type(self.exercise) is not TaskExercise:
+        is_permanent = self.feedback is FeedbackLevel.ALL and not isinstance(self.exercise, IncidentExercise)
+        if self.result is not None and self.feedback and (is_permanent or not self._is_outdated):
+            return render_checklist(self.result.goals, self._observations, self.lang)
+        if not (is_permanent and isinstance(self.exercise, TaskExercise)):
             return ""
         return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)
 
@@ -437,8 +444,8 @@ class ExercisePanel:
     def _render_verdict(self) -> str:
         if (result := self.result) is None:
             return ""
-        if not result and self.session.world is not self._checked.world:
-            return render_note(translate("exercise.outdated", self.lang))
+        if not result and self._is_outdated:
+            return render_note(translate("exercise.outdated", self.lang, met=result.goals_met, total=len(result.goals)))
         key = "exercise.done" if result else "exercise.incomplete"
         text = translate(key, self.lang, met=result.goals_met, count=len(result.goals))
         return render_note(text) if self._is_live and not result else render_verdict(text, bool(result))

@@ -41,7 +41,7 @@ FIND_PROBLEMS = """(card) => {
 FIND_HIDDEN_RESOURCES = """(card) => {
   const {rows, buffer: {active}} = card.querySelector('.hasim-terminal-screen').xterm;
   const lines = Array.from({length: active.length}, (_, row) => active.getLine(row).translateToString(true));
-  if (rows !== 20 || active.viewportY) return [`${rows} rows from row ${active.viewportY}`];
+  if (rows !== 24 || active.viewportY) return [`${rows} rows from row ${active.viewportY}`];
   if (card.getBoundingClientRect().bottom > innerHeight) return ['the card is cut off'];
   return lines.slice(rows).filter((line) => /Started|romoted|No active resources/.test(line));
 }"""

@@ -12,6 +12,7 @@ import { createTextArea, loadCodeMirror } from "./text_field";
 import { type LoadedXterm, loadXterm, XtermScreen } from "./xterm_screen";
 
 const MAX_ROWS = 20;
+const LIVE_SCREEN_ROWS = 24; // in maintenance mode, the resource list of crm_mon ends below row 20
 const SCROLL_KEYS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 const PAGE_KEYS: Record<string, number> = { PageUp: -1, PageDown: 1 };
 
@@ -133,7 +134,7 @@ export class Pane implements InputView {
     const lines = `${output}${prompt}${line} `.split("\n").slice(this.model.get("earlier_lines")).slice(-MAX_ROWS);
     const needed = lines.reduce((sum, text) => sum + Math.max(1, Math.ceil(text.length / columns)), 0);
     const isFull = this.el.classList.toggle("hasim-terminal-full", isFullScreen || this.editor !== null);
-    const rows = isFull ? MAX_ROWS : Math.max(1, Math.min(needed, MAX_ROWS));
+    const rows = isFullScreen ? LIVE_SCREEN_ROWS : isFull ? MAX_ROWS : Math.max(1, Math.min(needed, MAX_ROWS));
     // A change within the callback of the ResizeObserver would be reported as a loop.
     requestAnimationFrame(() =>
       this.el.style.setProperty("--hasim-output-height", `${Math.ceil(rows * rowHeightPx)}px`),
