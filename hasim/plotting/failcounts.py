@@ -105,10 +105,12 @@ def plot_failcounts(
     if earlier:
         timeline = Timeline(timeline.start, max(item.points[-1][0] for item in series))
     layout = _TimelineLayout(ax, timeline, series, lang, votes=votes)
-    states: list[tuple[float, ClusterView | None]] = [(moment.locate(timeline), moment.view) for moment in moments]
-    states = states or [(timeline.end, None)]
-    layout.label_axes([time for time, _ in states])
-    marks = [layout.list_marks(time, view, since, legend=legend) for time, view in states]
+    times = [moment.locate(timeline) for moment in moments]
+    layout.label_axes(times or [timeline.end])
+    marks = [
+        layout.list_marks(time, moment.view, moment.since / 1000, legend=legend)
+        for time, moment in zip(times, moments, strict=True)
+    ] or [layout.list_marks(timeline.end, None, since, legend=legend)]
     artists = draw_marks(ax, marks, layout.to_data + ax.transData, layout.styles)
     if not moments:  # The user can edit this plot.
         _SERIES.update(dict.fromkeys(artists, series))

@@ -134,11 +134,15 @@ class _GraphLayout:
         count = len({resource.id for view in views for resource in view.resources})
         fits = count * _MIN_ROW <= self.height and ceil(len(names) / 2) * _MIN_NODE_ROW <= self.height
         height = self.height - (0 if fits else LINE_HEIGHT + 0.2)
-        self.nodes = self._arrange_nodes(names[: 2 * max(1, int(height / _MIN_NODE_ROW))], height)
+        unusual = {node.name for view in views for node in view.nodes if node.state != "online"}
+        hosts = {name for view in views for item in view.resources if not item.cloned for name in item.running}
+        ranked = sorted(names, key=lambda name: (name not in unusual, name not in hosts))
+        kept = ranked[: 2 * max(1, int(height / _MIN_NODE_ROW))]
+        self.nodes = self._arrange_nodes(sorted(kept, key=names.index), height)
         self.resources = self._arrange_resources(_select_resources(views, max(1, int(height / _MIN_ROW))), height)
         self.omitted = {"nodes": len(names) - len(self.nodes), "resources": count - len(self.resources)}
         colors = get_series_colors(ax)
-        self.fills = {name: blend(ax, colors[index % len(colors)], 0.22) for index, name in enumerate(self.nodes)}
+        self.fills = {name: blend(ax, colors[index % len(colors)], 0.22) for index, name in enumerate(names)}
         self.group_fill = blend(ax, self.palette.muted, 0.13)
 
     def _arrange_nodes(self, names: list[str], height: float) -> dict[str, Rect]:

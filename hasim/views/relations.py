@@ -52,13 +52,20 @@ def list_relations(view: ClusterView, lang: str) -> tuple[Relation, ...]:
 
 def _convert_constraints(view: ClusterView, lang: str) -> Iterator[Relation]:
     """Attach the constraints of groups and clones to their members."""
+    if (current := view.scheduler_input) is None:
+        return
     members: dict[str | None, list[str]] = {}
     for resource in view.resources:
         for name in (resource.id, *resource.parents):
             members.setdefault(name, []).append(resource.id)
     # A rule such as "not_defined pingd" matches a node that cannot run resources anyway, but is not the cause.
-    usable = {node.name for node in view.nodes if node.state == "online" and node.quorate is not False}
-    for source, target, data in _read_constraints(view.scheduler_input) if view.scheduler_input else ():
+    states = read_cib_status(current.cib, current.now, current.timezone).nodes
+    usable = {
+        node.name
+        for node in view.nodes
+        if node.state == states.get(node.name) == "online" and node.quorate is not False
+    }
+    for source, target, data in _read_constraints(current):
         sources, score = members.get(source), data.get("score") or 0
         if not sources or target is None or (data.get("rule") and target not in usable):
             continue

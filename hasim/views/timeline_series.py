@@ -30,10 +30,11 @@ class PlacementSegment(NamedTuple):
 
 
 class Moment(NamedTuple):
-    """A frame or event of the diagram: its time in milliseconds, and the state that it shows."""
+    """A frame or event of the diagram: its time, its state, and the start of its step. Times are in milliseconds."""
 
     time: int
     view: ClusterView
+    since: float = inf
 
     def locate(self, timeline: Timeline) -> float:
         """Return the position on the timeline in seconds. The view of an event may already include its effects."""
@@ -146,7 +147,7 @@ def describe_downtime(timeline: Timeline, time: float, lang: str, since: float =
         return []
     latest = [span for span in outages if span.end / 1000 > since] or outages[-1:]
     seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (latest, outages))
-    keys = ("latest", "latest.short", "total") if latest != outages else ("downtime",)
+    keys = ("latest", "latest.short", "total") if seconds != total else ("downtime",)
     return [translate(f"plot.service.{key}", lang, seconds=seconds, total=total) for key in keys]
 
 

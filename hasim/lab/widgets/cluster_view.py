@@ -170,7 +170,7 @@ class ClusterAnimator:
         elif self._widget is not None:
             view = build_cluster_view(session.world)
             index = len(self._widget.view_data["frames"]) - 1 if self._widget.view_data else 0
-            self.moments[index] = Moment(view.time, view)
+            self.moments[index] = self.moments[index]._replace(time=view.time, view=view)
             self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
             frame = serialize_view(view, self.lang)
             self._widget.present = {"number": self._widget.number, "frame": frame}
@@ -217,8 +217,8 @@ class ClusterAnimator:
     def _serialize(self, frames: Sequence[AnimationFrame]) -> list[FrameData]:
         """Serialize frames for the diagram, and make them the moments of the plots."""
         self.revision += 1
-        self.moments = [Moment(frame.view.time, frame.view) for frame in frames]
-        self.moments += [Moment(event.time, event.view or frame.view) for frame in frames for event in frame.events]
+        self.moments = _list_moments(frames)
+        self.moments[len(frames) - 1] = _list_moments(self._frames)[len(self._frames) - 1]  # It is always the present.
         return [frame.to_json(self.lang) for frame in frames]
 
     def _publish(
@@ -315,6 +315,13 @@ class ClusterAnimator:
             "translation": also,
             "labels": translate_labels(self.lang, outage_hint),
         }
+
+
+def _list_moments(frames: Sequence[AnimationFrame]) -> list[Moment]:
+    states = [(frame.view.time, frame.view) for frame in frames]
+    states += [(event.time, event.view or frame.view) for frame in frames for event in frame.events]
+    since = min(time for time, _ in states)
+    return [Moment(time, view, since) for time, view in states]
 
 
 def _count_events(steps: tuple[Step, ...]) -> int:
