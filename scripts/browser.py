@@ -29,6 +29,8 @@ WIDGET_FAILURE = re.compile(
     r"|(Type|Reference|Range)Error(?!: (Failed to fetch|NetworkError))"
 )
 """Matches the errors that ipywidgets, Lumino and hasim catch and only log."""
+NOTEBOOK_7_ERROR = re.compile(r"\(reading 'schema'\)\s+at \S+/static/notebook/")
+"""Matches an error that Notebook 7's own code raises at every start."""
 CHROMIUM_FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -198,11 +200,15 @@ def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[
 def collect_errors(page: Any, errors: list[str]) -> None:
     """Append every uncaught error and every failure of a widget in the page to `errors`."""
 
+    def add(text: str) -> None:
+        if not NOTEBOOK_7_ERROR.search(text):
+            errors.append(text)
+
     def check(message: Any) -> None:
         if message.type == "error" and WIDGET_FAILURE.search(message.text):
-            errors.append(message.text)
+            add(message.text)
 
-    page.on("pageerror", lambda error: errors.append(error.stack or str(error)))
+    page.on("pageerror", lambda error: add(error.stack or str(error)))
     page.on("console", check)
 
 

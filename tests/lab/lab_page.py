@@ -91,7 +91,6 @@ class LabPage:
         """Open a notebook with these cells in Notebook 7 and run it."""
         server = self.server("jupyter")
         browser.open_notebook_7(self.page, server, self._write(server, cells, lang))
-        self.errors.clear()  # Ignore startup errors from JupyterLab plugins that are incompatible with Notebook 7.
         browser.run_all(self.page)
 
     def open_voila(self, *cells: str, lang: str = "en") -> None:

@@ -52,8 +52,6 @@ def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, fr
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     open_in(browser.BOARD, KILL)
     check_reload_and_restart(lab_page.page)
-    # Notebook 7 raises this error at every start.
-    lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]
 
 
 @pytest.mark.exhaustive
