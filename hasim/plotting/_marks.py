@@ -176,7 +176,7 @@ def draw_marks(
         else:
             artist = _create_artist(mark, em, styles)
             artist.set_transform(ax.transData if isinstance(mark, Curve) else transform)
-            artist.set_clip_path(clip_path)  # type: ignore[arg-type]
+            artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
         artist.set_gid(format_gid(mark.gid, [mark in marks for marks in sets]))

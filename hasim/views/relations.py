@@ -37,7 +37,9 @@ def list_relations(view: ClusterView, lang: str) -> tuple[Relation, ...]:
     relations = []
     for instance in view.instances:
         resource, node = instance.resource, instance.node.name
-        kind = "promoted" if instance.state == "running" and instance.role in ("Promoted", "Master") else instance.state
+        kind: str = (
+            "promoted" if instance.state == "running" and instance.role in ("Promoted", "Master") else instance.state
+        )
         key = f"caption.pending.{resource.pending[node]}" if kind == "pending" else f"placement.edge.{kind}"
         relations.append(Relation(resource.id, node, kind, (translate(key, lang),)))
     for resource in view.resources:
