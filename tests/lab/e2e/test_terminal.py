@@ -1,4 +1,4 @@
-"""Browser tests for the Terminal tab."""
+"""Browser tests for the Board's terminal."""
 
 from typing import Any
 
@@ -25,7 +25,7 @@ HOLD_REQUESTS = """() => {
 """JavaScript that queues all messages to the kernel. `releaseRequests` sends the messages and returns their text."""
 RENDER_AGAIN = "() => document.dispatchEvent(new Event('hasim-reconnected'))"
 BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
-  .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
+  .every((host) => (host.xterm.options.theme.background !== 'rgb(255, 255, 255)') === dark)"""
 
 
 def press(page: Any, *keys: str) -> None:
