@@ -162,7 +162,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     }
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
-    if (event.key === "Escape" && target.closest('[data-hasim-stepping="true"]')) return; // it also returns to the present
+    const isStepping = findView()?.dataset.hasimStepping === "true";
+    if (event.key === "Escape" && isStepping && target.closest(".hasim-cluster-view, .hasim-plots")) return; // they return to the present
     if (event.key === "Escape" && target.closest(".hasim-panels")) leavePanel();
     consume(event);
     model.send({ key: event.key });
