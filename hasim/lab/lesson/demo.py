@@ -81,7 +81,7 @@ def demo(
     board.large = True
     if source is None:
         board.controller.lecture.next_scene()
-        display(_create_chooser(board))
+        display(_create_chooser(board))  # type: ignore[no-untyped-call]
     return board
 
 
