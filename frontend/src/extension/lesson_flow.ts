@@ -27,7 +27,7 @@ export const isLive = (cell: Cell): boolean =>
 /** Read the progress from the saved outputs, which are available before the widgets are, and without a kernel. */
 export function readProgress(cell: Cell): CellProgress {
   const { model } = cell;
-  if (!isCodeCell(model)) return { kind: "text", state: "new" };
+  if (!isCodeCell(model) || model.isDisposed) return { kind: "text", state: "new" }; // disposed while a backup is opened
   const kind = classifyCode(getSource(cell));
   if (isRunning(cell)) return { kind, state: "open" };
   if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };

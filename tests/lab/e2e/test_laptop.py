@@ -10,13 +10,11 @@ import pytest
 from scripts import browser
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
 from tests.lab.terminal_pane import PaneDriver
-from tests.support import EXHAUSTIVE
 
 pytestmark = pytest.mark.browser
 
 LAPTOP = {"width": 1366, "height": 680}
 LESSONS = ("01-failover", "05-scores-and-constraints", "07-quorum", "08-fencing", "16-storage")
-SAMPLED_CELLS = 3
 FIND_PROBLEMS = """() => {
   const all = (selector) => [...document.querySelectorAll(selector)].filter((each) => each.offsetParent);
   const [board] = all('.hasim-controls'), problems = [];
@@ -65,7 +63,7 @@ def check_live_status(page: Any) -> None:
     assert max(resource_rows) < rows, "\n".join(lines)
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.parametrize("lesson", LESSONS)
 def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, lesson: str, lang: str) -> None:
@@ -76,7 +74,7 @@ def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, less
     cells = [cell for cell in json.loads(lab_page.path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     first, *steps = takewhile(lambda cell: not "".join(cell["source"]).startswith("exercise("), cells)
     lab_page.run_cell(first["id"])
-    for cell in steps if EXHAUSTIVE else steps[:SAMPLED_CELLS]:
+    for cell in steps:
         lab_page.run_cell(cell["id"])
         problems[cell["id"]] = check_board(page)
         if problems[cell["id"]]:
