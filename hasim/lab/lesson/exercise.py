@@ -342,7 +342,7 @@ class ExercisePanel:
             others = [name for name in branches.names if name != self._trial_branch] or branches.names
             home = self._home_branch if self._home_branch in others else others[0]
             self.board.controller.discard_branch(self._trial_branch, home)
-        if "exercise" not in self.session.header:  # The learner has renamed or forked a copy.
+        if "exercise" not in self.session.header:  # The learner has forked a copy.
             self.board.controller.switch_branch(branches.names[0])
 
     def _freeze_attempt(self, result: ExerciseResult) -> None:

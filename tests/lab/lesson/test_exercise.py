@@ -43,7 +43,7 @@ def test_show_me_earns_nothing_and_is_reported(folder: Path) -> None:
     assert panel.session.running()["httpd"] == ["node1"]
     (file,) = folder.glob("*.hasim.jsonl")
     assert not grade_session("", file.read_text(encoding="utf-8")).done
-    panel.board.controller.rename_branch("mine")
+    panel.board.controller.fork_branch("mine")
     assert not panel.check()
     assert (panel.session.world, RECORD.get_attempt(identify_attempt(panel.exercise))) == (world, "")
     panel.restart()
@@ -64,15 +64,12 @@ def test_board_does_not_reveal_setup(name: str) -> None:
     assert [(pane.text, pane.state["history"]) for pane in panes] == [("", []), ("", [])]
     assert list(iter_event_rows(session)) == []
     assert find_last_equivalents(session) == ()
-    assert "crm " not in render_history(session, "en", board.controller.notable_events)
+    assert "crm " not in render_history(session, "en")
     assert "crm " not in render_report(session, "en").partition('<section id="file"')[0]
     start = session.world
     for back in (
         board.undo,
-        board.controller.reset,
-        board.controller.split_last_wait,
         lambda: board.controller.seek(-1),
-        lambda: board.controller.seek_notable(forward=False),
     ):
         back()
         assert board.session.world is start

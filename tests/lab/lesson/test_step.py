@@ -179,9 +179,9 @@ def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> N
     assert "Done" in panel.card.html
 
 
-def test_saved_copy_of_open_step_does_not_claim_to_wait(lesson: LessonKernel) -> None:
+def test_saved_copy_of_open_step_is_marked_as_open(lesson: LessonKernel) -> None:
     _, output = open_step(lesson, "kill-2")
-    assert "run its cell again" in output
+    assert 'data-hasim-card="open"' in output
 
 
 def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> None:
