@@ -123,7 +123,7 @@ class LabPage:
             f".hasim-node[data-node='{node}'] "
             f".hasim-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
         )
-        self.page.locator(f".hasim-cluster-view[data-hasim-playing='false'] {item}", has_text=note).wait_for()
+        self.page.locator(f".hasim-cluster-view[data-hasim-playing='false']:visible {item}", has_text=note).wait_for()
 
     def click(self, button: str) -> dict[str, float]:
         """Click a button and wait for the diagram to change. See `browser.click`."""

@@ -69,9 +69,11 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
     assert '<html lang="ja">' in report
     assert "httpd は node1 で 1 回故障しました" in report
     lab_page.click(".hasim-action-undo")
+    lab_page.open_tab("save")
     page.fill(".hasim-save-paste textarea", f"https://example.org/#{link}")
     lab_page.click(".hasim-save-open")
     lab_page.wait_for_resource("httpd", "node1", "1/3")
+    lab_page.open_tab("save")
     three = Session("two-servers", nodes=["x", "y", "z"])
     (tmp_path / "three.jsonl").write_text(three.dumps(), encoding="utf-8")
     choose_file(lab_page, ".hasim-save-upload", tmp_path / "three.jsonl")
