@@ -66,7 +66,7 @@ class FirefoxTab:
 
     def find(self, selector: str, text: str = "") -> str:
         """Wait for a visible element that contains the text, and return an expression for it."""
-        matches = f"(each) => each.offsetParent && each.textContent.includes({text!r})"
+        matches = f"(each) => each.checkVisibility() && each.textContent.includes({text!r})"
         expression = f"[...document.querySelectorAll({selector!r})].find({matches})"
         self.wait_for(expression)
         return expression

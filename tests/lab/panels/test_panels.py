@@ -86,7 +86,7 @@ def test_step_closes_a_panel_that_covers_the_plots(board: Board, key: str, remai
 def test_new_board_has_few_widget_models(start: Session) -> None:
     before = set(widget._instances)
     Board(start.fork(""))
-    assert len(set(widget._instances) - before) <= 45
+    assert len(set(widget._instances) - before) <= 32
 
 
 @pytest.mark.parametrize(
