@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[181],{58(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[181],{58(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-backup-offline {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
@@ -16,59 +16,48 @@
 .hasim-backup-open .jp-ToolbarButtonComponent .jp-ToolbarButtonComponent-label { color: var(--jp-content-link-color); }
 .hasim-backup-offer { gap: 8px; max-width: 520px; line-height: 1.5; }
 .hasim-backup-offer p { margin: 0; }
-`,""]),a.d(i,{},{A:s})},742(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=a.n(t),n=a(417),m=a.n(n),h=new URL(a(924),a.b),l=s()(o()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the tabs and the status bar. Only panels scroll. */
+`,""]),a.d(i,{},{A:t})},742(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=a.n(s),n=a(417),m=a.n(n),h=new URL(a(924),a.b),l=t()(o()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
 .hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
   width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
 .hasim-controls > * { flex: none; }
-.hasim-controls > .hasim-note-bar { margin: 0; }
+.hasim-controls > .hasim-lecture-rows { display: contents; }
+.hasim-controls > .hasim-lecture-rows > * { flex: none; margin: 0; }
 .hasim-controls .widget-hbox { flex-wrap: wrap; align-items: center; }
 .hasim-controls .jupyter-button { flex-shrink: 0; }
 .hasim-controls .hasim-unlabeled > .widget-label { position: absolute; width: 1px; height: 1px; margin: 0; clip-path: inset(50%); }
-.hasim-controls > .hasim-split { flex: 1 1 0; min-height: 0; overflow: hidden; }
-.hasim-split > .hasim-diagram-pane { flex: 0 0 var(--hasim-share, 58%); min-width: 0; min-height: 0; margin: 0; overflow: hidden; }
-.hasim-split > .hasim-splitter { flex: 0 0 7px; margin: 0; cursor: row-resize; touch-action: none; user-select: none; outline-offset: -2px;
-  border-top: 1px solid var(--hasim-divider); background: linear-gradient(var(--hasim-border) 0 0) center / 36px 2px no-repeat var(--hasim-surface); }
-.hasim-split > .hasim-splitter:hover { background-color: var(--hasim-accent-surface); }
-.hasim-split > .hasim-panels { flex: 1 1 0; min-width: 0; min-height: 0; overflow: hidden; }
-/* When the Board is docked above a narrow notebook, place the tabs beside the diagram. */
-.hasim-dock-top:not(.hasim-fullscreen) {
-  & .hasim-split { flex-direction: row; }
-  & .hasim-splitter { cursor: col-resize; border-top: 0; background-size: 2px 36px; }
-}
+.hasim-controls > .hasim-pictures { flex: 1 1 0; min-height: 0; overflow: hidden; display: grid;
+  grid-template: "diagram" minmax(0, 55fr) "plots" minmax(0, 45fr) / minmax(0, 1fr); }
+/* Containment keeps a new frame from causing a layout of the whole page. */
+.hasim-controls > .hasim-pictures > * { grid-area: plots; width: 100%; height: 100%; margin: 0; contain: strict; }
+.hasim-controls > .hasim-pictures > .hasim-diagram-pane, .hasim-terminal-open > .hasim-pictures > .hasim-panels { grid-area: diagram; }
+.hasim-dock-top:not(.hasim-fullscreen) .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
+.hasim-dock-top:not(.hasim-fullscreen) .hasim-clock { display: none; } /* It would overlap the title of the timeline. */
+.hasim-why-link { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 
-.hasim-controls > .hasim-toolbar { container-type: inline-size; flex-wrap: nowrap; padding: 3px 6px; overflow: hidden; border-bottom: 1px solid var(--hasim-divider); }
-.hasim-toolbar > .widget-dropdown { flex: 0 1 10em; width: auto; min-width: 4em; font-size: var(--jp-widgets-font-size); }
-.hasim-toolbar > .hasim-action-target { flex-basis: 6.5em; min-width: 6em; }
-.hasim-toolbar select { min-width: 0; text-overflow: ellipsis; }
-.hasim-toolbar > .jupyter-button { display: flex; align-items: center; justify-content: center; width: auto; padding: 0 8px; }
-.hasim-toolbar > .hasim-action-undo { margin-left: auto !important; }
-.hasim-toolbar > .hasim-action-play { min-width: 5.8em; }
+.hasim-controls > .hasim-toolbar { container-type: inline-size; flex-wrap: nowrap; padding: 4px 6px 2px; overflow: hidden; }
+.hasim-toolbar > .widget-dropdown { flex: 0 1 8em; width: auto; min-width: 4em; font-size: var(--jp-widgets-font-size); }
+.hasim-toolbar > .widget-dropdown > select { min-width: 0; border-radius: 5px; text-overflow: ellipsis; }
+.hasim-toolbar > .jupyter-button { width: auto; padding: 0 8px; border-radius: 5px; }
+.hasim-toolbar > .jupyter-button:not(.mod-danger) { background: var(--hasim-surface); box-shadow: inset 0 0 0 1px var(--hasim-divider); }
+.hasim-toolbar > .jupyter-button[aria-pressed="true"] { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
+.hasim-toolbar > .jupyter-button.hasim-action-move { max-width: 12em; }
+.hasim-toolbar > .hasim-action-undo { margin-left: auto; }
 /* A font size of zero hides the label visually but keeps it available to screen readers. */
-.hasim-toolbar > .hasim-action-more { min-width: var(--jp-widgets-inline-height); font-size: 0; }
+.hasim-toolbar > :is(.hasim-action-more, .hasim-action-pause) { display: flex; align-items: center; font-size: 0; }
 .hasim-toolbar > .jupyter-button > i { font-size: var(--jp-widgets-font-size); }
-.hasim-toolbar > .jupyter-button.hasim-action-more > i { margin: 0; }
-@container (width < 608px) {
-  .hasim-toolbar > :is(.hasim-action-undo, .hasim-action-play) { min-width: 30px; font-size: 0; }
-  .hasim-toolbar > .jupyter-button:is(.hasim-action-undo, .hasim-action-play) > i { margin: 0; }
+.hasim-toolbar > .jupyter-button:is(.hasim-action-more, .hasim-action-pause) > i { margin: 0; }
+.hasim-toolbar > :is(.hasim-action-undo, .hasim-action-terminal) > i { display: none; }
+@container (width < 580px) {
+  .hasim-toolbar > :is(.hasim-action-undo, .hasim-action-terminal) { display: flex; align-items: center; font-size: 0; }
+  .hasim-toolbar > .jupyter-button:is(.hasim-action-undo, .hasim-action-terminal) > i { display: block; margin: 0; }
 }
 
+.hasim-controls .hasim-panels { z-index: 2; overflow: hidden; background: var(--jp-layout-color1, var(--hasim-background)); }
+.hasim-controls .hasim-panels:empty { display: none; }
 .hasim-controls:not(.hasim-large) .hasim-panels { --jp-widgets-inline-height: 24px; }
-.hasim-panels .jupyter-widget-tab.jupyter-widget-tab {
-  flex: 1 1 0; height: 100%; min-height: 0; margin: 0;
-  & > .lm-TabBar { flex: none; min-height: 0; overflow: auto hidden; scrollbar-width: none; background: var(--hasim-surface); box-shadow: inset 0 -1px var(--hasim-divider); }
-  & > .lm-TabBar .lm-TabBar-tab { flex: none; min-width: 0; min-height: 0; margin: 0; padding: 0 9px; border: 0; transform: none; line-height: 2;
-    color: var(--hasim-muted); background: none; cursor: pointer; outline-offset: -2px; }
-  & > .lm-TabBar .lm-TabBar-tab::before { content: none; }
-  & > .lm-TabBar .lm-TabBar-tabLabel { line-height: inherit; }
-  & > .lm-TabBar .lm-TabBar-tab:is(:hover, .lm-mod-current) { color: var(--hasim-text); }
-  & > .lm-TabBar .lm-TabBar-tab.lm-mod-current { box-shadow: inset 0 -2px var(--hasim-accent); }
-  & > .widget-tab-contents { flex: 1 1 0; min-height: 0; padding: 0; border: 0; overflow: hidden; }
-  &.hasim-subtabs > .lm-TabBar { padding: 3px 6px; background: none; box-shadow: none; }
-  &.hasim-subtabs > .lm-TabBar .lm-TabBar-tab { padding: 0 10px; border-radius: 1em; line-height: 1.6; }
-  &.hasim-subtabs > .lm-TabBar .lm-TabBar-tab.lm-mod-current { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
-}
-.hasim-panels .hasim-page { height: 100%; padding: 2px 6px; overflow: auto; outline-offset: -2px; }
+.hasim-panels > .hasim-page { flex: 1 1 0; min-height: 0; padding: 2px 6px; overflow: auto; outline-offset: -2px; }
+.hasim-panels > .hasim-page-terminal { padding-block: 0; }
 .hasim-page > *, .hasim-fill > * { flex: none; }
 .hasim-page .widget-box { overflow: visible; }
 .hasim-page > .hasim-fill, .hasim-page-terminal > * { flex: 1 1 0; min-height: 0; }
@@ -76,25 +65,13 @@
 .hasim-page .widget-html-content { min-width: 0; }
 .hasim-page .widget-html:has(> .widget-html-content:empty) { display: none; }
 .hasim-page-message { padding: 12px; color: var(--hasim-muted); }
-.hasim-panels > .hasim-dialog, .hasim-dialog > .hasim-page { flex: 1 1 0; min-height: 0; }
-.hasim-dialog-header { flex: none; justify-content: space-between; padding: 0 6px 0 10px; background: var(--hasim-surface); border-bottom: 1px solid var(--hasim-divider); }
+.hasim-panel-header { flex: none; justify-content: space-between; padding: 0 6px 0 10px; background: var(--hasim-surface); border-block: 1px solid var(--hasim-divider); }
+.hasim-printed { margin: 4px 8px; line-height: 1.35; white-space: pre-wrap; }
 
-/* Beside a notebook, the terminal covers the drawer that dock_panel.ts reserves, and the plots take its place in the Board. */
-.hasim-drawer-open .hasim-panels .hasim-page-terminal { display: flex !important; position: fixed; left: 0; bottom: 0; box-sizing: border-box;
-  width: var(--hasim-drawer-width, 50%); height: var(--hasim-drawer-height, 50%); padding: 0; }
-.hasim-dock:not(.hasim-dock-top, .hasim-fullscreen) {
-  & .hasim-page-plots:has(~ .hasim-page-terminal:not(.lm-mod-hidden)) { display: flex !important; }
-  &:not(.hasim-drawer-open) .hasim-panels .hasim-page-terminal { display: none; }
-}
-.hasim-drawer-open .hasim-panels .hasim-tabs.jupyter-widget-tab.jupyter-widget-tab > .lm-TabBar .lm-TabBar-tab {
-  &:first-child:has(+ .lm-mod-current) { color: var(--hasim-text); box-shadow: inset 0 -2px var(--hasim-accent); }
-  &:nth-child(2) { color: var(--hasim-text); background: var(--hasim-accent-surface); box-shadow: inset 0 -1px var(--hasim-divider); }
-}
-
-/* During an investigation, the terminal fills the Board, so that the ticket stays visible beside it. */
-.hasim-investigating > .hasim-page-terminal { flex: 1 1 0; min-height: 0; }
+/* During an investigation, the terminal fills the Board. */
+.hasim-investigating > .hasim-panels { flex: 1 1 0; min-height: 0; }
+.hasim-investigation-note > .widget-html-content { padding: 0 6px; color: var(--hasim-muted); }
 .hasim-controls.hasim-investigating .hasim-terminal-close { display: none; }
-.hasim-trial-note > .widget-html-content { min-width: 0; line-height: 1.45; white-space: pre-wrap; overflow-wrap: anywhere; }
 
 /* The list of incidents. */
 .hasim-incidents {
@@ -106,23 +83,6 @@
   & button { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-align: left; text-decoration: underline; cursor: pointer; }
 }
 
-/* The controls of the plot share the row of the tabs, if it is wide enough. */
-.hasim-panels .hasim-page.hasim-page-plots { padding: 0; container-type: inline-size; overflow: visible; }
-.hasim-panels .hasim-tabs.jupyter-widget-tab.jupyter-widget-tab > .widget-tab-contents { overflow: visible; }
-.hasim-controls .hasim-plot-controls { flex-wrap: nowrap; justify-content: end; }
-.hasim-plot-controls > .widget-dropdown { flex: 0 1 auto; width: auto; min-width: 0; }
-.hasim-plot-controls > .widget-dropdown.hasim-plot-kind { min-width: 90px; }
-.hasim-plot-controls select { min-width: 0; text-overflow: ellipsis; }
-.hasim-plot-controls > .jupyter-button { padding: 0 5px; }
-@container (width >= 600px) {
-  .hasim-controls:not(.hasim-large) .hasim-plot-controls { position: absolute; z-index: 2; right: 0; bottom: 100%; max-width: calc(100% - 365px);
-    --jp-widgets-inline-height: 22px; --jp-widgets-font-size: 12px; }
-}
-.hasim-fill > .hasim-plot { position: relative; flex: 1 1 0; min-height: 0; margin: 0; overflow: auto; color: var(--hasim-muted); }
-.hasim-time-cursor { position: absolute; width: 2px; margin-left: -1px; background: var(--hasim-text); pointer-events: none; }
-.hasim-time-cursor::after { content: ""; position: absolute; bottom: -5px; left: -4px; width: 10px; height: 10px; border-radius: 50%; background: var(--hasim-accent); }
-.hasim-plot img { display: block; max-width: none; margin: 0 auto; } /* A wide plot scrolls, because its text would be too small if it shrank. */
-.hasim-plot img:not([width]) { width: 100%; height: 100%; object-fit: contain; }
 .hasim-fill > .hasim-configure-text { flex: 1 0 8em; align-items: stretch; }
 .hasim-configure-text textarea { resize: none; font-family: var(--jp-code-font-family, monospace); line-height: 1.4; white-space: pre; }
 .hasim-fill > .hasim-logs-box { flex: 1 1 0; }
@@ -130,19 +90,21 @@
 .hasim-why p { margin: 2px 0 4px; }
 .hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
 
-/* The status bar has one line. Longer notices extend upward over the tabs, so that nothing moves. */
+/* The status bar has one line. Longer notices extend upward over the plots, so that nothing moves. */
 .hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
 .hasim-controls .hasim-log samp { font: inherit; }
 .hasim-controls:not(.hasim-large) > .hasim-status-bar {
-  z-index: 3; flex-wrap: nowrap; align-items: end; height: 22px; overflow: visible; background: var(--hasim-surface); box-shadow: inset 0 1px var(--hasim-divider);
+  z-index: 3; flex-wrap: nowrap; align-items: end; height: 22px; overflow: visible;
   & > * { flex: 1 1 0; min-width: 0; max-height: 160px; margin: 0; overflow: auto; }
   & .widget-html { height: auto; margin: 0; }
   & .widget-html-content { min-width: 0; line-height: 1.4; }
-  & > .hasim-output { border-top: 1px solid var(--hasim-divider); background: var(--hasim-surface); }
+  & > .hasim-output { background: var(--jp-layout-color1, var(--hasim-background)); }
   & > .hasim-output:has(> .widget-html-content:empty) { display: none; }
   & :is(.hasim-log, [role="status"]) { padding: 0 10px; overflow: hidden; font-size: 12px; line-height: 21px; white-space: nowrap; text-overflow: ellipsis; outline-offset: -2px; }
-  & .hasim-log samp { color: var(--hasim-muted); }
-  & :is(.hasim-log:is(:focus, .hasim-failed), [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & .hasim-log { color: var(--hasim-muted); cursor: pointer; }
+  & .hasim-log:not(.hasim-failed) samp { display: none; }
+  & .hasim-log:hover { text-decoration: underline; }
+  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
   & .hasim-failed samp { color: var(--hasim-error); }
   & [role="alert"] { margin: 0 !important; }
   & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
@@ -157,7 +119,6 @@
 .hasim-menu button { display: flex; gap: 1.5em; justify-content: space-between; align-items: baseline; width: 100%; padding: 5px 10px; border: 0; border-radius: 4px;
   color: inherit; background: none; font: inherit; text-align: left; cursor: pointer; }
 .hasim-menu button:focus { background: var(--hasim-accent-surface); }
-.hasim-menu [aria-disabled] { color: var(--hasim-muted); cursor: default; }
 .hasim-menu [aria-checked="true"]::after { content: "✓" / ""; color: var(--hasim-accent); }
 .hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
 [data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
@@ -178,12 +139,7 @@
 .hasim-outages-effects caption { text-align: left; font-weight: 600; }
 .hasim-outages-effects :is(td, th) { text-align: left; vertical-align: top; padding: 2px 10px 2px 0; border-bottom: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
 .hasim-outages-lost td { font-weight: 600; }
-
-/* The question of a %%predict cell. */
-.hasim-unanswered { border-left: 5px solid var(--hasim-accent); padding: 2px 0 6px 10px; background: var(--jp-layout-color2, var(--hasim-surface)); }
-.hasim-unanswered .jupyter-button { background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--hasim-accent); }
-.hasim-predict-verdict { margin: 2px 8px; }
-`,""]),a.d(i,{},{A:l})},884(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
+`,""]),a.d(i,{},{A:l})},884(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
 .hasim-cluster-view .hasim-caption { flex: none; font-size: 14px; line-height: 1.35; }
 .hasim-cluster-view .hasim-caption-text { min-height: 2.75em; }
 .hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
@@ -193,19 +149,71 @@
 .hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
   font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
 .hasim-cluster-view .hasim-log-line:empty { display: none; }
-.hasim-cluster-view .hasim-stepper { display: flex; gap: .4em; align-items: center; font-size: 12px; white-space: nowrap; }
-.hasim-cluster-view .hasim-stepper button { flex: none; height: 2em; padding: 0 .7em; border: 1px solid var(--hasim-border); border-radius: 3px;
-  font: inherit; color: inherit; background: none; cursor: pointer; }
-.hasim-cluster-view .hasim-stepper button:hover { background: color-mix(in srgb, currentColor 7%, transparent); }
-.hasim-cluster-view .hasim-stepper button[aria-disabled="true"] { opacity: .45; background: none; cursor: default; }
-.hasim-cluster-view .hasim-stepper :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
-.hasim-cluster-view .hasim-step-back::before { content: "‹ " / ""; }
-.hasim-cluster-view .hasim-step-next::after { content: " ›" / ""; }
-.hasim-cluster-view .hasim-scrubber { flex: 1; min-width: 2em; height: 2em; margin: 0; accent-color: var(--hasim-accent); }
-.hasim-cluster-view :is(.hasim-clock, .hasim-step-counter) { color: var(--hasim-muted); font-variant-numeric: tabular-nums; }
-.hasim-cluster-view .hasim-step-counter { min-width: 3em; text-align: center; }
-.hasim-cluster-view[data-hasim-stepping="true"] :is(.hasim-clock, .hasim-step-counter) { color: var(--hasim-accent); }
-`,""]),a.d(i,{},{A:s})},290(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The cluster view. */
+`,""]),a.d(i,{},{A:t})},898(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
+.hasim-card.hasim-card {
+  display: flex; flex-direction: column; box-sizing: border-box; margin: 2px 0; overflow: hidden; outline: 0;
+  border: 1px solid var(--hasim-divider); border-radius: 8px; color: var(--hasim-text); background: var(--hasim-background);
+  font: 14px / 1.4 var(--jp-content-font-family, sans-serif);
+  &:is([data-hasim-card="open"], :focus-visible) { border-color: var(--hasim-accent); }
+  /* A step leaves room for the Skip link below it. */
+  &:has(> .hasim-terminal) { max-height: max(420px, var(--hasim-viewport-height, 100vh) - var(--hasim-reserved, 16px)); }
+  &.hasim-step { --hasim-reserved: 44px; }
+  & :is(p, ul, ol, blockquote, table) { margin: 3px 0; }
+  & :is(ul, ol) { padding-left: 22px; }
+  & blockquote { padding-left: 8px; border-left: 3px solid var(--hasim-divider); }
+  & :is(td, th) { padding: 1px 8px 1px 0; text-align: left; }
+  & a { color: var(--hasim-accent); text-decoration: underline; }
+  & :is(code, .hasim-markdown pre) { padding: 0 3px; border-radius: 3px; font-size: 13px; background: var(--hasim-surface); }
+  & pre > code { padding: 0; font-size: 12px; }
+  & pre { margin: 0; white-space: pre-wrap; overflow-wrap: anywhere; }
+  & .hasim-card-transcript :is(pre, summary) { font: 12px / 1.35 var(--jp-code-font-family, monospace); color: inherit; background: none; }
+}
+.hasim-card-text { flex: 0 1 auto; min-height: 0; padding: 8px 12px 6px; overflow: auto; }
+.hasim-card-title { margin-right: 4px; color: var(--hasim-accent); }
+:is(.hasim-step, .hasim-predict) .hasim-card-instruction :is(.hasim-markdown, .hasim-markdown > p:first-child) { display: inline; }
+.hasim-card-note { font-size: 13px; line-height: 1.3; color: var(--hasim-muted); }
+.hasim-card-feedback:not(:empty) { margin-top: 5px; }
+.hasim-card-goals > * { position: relative; padding-left: 20px; }
+.hasim-card-goals [role="img"] { position: absolute; left: 0; }
+.hasim-card-details { position: relative; flex: none; max-height: 350px; overflow: auto; }
+.hasim-card-details:has(+ .hasim-terminal) { max-height: 112px; }
+.hasim-card-hint { padding: 4px 12px; font-size: 13px; background: var(--hasim-accent-surface); }
+.hasim-card-transcript { padding: 5px 12px; background: var(--hasim-surface); }
+.hasim-card-transcript summary { cursor: pointer; overflow-wrap: anywhere; }
+
+.hasim-card-footer, .hasim-card-choices { display: flex; flex: none; flex-wrap: wrap; gap: 4px 6px; align-items: center; }
+.hasim-card-footer:has(> :not(:empty)) { padding: 6px 12px; }
+.hasim-card-choices:not(:empty) { margin: 8px 0 4px; }
+.hasim-card-actions { display: contents; }
+.hasim-card-actions:last-child > button { margin-left: auto; }
+.hasim-card-verdict { flex: 1 1 7em; font-size: 13px; line-height: 1.2; }
+:is(.hasim-card-actions, .hasim-card-choices) > button {
+  min-height: 26px; padding: 2px 10px; border: 1px solid var(--hasim-divider); border-radius: 5px;
+  color: inherit; background: var(--hasim-surface); font: inherit; font-size: 13px; cursor: pointer;
+  &:enabled:hover { border-color: var(--hasim-accent); }
+  &:focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: 1px; }
+  &:disabled { cursor: default; }
+  &:disabled:not([aria-pressed="true"]) { opacity: .5; }
+  &:is([aria-pressed="true"], .hasim-exercise-check:enabled) { border-color: var(--hasim-accent); color: var(--hasim-background); background: var(--hasim-accent); }
+}
+
+/* The terminal shrinks before the text does, except for a full-screen program. */
+.hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
+.hasim-card > .hasim-terminal {
+  --hasim-screen-height: calc(var(--hasim-output-height, 16px) + 7px);
+  --jp-layout-color0: #1d2127; --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
+  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
+  flex: 0 10000 auto; min-height: clamp(76px, var(--hasim-screen-height) + 24px, 108px); border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
+  &.hasim-terminal-full { flex-shrink: 1; }
+  & .hasim-terminal-header { padding: 0 6px; }
+  & .hasim-terminal-hint { text-align: right; }
+  &:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint, & .hasim-terminal-close { display: none; }
+  & button.hasim-terminal-node { height: 24px; border: 0; border-radius: 0; }
+  & button.hasim-terminal-node[aria-pressed="true"] { background: var(--jp-layout-color0); box-shadow: inset 0 2px var(--hasim-accent); }
+  & .hasim-terminal-body { flex: 1 1 auto; height: var(--hasim-screen-height); cursor: text; }
+  & .hasim-terminal-screen { max-height: var(--hasim-screen-height); }
+}
+`,""]),a.d(i,{},{A:t})},290(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
   position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
@@ -213,9 +221,9 @@
 }
 .hasim-cluster-view *, .hasim-cluster-view *::before { box-sizing: border-box; }
 /* The result of a prediction appears in both the widget and the saved output. Show only one copy. */
-.jp-OutputArea:has(> * > .jp-RenderedHTML > figure.hasim-result) .hasim-predict figure.hasim-result { display: none; }
+.jp-OutputArea:has(> * > .jp-RenderedHTML > figure.hasim-result) .hasim-prediction figure.hasim-result { display: none; }
 .hasim-cluster-view .hasim-announcement { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
-`,""]),a.d(i,{},{A:s})},90(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+`,""]),a.d(i,{},{A:t})},90(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
 .hasim-command code {
@@ -224,7 +232,7 @@
   white-space: pre-wrap; overflow-wrap: anywhere; user-select: all;
 }
 .hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
-`,""]),a.d(i,{},{A:s})},989(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+`,""]),a.d(i,{},{A:t})},989(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
 .hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex;
   flex-direction: column; justify-content: center; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
@@ -253,7 +261,7 @@
   & .hasim-client { margin-bottom: .6em; }
   & .hasim-client.served { border-color: var(--hasim-ok); color: var(--hasim-ok); }
   & .hasim-client.refused { border-color: var(--hasim-error); color: var(--hasim-error); border-style: dashed; }
-  & .hasim-devices { display: flex; gap: .3em .6em; justify-content: center; align-items: start; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-devices { display: flex; gap: .3em .6em; justify-content: center; align-items: start; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-devices.dense { flex-wrap: wrap; }
   & .hasim-devices:has(> :nth-child(3)) .hasim-device:not(:has(.hasim-device-note)) .hasim-device-title { display: block; white-space: nowrap; }
   & .hasim-device.gateway { flex: none; }
@@ -263,7 +271,7 @@
   & .hasim-device:is(.error, .missing) { border-color: var(--hasim-error); color: var(--hasim-error); }
   & .hasim-device.missing { border-style: dashed; }
   & .hasim-device.accent { border-color: var(--hasim-accent); color: var(--hasim-accent); }
-  & .hasim-device-note { display: block; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-device-note { display: block; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-device:is(.error, .accent, .lost) .hasim-device-note { font-weight: 600; }
   & .hasim-device.lost .hasim-device-note { color: var(--hasim-error); }
 
@@ -276,8 +284,8 @@
   & .hasim-nodes > .hasim-node { flex: 0 1 28em; }
   & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .35em .1em .1em; }
   & :is(.hasim-node-name, .hasim-resource-id) { max-width: 100%; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-  & .hasim-node-state { margin-left: auto; font-size: clamp(.85em, 11px, 1em); color: var(--hasim-muted); text-align: right; }
-  & .hasim-dc { font-size: clamp(.78em, 11px, 1em); border: 1px solid var(--hasim-border); border-radius: .3em; padding: 0 .3em; text-decoration: none; }
+  & .hasim-node-state { margin-left: auto; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); text-align: right; }
+  & .hasim-dc { font-size: clamp(.78em, var(--hasim-min-font-size, 11px), 1em); border: 1px solid var(--hasim-border); border-radius: .3em; padding: 0 .3em; text-decoration: none; }
   & .hasim-node.remote { border-style: double; border-width: 4px; }
   & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) { border-color: var(--hasim-warning); }
   & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) > * > .hasim-node-state { color: var(--hasim-warning); font-weight: 600; }
@@ -289,15 +297,15 @@
   /* Resources */
   & :is(.hasim-resources, .hasim-group) { display: flex; flex-direction: column; gap: .3em; }
   & .hasim-group { padding: .1em .3em .3em; border: 1px solid var(--hasim-divider); border-radius: .5em; background: var(--hasim-surface); gap: .2em; }
-  & .hasim-group-name { font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); overflow-wrap: anywhere; }
+  & .hasim-group-name { font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); overflow-wrap: anywhere; }
   & .hasim-resource { position: relative; display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; min-width: 0; padding: .18em .45em;
     border: 1px solid var(--hasim-ok); border-left-width: .35em; border-radius: .4em; background: var(--hasim-view-background); }
   & .hasim-resource.clone { margin: 0 .2em .2em 0; box-shadow: .2em .2em 0 -1px var(--hasim-view-background), .2em .2em 0 0 var(--hasim-border); }
-  & .hasim-resource > .hasim-tag { font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); }
-  & .hasim-resource-role { padding: 0 .4em; border-radius: .3em; font-size: clamp(.82em, 11px, 1em); color: var(--hasim-muted); border: 1px solid var(--hasim-border); }
+  & .hasim-resource > .hasim-tag { font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); }
+  & .hasim-resource-role { padding: 0 .4em; border-radius: .3em; font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); border: 1px solid var(--hasim-border); }
   & .promoted .hasim-resource-role { background: var(--hasim-accent); border-color: var(--hasim-accent); color: var(--hasim-view-background); font-weight: 600; }
-  & .hasim-resource-note { margin-left: auto; font-size: clamp(.85em, 11px, 1em); text-align: right; }
-  & .hasim-previous-node { color: var(--hasim-ok); white-space: nowrap; font-size: clamp(.9em, 11px, 1em); }
+  & .hasim-resource-note { margin-left: auto; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); text-align: right; }
+  & .hasim-previous-node { color: var(--hasim-ok); white-space: nowrap; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-resource.moved { font-weight: 700; }
   & .hasim-resource.selected, & .hasim-inactive-resource.selected { background: var(--hasim-accent-surface); }
   & .inquorate .hasim-resource { border-color: var(--hasim-warning); }
@@ -305,14 +313,8 @@
   & .hasim-resource:is(.dead, .failed, .duplicate) { border-color: var(--hasim-error); color: var(--hasim-error); font-weight: 600; background: var(--hasim-error-surface); }
   & .hasim-resource.duplicate .hasim-resource-note::before { content: "⚠ "; }
   & .hasim-resource.stopped { border-color: var(--hasim-border); border-style: dashed; color: var(--hasim-muted); }
-  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: clamp(.92em, 11px, 1em); overflow-wrap: anywhere; }
+  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: clamp(.92em, var(--hasim-min-font-size, 11px), 1em); overflow-wrap: anywhere; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
-  & .hasim-move-constraint { display: flex; gap: .2em; align-items: center; }
-  & .hasim-move-constraint > .hasim-restriction { flex: 1; min-width: 0; }
-  & .hasim-move-constraint > .hasim-restriction.allowed { color: var(--hasim-accent); }
-  & .hasim-move-constraint .hasim-resource-note { margin-left: 0; align-self: center; text-align: left; }
-  & .hasim-clear-move { flex: none; padding: .1em .45em; border: 1px solid var(--hasim-border); border-radius: .3em; font: inherit; font-size: max(11px, .85em);
-    color: var(--hasim-view-foreground); background: var(--hasim-view-background); cursor: pointer; }
   & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; color: var(--hasim-error); }
   & .hasim-inactive-resource { border: 1px dashed var(--hasim-error); border-radius: .4em; padding: 0 .5em; }
 
@@ -323,14 +325,14 @@
 
   /* Messages take no space, so that nothing moves when they appear. */
   & .hasim-message { padding: 0 .55em; border-radius: .7em; background: var(--hasim-error); color: var(--hasim-view-background);
-    font-size: max(11px, .85em); font-weight: 600; white-space: nowrap; pointer-events: none; }
+    font-size: max(var(--hasim-min-font-size, 11px), .85em); font-weight: 600; white-space: nowrap; pointer-events: none; }
   & .hasim-message.monitor { position: absolute; z-index: 2; top: calc(100% + .3em); right: .3em; }
   & .hasim-message.monitor::before { content: ""; position: absolute; bottom: 100%; right: 1em; border: .4em solid transparent; border-bottom-color: var(--hasim-error); }
   & .hasim-node-messages { position: absolute; z-index: 2; inset: auto .5em calc(100% - .15em); display: flex; gap: .3em; pointer-events: none; }
   & .hasim-link ~ .hasim-node > .hasim-node-messages { justify-content: end; }
 
   /* Facts, countdowns, votes and scores */
-  & .hasim-node-footer { margin-top: auto; display: flex; flex-direction: column; gap: .25em; font-size: clamp(.88em, 11px, 1em); }
+  & .hasim-node-footer { margin-top: auto; display: flex; flex-direction: column; gap: .25em; font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-node-footer:empty { display: none; }
   & .hasim-fact { display: flex; gap: .35em; color: var(--hasim-muted); overflow-wrap: anywhere; }
   & .hasim-fact.ok { color: var(--hasim-ok); }
@@ -340,7 +342,7 @@
   & .hasim-countdown { display: inline-flex; gap: .3em; align-items: center; color: var(--hasim-view-foreground); font-weight: 600; font-variant-numeric: tabular-nums; }
   & .hasim-countdown::before { content: ""; flex: none; width: 1.1em; height: 1.1em; padding: .12em; border: 1px solid; border-radius: 50%;
     background: conic-gradient(var(--hasim-accent) calc(var(--hasim-countdown-fraction) * 1turn), transparent 0) content-box; }
-  & .hasim-resource .hasim-countdown { margin-left: auto; font-size: clamp(.82em, 11px, 1em); font-weight: 400; color: var(--hasim-muted); }
+  & .hasim-resource .hasim-countdown { margin-left: auto; font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); font-weight: 400; color: var(--hasim-muted); }
   & .hasim-resource .hasim-resource-note:empty + .hasim-countdown { margin-left: 0; }
   & .hasim-votes { --hasim-vote-color: var(--hasim-ok); display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; }
   & .hasim-votes.inquorate { --hasim-vote-color: var(--hasim-warning); }
@@ -357,12 +359,8 @@
   & .hasim-score-total { display: flex; gap: .4em; justify-content: space-between; align-items: baseline; overflow-wrap: anywhere; }
   & .hasim-score-total b { flex: none; font-size: 1.35em; color: var(--hasim-accent); }
   & .negative .hasim-score-total b { color: var(--hasim-error); }
-  & .hasim-score-term { display: flex; gap: .4em; font-size: clamp(.95em, 11px, 1em); overflow-wrap: anywhere; }
+  & .hasim-score-term { display: flex; gap: .4em; font-size: clamp(.95em, var(--hasim-min-font-size, 11px), 1em); overflow-wrap: anywhere; }
   & .hasim-score-term b { flex: none; }
-  & .hasim-legend { display: flex; flex-wrap: wrap; gap: .1em 1em; justify-content: center; align-items: center; padding: .15em .3em .15em .7em;
-    border-radius: .4em; background: var(--hasim-accent-surface); font-size: clamp(.88em, 11px, 1em); }
-  & .hasim-constraint { display: flex; gap: .3em; align-items: center; }
-  & .hasim-legend-close { padding: 0 .4em; border: 0; background: none; color: inherit; font: inherit; font-size: 1.2em; line-height: 1; cursor: pointer; }
 
   /* Links and partitions */
   & .hasim-link { position: relative; flex: none; display: flex; flex-direction: column; justify-content: center; gap: 1em; }
@@ -371,7 +369,7 @@
   & .hasim-nodes > .hasim-link.cut::before { content: ""; position: absolute; inset: 0 auto 0 calc(50% - .125em); border-left: .25em dashed var(--hasim-error); }
   & .hasim-link-line { position: relative; display: flex; flex-direction: column; align-items: center; color: var(--hasim-muted); }
   & .hasim-cable { display: grid; place-items: center; width: 100%; min-height: 1.2em; background: linear-gradient(var(--hasim-border) 0 0) center / 100% 2px no-repeat; }
-  & .hasim-link-name { font-size: clamp(.85em, 11px, 1em); text-align: center; background: var(--hasim-view-background); }
+  & .hasim-link-name { font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); text-align: center; background: var(--hasim-view-background); }
   & .hasim-link-line.surviving { color: var(--hasim-ok); font-weight: 600; }
   & .hasim-link-line.surviving .hasim-cable { background: linear-gradient(var(--hasim-ok) 0 0) center / 100% .25em no-repeat; }
   & .hasim-link-line.cut { color: var(--hasim-error); font-weight: 700; }
@@ -379,7 +377,7 @@
   & .hasim-cable .hasim-icon { width: 2em; height: 2em; padding: .35em; border-radius: 50%; background: var(--hasim-error); color: var(--hasim-view-background);
     stroke-width: 2.2; box-shadow: 0 0 0 .2em var(--hasim-view-background); }
   & .hasim-diagram-footer { display: flex; flex-wrap: wrap; gap: .4em .8em; justify-content: center; align-items: center; }
-  & .hasim-network { display: flex; flex-wrap: wrap; gap: .3em 0; align-items: center; justify-content: center; font-size: clamp(.88em, 11px, 1em); }
+  & .hasim-network { display: flex; flex-wrap: wrap; gap: .3em 0; align-items: center; justify-content: center; font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-network > .hasim-link { width: 3.4em; }
   & .hasim-partition { --hasim-partition-color: var(--hasim-border); display: flex; flex-direction: column; align-items: center; gap: .1em; padding: .2em .6em;
     border: 2px solid var(--hasim-partition-color); border-radius: .55em; background: var(--hasim-view-background); }
@@ -389,7 +387,7 @@
   & .hasim-partition-members { display: flex; flex-wrap: wrap; gap: 0 .15em; align-items: center; justify-content: center; }
   & .hasim-partition-members .hasim-link { width: .9em; }
   & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.35em; height: 1.35em; border-radius: 50%;
-    background: var(--hasim-partition-color); color: var(--hasim-view-background); font-size: clamp(.92em, 11px, 1em); line-height: 1; }
+    background: var(--hasim-partition-color); color: var(--hasim-view-background); font-size: clamp(.92em, var(--hasim-min-font-size, 11px), 1em); line-height: 1; }
   & .hasim-partition-members .hasim-partition-label { margin-right: .25em; }
   & .series-0 { --hasim-partition-color: var(--hasim-series-0); } & .series-1 { --hasim-partition-color: var(--hasim-series-1); }
   & .series-2 { --hasim-partition-color: var(--hasim-series-2); } & .series-3 { --hasim-partition-color: var(--hasim-series-3); }
@@ -415,7 +413,7 @@
     & .hasim-vacancy > .hasim-icon { display: none; }
     & .hasim-resource.dead .hasim-resource-id { text-decoration: line-through; }
     & .dense + * .hasim-partition:only-child .hasim-partition-members { display: none; }
-    & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: clamp(.85em, 11px, 1em); }
+    & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); }
     & .dense .hasim-node:has(.hasim-score) .hasim-node-header { padding-right: 3.2em; }
   }
   &[data-density="minimal"] .hasim-vacancy { width: 1em; height: 1em; padding: 0; }
@@ -439,10 +437,9 @@
   @keyframes hasim-pulse { to { opacity: .55; } }
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
-`,""]),a.d(i,{},{A:s})},257(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* The panel that shows the Boards beside a notebook. */
+`,""]),a.d(i,{},{A:t})},257(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The panel that shows the Boards beside a notebook. */
 .hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
-.hasim-dock.hasim-drawer-open { contain: size style !important; } /* lets the terminal extend beyond the dock */
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
 .hasim-dock .hasim-controls.widget-vbox { height: 100%; border: 0; }
 .hasim-dock-bar:empty { display: none; }
@@ -460,88 +457,136 @@
 /* A cell keeps its figure for export, but does not repeat what the Board shows. */
 @media screen { .hasim-connected .hasim-result[data-hasim-on-board] > img { display: none; } }
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
-@media screen { [data-jp-theme-light="false"] .hasim-result > img { filter: invert(.93) hue-rotate(180deg); } }
+@media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),a.d(i,{},{A:s})},381(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and the Next button fill the window. */
+`,""]),a.d(i,{},{A:t})},381(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and the Next button fill the window. */
 .hasim-large {
-  --hasim-large-font-size: max(20px, min(4vh, 2.7vw));
-  --jp-widgets-font-size: calc(.72 * var(--hasim-large-font-size));
+  --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
+  --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
+  --jp-widgets-font-size: var(--hasim-min-font-size);
   --jp-widgets-inline-height: calc(1.4 * var(--hasim-large-font-size));
-  box-sizing: border-box; width: 100%; overflow: hidden; padding: 1.2vh 2vw; gap: .8vh; flex-wrap: nowrap;
+  box-sizing: border-box; width: 100%; overflow: hidden; padding: 1.2vh 2vw; gap: .8vh 1vw;
   background: var(--jp-layout-color1, var(--hasim-background));
 }
-.hasim-large.hasim-controls { height: 100vh; }
-.hasim-large > * { flex: none; margin: 0; }
-.hasim-large > .hasim-status-bar, .hasim-large.hasim-expanded > .hasim-split { display: contents; }
-.hasim-large :is(.hasim-autosave, .hasim-splitter), .hasim-large:not(.hasim-expanded) :is(.hasim-toolbar, .lm-TabBar, .hasim-plot-controls, .hasim-page:not(.hasim-page-plots), .hasim-subtabs) { display: none !important; }
-.hasim-large > .hasim-split > .hasim-diagram-pane { flex: 1 1 0; min-height: 30vh; width: 100%; display: flex; }
-.hasim-large > .hasim-split > .hasim-panels { flex: 0 0 42vh; }
-.hasim-large:not(.hasim-expanded) > .hasim-split {
-  flex: 1 0 40vh; flex-direction: row; gap: 1vw; container: hasim-split / size;
-  & > .hasim-panels { flex: 0 0 33%; }
-  & .hasim-page-plots { display: flex !important; }
-  /* If the note and the command output leave little height, the diagram needs the full width. */
-  @container hasim-split (height < 56vh) { & > .hasim-panels { display: none; } }
+.hasim-large.hasim-controls { height: 100vh; display: grid;
+  grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "log log" auto "bar bar" auto / minmax(0, 58fr) minmax(0, 42fr); }
+.hasim-large > :last-child { position: absolute; } /* the input listener */
+.hasim-large .hasim-note-bar { grid-area: note; }
+/* Long command output is the subject of its scene, so it takes the place of the plot. */
+.hasim-large.hasim-controls:has(.hasim-long) {
+  grid-template-columns: minmax(0, 42fr) minmax(0, 58fr);
+  & .hasim-output { grid-area: plots; max-height: none; }
+  & .hasim-plots-pane { display: none; }
 }
-.hasim-large.hasim-expanded :is(.hasim-note-bar, .hasim-output:not(:has([role="alert"], .hasim-failed))) { display: none; }
-.hasim-large :is(.hasim-toolbar, .hasim-panels) { --jp-widgets-font-size: calc(.58 * var(--hasim-large-font-size)); --jp-widgets-inline-height: calc(1.15 * var(--hasim-large-font-size)); }
-.hasim-large > .hasim-lecture { order: 1; align-items: center; }
+.hasim-large > * { margin: 0; }
+.hasim-large.hasim-controls > :is(.hasim-pictures, .hasim-status-bar) { display: contents; }
+.hasim-large :is(.hasim-autosave, .hasim-toolbar) { display: none !important; }
+.hasim-large .hasim-diagram-pane { display: flex; }
+.hasim-large .hasim-lecture { grid-area: bar; align-items: center; }
 .hasim-large.hasim-controls .jupyter-button { height: var(--jp-widgets-inline-height); line-height: var(--jp-widgets-inline-height); padding: 0 .8em; }
 .hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
 .hasim-large .hasim-lecture-position > .widget-html-content { align-self: center; line-height: 1.2; }
 .hasim-large .hasim-note { margin: 0; font-size: var(--hasim-large-font-size); line-height: 1.3; }
-.hasim-large .hasim-output { flex: 0 1 auto; margin: 0; max-height: 50vh; overflow: auto; display: flex; flex-direction: column-reverse; }
+.hasim-large .hasim-output { grid-area: log; margin: 0; max-height: 29vh; overflow: auto; display: flex; flex-direction: column-reverse; }
 .hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
-  white-space: pre-wrap; overflow-wrap: anywhere; font-size: calc(.52 * var(--hasim-large-font-size)); line-height: 1.35; }
-.hasim-large .hasim-panels .widget-html-content :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
+  white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
+.hasim-large .hasim-page:not(.hasim-page-terminal) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
 .hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; }
-.hasim-large .hasim-cluster-view .hasim-caption { min-height: 0; flex: none; font-size: calc(.68 * var(--hasim-large-font-size)); line-height: 1.3; }
-.hasim-large .hasim-cluster-view :is(.hasim-stepper, .hasim-log-line) { font-size: .7em; }
-/* A scripted lecture has its own Back and Next buttons, so only Replay and the clock remain, beside the caption. */
-.hasim-large:has(> .hasim-lecture > .hasim-lecture-back:not([style*="display: none"])) .hasim-cluster-view {
-  & .hasim-caption { display: flex; gap: .6em; align-items: start; }
-  & .hasim-caption-text { flex: 1; min-width: 0; }
-  & .hasim-stepper { flex-direction: column; gap: .2em; }
-  & .hasim-stepper > :not(.hasim-replay, .hasim-clock) { display: none; }
+.hasim-large .hasim-cluster-view .hasim-caption { min-height: 0; flex: none; font-size: var(--hasim-min-font-size); line-height: 1.3; }
+.hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
+.hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
+.hasim-large .hasim-cluster-view .hasim-caption-text:has(> .hasim-headline:empty) { min-height: 0; }
+.hasim-large .hasim-cluster-view .hasim-devices { flex-wrap: wrap; }
+/* A diagram that would have to shrink its text takes the full width instead; see renderer.ts. */
+.hasim-large.hasim-controls:has(.hasim-crowded) {
+  & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
+  & .hasim-output { grid-area: log; max-height: 29vh; }
+  & .hasim-plots-pane { display: none; }
 }
-.hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; container-type: size; word-break: keep-all; }
-/* If command output leaves little height, put the client, the nodes and the gateway in one row. */
-@container (min-aspect-ratio: 9/2) {
-  .hasim-large .hasim-cluster-view .hasim-diagram { flex-direction: row; }
-  .hasim-large .hasim-cluster-view .hasim-diagram .hasim-nodes { flex: 1 1 0; min-width: 0; align-self: stretch; }
-  .hasim-large .hasim-cluster-view .hasim-diagram > :not(.hasim-nodes) { flex: 0 1 auto; max-width: 20%; margin: 0; flex-wrap: wrap; }
-  .hasim-large .hasim-cluster-view .hasim-diagram > .hasim-diagram-footer:has(.hasim-partition ~ .hasim-partition) { flex: 0 0 42%; max-width: none; }
-  .hasim-large .hasim-cluster-view .hasim-wires { display: none; }
-}
-`,""]),a.d(i,{},{A:s})},11(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* CodeMirror detects wrapping from the computed style. The text below a saved, unanswered prediction stays hidden. */
+`,""]),a.d(i,{},{A:t})},11(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
-.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput > * { display: none; }
-.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput::after {
-  content: var(--hasim-run-hint); }
+.hasim-shell .jp-InputArea .cm-line span { color: inherit; font-weight: inherit; font-style: inherit; }
+.hasim-withheld { display: none !important; }
 
-/* The animation is invisible. Its start event signals that a question has been rendered. */
-.hasim-unanswered { animation: hasim-question-shown 1ms; }
-@keyframes hasim-question-shown { from { outline-offset: 0; } }
-.hasim-unanswered:focus { outline: 3px solid var(--hasim-accent); outline-offset: -3px; }
-.hasim-predict-cell:is(:not(:has(.jp-OutputArea-child)), :has(.hasim-unanswered:not(.jupyter-widgets-disconnected))) + .jp-MarkdownCell .jp-MarkdownOutput > * {
-  display: none; }
-.hasim-predict-cell + .jp-MarkdownCell .jp-MarkdownOutput::after { color: var(--jp-ui-font-color2); font-style: italic; }
-.hasim-predict-cell:not(:has(.jp-OutputArea-child)) + .jp-MarkdownCell .jp-MarkdownOutput::after { content: var(--hasim-run-hint); }
-.hasim-predict-cell:has(.hasim-unanswered:not(.jupyter-widgets-disconnected)) + .jp-MarkdownCell .jp-MarkdownOutput::after { content: var(--hasim-answer-hint); }
-`,""]),a.d(i,{},{A:s})},152(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
+/* A lesson; see lesson_flow.ts. The cells that the learner adds keep Jupyter's look. */
+.hasim-lesson :is(.jp-Notebook-footer, [data-jp-item-name="cellType"], [data-jp-item-name="restart-and-run"]) { display: none !important; }
+.hasim-lesson .jp-Notebook .jp-Cell[data-hasim-cell] {
+  position: relative;
+  outline: none; /* the bar on the left marks the selected cell */
+  box-shadow: none !important;
+  & :is(.jp-InputPrompt, .jp-OutputPrompt, .jp-OutputArea-promptOverlay, .jp-cell-toolbar, .jp-collapseHeadingButton) { display: none; }
+  & .jp-Collapser { flex-basis: 3px; margin-right: 7px; pointer-events: none; }
+  & .jp-Collapser::before { content: none; }
+  & .jp-InputArea-editor { border-radius: 4px; }
+  & .jp-InputArea .cm-line:first-child { padding-right: 76px; }
+  & .hasim-magic-line { padding-bottom: 4px; color: var(--hasim-muted); font-family: var(--jp-ui-font-family); }
+  &:is([data-hasim-cell="setup"], [data-hasim-cell="step"], [data-hasim-cell="exercise"]) > .jp-Cell-inputWrapper { display: none; }
+  & .jp-OutputArea-child:has(> .hasim-dock-placeholder) { display: none; }
+}
+/* The folds are for viewers without the extension. */
+@supports selector(::details-content) {
+  .hasim-lesson :is(.hasim-explanation, .hasim-follow-up)::details-content { content-visibility: visible; }
+  .hasim-lesson :is(.hasim-explanation, .hasim-follow-up) > summary { display: none; }
+}
+
+.hasim-cell-controls { display: none; }
+.hasim-lesson .hasim-cell-controls { display: flex; gap: 12px; align-items: baseline; margin-left: 10px; font: 14px / 1.4 var(--jp-ui-font-family); }
+.hasim-run { margin-top: 4px; padding: 3px 14px; border: 1px solid var(--hasim-accent); border-radius: 6px; color: var(--hasim-accent);
+  background: var(--hasim-background); font: inherit; font-weight: 600; cursor: pointer; }
+.hasim-run:hover { background: var(--hasim-accent-surface); }
+[data-hasim-state="running"] .hasim-run, .hasim-offline .hasim-run { opacity: .5; pointer-events: none; }
+:is([data-hasim-cell="shell"], [data-hasim-cell="python"]) {
+  & .hasim-run { position: absolute; z-index: 2; top: 8px; right: 9px; margin: 0; padding: 1px 12px; font-size: 13px; }
+  &[data-hasim-state="new"] .hasim-run { color: var(--hasim-background); background: var(--hasim-accent); }
+}
+:is([data-hasim-cell="step"], [data-hasim-cell="question"])[data-hasim-state="finished"] .hasim-run,
+[data-hasim-cell]:not([data-hasim-cell="shell"], [data-hasim-cell="python"]):has(.hasim-live:not(.jupyter-widgets-disconnected)) .hasim-run,
+.hasim-docked [data-hasim-cell="setup"][data-hasim-state="finished"] .hasim-run { display: none; }
+.hasim-continues { display: none; margin-top: 4px; color: var(--hasim-muted); }
+.hasim-stop:is([data-hasim-state="open"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
+.hasim-stop.hasim-waiting[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
+.hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
+`,""]),a.d(i,{},{A:t})},152(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
 .hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
 .hasim-notice > button:first-of-type { border-color: var(--hasim-accent); font-weight: 700; }
 .hasim-notice > button:disabled { opacity: .5; cursor: progress; }
-`,""]),a.d(i,{},{A:s})},555(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+`,""]),a.d(i,{},{A:t})},555(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
 :root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
-`,""]),a.d(i,{},{A:s})},560(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=(a.n(t))()(o());s.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+`,""]),a.d(i,{},{A:t})},126(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
+.hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
+.hasim-plot { flex: 1 1 0; min-height: 0; overflow: auto; }
+.hasim-plot-figure { position: relative; user-select: none; }
+.hasim-plot-image, .hasim-plot-image > svg { display: block; width: 100%; height: 100%; stroke-linejoin: round; }
+.hasim-plot-image[role="status"] { display: grid; place-content: center; color: var(--hasim-muted); }
+/* matplotlib leaves room for DejaVu Sans, which is wider than the fonts of user interfaces. */
+.hasim-plot-image text { font-family: var(--jp-ui-font-family, sans-serif) !important; }
+.hasim-plot-image { will-change: opacity; } /* Graying out must not delay the first frame of the diagram. */
+.hasim-plot[aria-busy="true"] .hasim-plot-image { opacity: .3; }
+.hasim-scrubber { position: absolute; cursor: ew-resize; touch-action: pan-y; }
+.hasim-plots :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
+
+/* The buttons share the row of the timeline's title. */
+.hasim-stepper { position: absolute; top: 0; right: 14px; display: flex; gap: .3em; align-items: center; font-size: 12px; white-space: nowrap; }
+.hasim-stepper button { min-width: 2.3em; height: 1.67em; padding: 0 .5em; border: 1px solid var(--hasim-border); border-radius: 4px;
+  font: inherit; line-height: 1; color: inherit; background: var(--hasim-surface); cursor: pointer; }
+.hasim-stepper button:hover { background: var(--hasim-accent-surface); }
+.hasim-stepper button[aria-disabled="true"] { opacity: .45; background: none; cursor: default; }
+.hasim-stepper :is(.hasim-clock, .hasim-step-counter) { min-width: 3em; text-align: center; color: var(--hasim-muted); font-variant-numeric: tabular-nums; }
+.hasim-plot-switch { display: none; margin-right: auto; }
+.hasim-large .hasim-stepper { position: static; font-size: var(--hasim-min-font-size); }
+.hasim-large .hasim-plot-switch { display: block; }
+
+.hasim-more-plots .widget-dropdown { width: auto; }
+.hasim-more-plots a { margin-right: 1em; color: var(--hasim-accent); text-decoration: underline; }
+.hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
+`,""]),a.d(i,{},{A:t})},560(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=(a.n(s))()(o());t.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
@@ -552,7 +597,7 @@
   background: var(--jp-layout-color0, var(--hasim-background)); color: var(--jp-ui-font-color0, var(--hasim-text));
   font: 1em var(--jp-ui-font-family, sans-serif);
 }
-.hasim-large .hasim-terminals { font-size: 18px; }
+.hasim-large .hasim-terminals { font-size: 22px; }
 .hasim-terminal:focus-within { border-color: var(--hasim-accent); }
 .hasim-terminal:focus { outline: 2px solid var(--hasim-accent); outline-offset: -2px; }
 .hasim-terminal [hidden] { display: none; }
@@ -605,5 +650,5 @@
 .hasim-editor-command { width: 5ch; padding: 1px 2px; font-size: inherit; color: inherit; background: var(--hasim-background); border: 1px solid var(--hasim-accent); }
 .hasim-editor[data-mode="normal"] .hasim-editor-text { caret-shape: block; }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),a.d(i,{},{A:s})},305(e,i,a){var r=a(601),o=a.n(r),t=a(314),s=a.n(t),n=a(555),m=a(290),h=a(884),l=a(989),d=a(381),c=a(742),p=a(560),u=a(90),g=a(152),f=s()(o());f.i(n.A),f.i(m.A),f.i(h.A),f.i(l.A),f.i(d.A),f.i(c.A),f.i(p.A),f.i(u.A),f.i(g.A),f.push([e.id,`
-`,""]),a.d(i,{},{A:f})},314(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,t){"string"==typeof e&&(e=[[null,e,void 0]]);var s={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(s[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&s[l[0]]||(void 0!==t&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=t),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},417(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},601(e){e.exports=function(e){return e[1]}},72(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},t=[],s=0;s<e.length;s++){var n=e[s],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(c);else{var p=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(c,r);r.byIndex=s,i.splice(s,0,{identifier:l,updater:p,references:1})}t.push(l)}return t}e.exports=function(e,o){var t=r(e=e||[],o=o||{});return function(e){e=e||[];for(var s=0;s<t.length;s++){var n=a(t[s]);i[n].references--}for(var m=r(e,o),h=0;h<t.length;h++){var l=a(t[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}t=m}}},659(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},540(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},56(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},825(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,t;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(t=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(t))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},113(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},700(e,i,a){var r=a(72),o=a.n(r),t=a(825),s=a.n(t),n=a(659),m=a.n(n),h=a(56),l=a.n(h),d=a(540),c=a.n(d),p=a(113),u=a.n(p),g=a(305),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=c(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(257),b={};b.styleTagTransform=u(),b.setAttributes=l(),b.insert=m().bind(null,"head"),b.domAPI=s(),b.insertStyleElement=c(),o()(v.A,b),v.A&&v.A.locals&&v.A.locals;var x=a(11),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=s(),w.insertStyleElement=c(),o()(x.A,w),x.A&&x.A.locals&&x.A.locals;var y=a(58),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=s(),k.insertStyleElement=c(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},924(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),a.d(i,{},{A:t})},305(e,i,a){var r=a(601),o=a.n(r),s=a(314),t=a.n(s),n=a(555),m=a(290),h=a(884),l=a(989),d=a(126),p=a(381),c=a(742),u=a(560),g=a(898),f=a(90),v=a(152),x=t()(o());x.i(n.A),x.i(m.A),x.i(h.A),x.i(l.A),x.i(d.A),x.i(p.A),x.i(c.A),x.i(u.A),x.i(g.A),x.i(f.A),x.i(v.A),x.push([e.id,`
+`,""]),a.d(i,{},{A:x})},314(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,s){"string"==typeof e&&(e=[[null,e,void 0]]);var t={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(t[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&t[l[0]]||(void 0!==s&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=s),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},417(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},601(e){e.exports=function(e){return e[1]}},72(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},s=[],t=0;t<e.length;t++){var n=e[t],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(p);else{var c=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(p,r);r.byIndex=t,i.splice(t,0,{identifier:l,updater:c,references:1})}s.push(l)}return s}e.exports=function(e,o){var s=r(e=e||[],o=o||{});return function(e){e=e||[];for(var t=0;t<s.length;t++){var n=a(s[t]);i[n].references--}for(var m=r(e,o),h=0;h<s.length;h++){var l=a(s[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}s=m}}},659(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},540(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},56(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},825(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,s;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(s=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(s))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},113(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},700(e,i,a){var r=a(72),o=a.n(r),s=a(825),t=a.n(s),n=a(659),m=a.n(n),h=a(56),l=a.n(h),d=a(540),p=a.n(d),c=a(113),u=a.n(c),g=a(305),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=t(),f.insertStyleElement=p(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(257),x={};x.styleTagTransform=u(),x.setAttributes=l(),x.insert=m().bind(null,"head"),x.domAPI=t(),x.insertStyleElement=p(),o()(v.A,x),v.A&&v.A.locals&&v.A.locals;var b=a(11),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=t(),w.insertStyleElement=p(),o()(b.A,w),b.A&&b.A.locals&&b.A.locals;var y=a(58),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=t(),k.insertStyleElement=p(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},924(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
