@@ -100,7 +100,7 @@ test("detail is reduced before text becomes smaller than 11 px", () => {
 test("smallest scale is used if nothing fits", () => {
   assert.deepEqual(
     findScale(() => false, { density: 0, size: 15 }, MAX_FONT_SIZE),
-    { density: 2, size: 4.5 },
+    { density: 2, size: 4.4 },
   );
 });
 

@@ -1,6 +1,6 @@
 """Communication with the JupyterLab extension, which docks this kernel's Boards beside the notebook.
 
-Front ends without the extension reject the messages, and show each Board in the output of its cell.
+Front ends without the extension show each Board in the output of its cell.
 """
 
 from __future__ import annotations
@@ -8,13 +8,10 @@ from __future__ import annotations
 from typing import TypedDict
 from weakref import WeakValueDictionary
 
-from IPython.core.getipython import get_ipython
-
 from hasim.i18n import translate
 from hasim.lab import kernel
-from hasim.lab.autosave_folder import is_voila
 from hasim.lab.board_view import BoardView
-from hasim.lab.notebook import send_to_page
+from hasim.lab.notebook import PAGE, send_to_page
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
@@ -106,8 +103,8 @@ class BoardDock:
         return translate("board.lesson", view.controller.lang) if view.title == "session" else view.title
 
     def send_state(self) -> None:
-        """Send the list of Boards to the page. Does nothing outside a notebook."""
-        if hasattr(get_ipython(), "kernel") and not is_voila():
+        """Send the list of Boards to the page. Does nothing without the extension."""
+        if PAGE.has_extension:
             send_to_page(COMM_TARGET, self.get_state())
 
 

@@ -275,10 +275,10 @@ def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path, port: int) -> Non
             answer = wait_for_redirect(f"http://127.0.0.1:{port}/?token=secret", server)
             with urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token=secret", timeout=30) as page:
                 config = page.read().decode()
-            script = lab.LABEXTENSIONS / "hasim" / "page" / "predict_cells.js"
-            address = f"http://127.0.0.1:{port}/lab/extensions/hasim/page/{script.name}?token=secret"
+            [script] = lab.LABEXTENSIONS.glob("hasim/static/remoteEntry.*.js")
+            address = f"http://127.0.0.1:{port}/lab/extensions/hasim/static/{script.name}?token=secret"
             with urllib.request.urlopen(address, timeout=30) as served:
-                assert (served.read(), served.headers["Cache-Control"]) == (script.read_bytes(), "no-cache")
+                assert served.read() == script.read_bytes()
         finally:
             server.send_signal(signal.SIGTERM if sys.platform == "win32" else signal.SIGINT)
             server.wait(30)

@@ -12,7 +12,7 @@ import type { DockPanel } from "./dock_panel";
 import { createCloseSignal, getLanguage } from "./notebooks";
 import { listPlaceholders } from "./placeholder";
 
-export const DOCK_TARGET = "hasim.dock";
+const DOCK_TARGET = "hasim.dock";
 
 export class Dock {
   private state: DockState = { boards: [], front: "", large: false };

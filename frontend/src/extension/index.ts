@@ -5,29 +5,26 @@ import type { NotebookPanel } from "@jupyterlab/notebook";
 import { attachAutorun } from "./autorun";
 import { attachBackup } from "./backup";
 import { Connection } from "./connection";
-import { DOCK_TARGET, Dock } from "./dock";
+import { Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
 import { getLanguage, usesHasim } from "./notebooks";
-import { registerPlaceholder } from "./placeholder";
+import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { attachRecord } from "./record";
 import { disconnectWidgets, widgetsPlugin } from "./widgets";
 
-/** Resolve once a cell mentions hasim, or the kernel shows a Board that an imported module has created. */
-async function waitForHasim({ context, sessionContext }: NotebookPanel): Promise<void> {
+/** Resolve once a cell mentions hasim, or shows a Board that an imported module has created. */
+async function waitForHasim({ context }: NotebookPanel): Promise<void> {
   await context.ready;
   await new Promise<void>((resolve) => {
     const check = () => {
-      if (!usesHasim(context.model)) return;
+      if (!usesHasim(context.model) && !listPlaceholders(context.model).length) return;
       context.model.contentChanged.disconnect(check);
       resolve();
     };
-    const listen = () => sessionContext.session?.kernel?.registerCommTarget(DOCK_TARGET, () => resolve());
     context.model.contentChanged.connect(check);
-    sessionContext.kernelChanged.connect(listen);
-    listen();
     check();
   });
 }
