@@ -20,6 +20,7 @@ const en = {
   continues: { step: "The lesson continues after this step.", question: "The lesson continues after your answer." },
   refresh: "Refresh",
   runAbove: "Run the cell above to continue.",
+  resume: "Resume",
   skip: "Skip",
   magics: { on: "Shell on ", write: "File on " },
 };
@@ -44,6 +45,7 @@ const ja: typeof en = {
   continues: { step: "この課題を終えると、続きが表示されます。", question: "質問に答えると、続きが表示されます。" },
   refresh: "更新",
   runAbove: "上のセルを実行すると、続きが表示されます。",
+  resume: "再開",
   skip: "スキップ",
   magics: { on: "シェル: ", write: "ファイル: " },
 };

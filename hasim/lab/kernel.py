@@ -25,6 +25,9 @@ class CellBinder(Protocol):
     def bind_cell(self) -> Callable[[], None]:
         """Return a function that prepares the cluster for the running cell again."""
 
+    def can_wait(self, question_id: str) -> bool:
+        """Return whether the question of a cell can stay open while the current cell runs."""
+
 
 @dataclass(slots=True)
 class KernelState:

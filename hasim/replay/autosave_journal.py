@@ -26,7 +26,9 @@ FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
 ATTEMPT_KEY = "attempt"
 """The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
-LEARNER_KEYS = ("answer", FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
+OPEN_STEP_KEY = "open_step"
+"""The session header key for the cell id of the unfinished step, and the number of inputs before that step."""
+LEARNER_KEYS = ("answer", OPEN_STEP_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

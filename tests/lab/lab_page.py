@@ -79,6 +79,14 @@ class LabPage:
         shutil.copy(NOTEBOOKS / lang / name, self.path)
         browser.open_notebook(self.page, server, str(self.path.relative_to(server.folder)))
 
+    def remove_extension(self) -> None:
+        """Replace the extension with one that has no plugins, as on a server where only the kernel has hasim."""
+        empty = "(window._JUPYTERLAB ??= {}).hasim = {init() {}, get: async () => () => []};"
+        self.page.route(
+            "**/extensions/hasim/static/remoteEntry*",
+            lambda route: route.fulfill(body=empty, content_type="text/javascript"),
+        )
+
     def run_cell(self, cell: str) -> Any:
         """Run the cell with the given ID and return its output area."""
         return browser.run_cell(self.page, cell)

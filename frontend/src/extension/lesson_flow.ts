@@ -210,9 +210,14 @@ export class LessonFlow {
     const texts = TEXTS[getLanguage(this.panel)];
     const controls = this.controls.get(cell) ?? this.addControls(cell);
     const label = kind === "setup" && state === "finished" ? texts.refresh : texts.run[kind];
+    const isResumable = state === "open" && shownState !== "running" && (kind === "step" || kind === "question");
     const above = this.cells.slice(0, this.cells.indexOf(cell));
     const number = above.filter(({ node }) => node.dataset.hasimCell === kind).length + 1;
-    const run = createButton("hasim-run", label.replace("#", String(number)), () => void this.run(cell));
+    const run = createButton(
+      "hasim-run",
+      isResumable ? texts.resume : label.replace("#", String(number)),
+      () => void this.run(cell),
+    );
     run.title = "Shift+Enter";
     controls.replaceChildren(run);
     if (kind === "step" || kind === "question")

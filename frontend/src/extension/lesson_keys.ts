@@ -70,6 +70,7 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     const isEditable = ["shell", "python", "question"].includes(readProgress(cell).kind) && target === cell.node;
     const isAtEnd = event.key === "ArrowDown" && cell === flow.stop;
     if (event.key.length === 1 || isAtEnd || (event.key === "Enter" && !isEditable)) event.stopPropagation();
+    if (event.key === " " && target === cell.node) event.preventDefault(); // it would scroll past the end of the lesson
     if (/^\S$/.test(event.key)) (findTerminal(cell) ?? findTerminal(flow.stop))?.focus();
   }
 

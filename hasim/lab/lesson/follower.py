@@ -35,7 +35,7 @@ from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
-from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.autosave_journal import OPEN_STEP_KEY, has_same_start
 from hasim.session import Session
 
 IDLE_DELAY_SECONDS: Final = 1.5
@@ -108,9 +108,32 @@ class LessonFollower:
             self._last_index = index
             self.define_names(index)
             self._prepare(index, is_unedited and not self.is_project, may_ask=True)
+            session = kernel.CURRENT.session
+            if is_unedited and index and session and self.find_step_start(session, index) is None:
+                self.mark_step(session, None)
         elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
             DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
         self.schedule_checkpoints()
+
+    def mark_step(self, session: Session, start: int | None) -> None:
+        """Save where the running step starts in the history, or with None, that no step is unfinished."""
+        index = None if start is None or self.is_project else self._running_index
+        mark = None if index is None else [self._cells[index].id, start]
+        if mark != session.header.get(OPEN_STEP_KEY):
+            session.set_metadata(OPEN_STEP_KEY, mark)
+
+    def find_step_start(self, session: Session, index: int | None = None) -> int | None:
+        """Return where the step of a cell (by default, the running one) started, if it is unfinished."""
+        index = index or self._running_index
+        match session.header.get(OPEN_STEP_KEY):
+            case [cell_id, int(start)] if index and cell_id == self._cells[index].id:
+                return start if 0 <= start < len(session.history) else None
+        return None
+
+    def can_wait(self, question_id: str) -> bool:
+        """Return whether a question can stay open, because the running cell is an earlier or an added one."""
+        ids = [cell.id for cell in self._cells]
+        return self._uses_ids and question_id in ids and get_cell_id() not in ids[ids.index(question_id) :] + ids[:1]
 
     def leave_step(self) -> None:
         """Close the open "Your turn" step, so that it does not take credit for later cells."""
@@ -161,6 +184,7 @@ class LessonFollower:
         board = self._boards[opening]
         DOCK.add(board.view)
         kernel.activate(board.view)
+        restore = restore and self.find_step_start(board.session, index) is None
         if restore and not self._can_keep_cluster(opening, index, may_ask=may_ask):
             self._restore(opening, index, index + 1)
         _get_namespace().update(session=board.session, board=board)
@@ -304,7 +328,7 @@ def _on_cell_start(info: Any) -> None:
     if not info.store_history:  # A magic or an extension runs this code, and not the learner.
         return
     if predict := sys.modules.get("hasim.lab.magics.predict"):
-        predict.run_pending_cell()  # An unanswered prediction comes before this cell.
+        predict.run_pending_cell(info)  # An unanswered prediction comes before this cell.
     with RENDER_LOCK:
         if kernel.CURRENT.session is None:
             _resume_lesson(info.raw_cell)

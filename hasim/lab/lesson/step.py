@@ -114,6 +114,10 @@ class StepPanel:
         self._step, self._view, self._controller, self._lesson = step, view, view.controller, lesson
         self._accept, self._get_checkpoint = lesson.bind_step()
         self._start = view.controller.session.fork()
+        if (position := lesson.find_step_start(view.controller.session)) is not None:
+            self._start.seek(position)
+            self._start = self._start.fork()
+        lesson.mark_step(view.controller.session, len(self._start.history))
         self._solution = step.list_inputs(self._start, view.controller.tools)
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = bool(node) if step.terminal is None else step.terminal
@@ -197,6 +201,7 @@ class StepPanel:
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
             self._accept(session)
+            self._lesson.mark_step(session, None)
         elif attempts:
             observations = list_observations(self._step.task, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.

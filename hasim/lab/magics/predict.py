@@ -109,8 +109,11 @@ _pending: list[PredictionPrompt] = []
 """The unanswered prompt, if any."""
 
 
-def run_pending_cell(_: object = None) -> None:
+def run_pending_cell(next_cell: object = None) -> None:
     """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell."""
+    lesson = kernel.CURRENT.lesson
+    if next_cell and _pending and lesson and lesson.can_wait(_pending[-1].cell_id):
+        return
     while _pending:
         prompt = _pending.pop()
         if not prompt.cell_id or prompt.cell_id != get_cell_id():

@@ -64,7 +64,7 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
 def test_explanation_is_folded_until_answered_without_the_extension(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})
-    page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
+    lab_page.remove_extension()
     lab_page.open_lesson(LESSON, "en")
     explanation = page.locator(".jp-MarkdownOutput").get_by_text(FIRST_EXPLANATION)
     explanation.wait_for(state="attached")

@@ -3,6 +3,7 @@
 import os
 from collections.abc import Callable, Iterator
 from itertools import takewhile
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
@@ -93,6 +94,24 @@ def test_showing_question_leaves_correct_solution_alone(lesson: LessonKernel) ->
     assert lesson.session.world is world
     predict.run_pending_cell()
     assert lesson.session.running()["httpd"] == ["node2"]
+
+
+def test_unfinished_step_continues_in_new_kernel(tmp_path: Path) -> None:
+    for expected in ("open", "done"):  # The step needs two failures.
+        with open_kernel(read_code_cells("en", "01-failover"), autosave=tmp_path) as lesson:
+            lesson.run("start")
+            panel, _ = open_step(lesson, "kill-node2-2")
+            lesson.board.kill("httpd")
+            assert panel.status == expected
+
+
+def test_question_stays_open_until_later_cell_runs(lesson: LessonKernel) -> None:
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3", "kill-1")
+        lesson.run_source("added", "1 + 1")
+        assert len(predict._pending) == 1
+        lesson.run("kill-node2-2")
+    assert predict._pending == []
 
 
 OWN_FENCING = {

@@ -48,7 +48,7 @@ def notebook() -> nbformat.NotebookNode:
 
 def find_results(cell: nbformat.NotebookNode) -> list[str]:
     found = [output.get("data", {}).get("text/html", "") for output in cell.outputs]
-    return [each for each in found if "hasim-result" in each]
+    return [each for each in found if '<figure class="hasim-result"' in each]
 
 
 @pytest.mark.slow
@@ -70,6 +70,6 @@ def test_only_cells_that_change_cluster_display_result(notebook: nbformat.Notebo
 
 def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
-    assert page.count('class="hasim-result"') == len(CAPTIONS)
+    assert page.count('<figure class="hasim-result"') == len(CAPTIONS)
     # One cell draws its own plot, which is not counted.
     assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1

@@ -85,7 +85,7 @@ def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.
 @pytest.mark.exhaustive
 def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     page = lab_page.page
-    page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
+    lab_page.remove_extension()
     lab_page.open_lesson("07-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
     question = page.locator(".hasim-predict[data-hasim-card=open]")
