@@ -201,7 +201,7 @@
 .hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
 .hasim-card > .hasim-terminal {
   --hasim-screen-height: calc(var(--hasim-output-height, 16px) + 7px);
-  --jp-layout-color0: #1d2127; --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
+  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
   --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
   flex: 0 10000 auto; min-height: clamp(76px, var(--hasim-screen-height) + 24px, 108px); border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
   &.hasim-terminal-full { flex-shrink: 1; }
