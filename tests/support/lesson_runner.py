@@ -31,7 +31,7 @@ EDITIONS = {
     "ja-pcs": (SKIP_FIGURES, ""),
 }
 """Maps each lesson edition to its setup and teardown code. Only one edition per language renders cell figures."""
-SAMPLED_FIGURES = ("01", "07")
+SAMPLED_FIGURES = ("01", "05", "07")
 """The lessons whose cell figures are rendered without ``--exhaustive``."""
 
 

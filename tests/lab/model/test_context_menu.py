@@ -67,7 +67,7 @@ def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:
         for key in keys(board, selection):
             board.view.run_menu_item(selection, key)
             assert board.controller.outcome.error == "", (selection, key)
-            board.controller.reset()
+            board.controller.seek(0)
 
 
 def test_stopped_resource_offers_explanation(board: Board) -> None:
