@@ -30,7 +30,7 @@ from hasim.plotting._axes import (
 from hasim.replay.errors import check_name
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, merge_outages
+from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, list_outages
 
 _MIN_SECONDS = 20
 
@@ -47,7 +47,8 @@ def get_series_colors(ax: Axes) -> Sequence[str]:
     """Return the categorical colors, which are those of the matplotlib color cycle if the user has customized it."""
     cycle = mpl.rcParams["axes.prop_cycle"]
     is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
-    return get_palette(ax).series if is_default else list(cycle.by_key()["color"])
+    blue, purple, teal, pink, indigo, brown, *others = get_palette(ax).series  # Pale blue and teal look alike.
+    return [blue, purple, brown, teal, pink, indigo, *others] if is_default else list(cycle.by_key()["color"])
 
 
 def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
@@ -99,7 +100,7 @@ def convert_to_points(ax: Axes, time: float) -> float:
 
 def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> list[PolyCollection]:
     """Shade the outages up to `top` (a fraction of the height) and return the legend handle, if any."""
-    periods = merge_outages(timeline)
+    periods = list_outages(timeline)
     if not periods:
         return []
     bands = PolyCollection(
@@ -120,7 +121,7 @@ def get_action_height() -> float:
     return get_small_font_size() + 7
 
 
-def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels: bool = True) -> None:
+def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float) -> None:
     """Mark each action with a vertical line up to `top`. Actions that are close together share a label."""
     if not timeline.actions:
         return
@@ -130,8 +131,6 @@ def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels:
     lines = LineCollection(segments, transform=transform, color=palette.border, lw=0.7, ls=":", zorder=0.6)
     lines.set_gid("action-lines")
     ax.add_collection(lines, autolim=False)
-    if not labels:
-        return
     markers = Line2D(times, [top] * len(times), ls="", marker="v", ms=4, color=palette.muted)
     markers.set(transform=transform, in_layout=False, gid="actions")
     ax.add_artist(markers)

@@ -10,6 +10,7 @@ from typing import Final, Literal, TypeAlias
 
 from hasim.cib import INFINITY
 from hasim.views.mechanisms import Mechanisms
+from hasim.views.session_protocol import SchedulerInput
 
 MEMBER_STATES: Final = frozenset({"online", "standby", "maintenance"})
 """The states of a node that is a cluster member."""
@@ -189,26 +190,22 @@ class HostView:
 
 @dataclass(frozen=True, slots=True)
 class ClientView:
-    """The result of a request to the floating address (see `http_client`) and the nodes that answer."""
+    """The result of a request to the floating address (see `http_client`) and the nodes that answer.
+
+    `misplaced` is a web server resource that runs only on nodes that lack the address. With `is_served_by_workers`, the
+    main process of the web server is dead, but its child processes still answer.
+    """
 
     address: str
     result: str
     servers: tuple[str, ...] = ()
+    misplaced: str = ""
+    is_served_by_workers: bool = False
 
     @property
     def served(self) -> bool:
         """Whether the request succeeds."""
         return self.result == "ok"
-
-
-@dataclass(frozen=True, slots=True)
-class MoveConstraintView:
-    """A location constraint that a move or ban command has left behind. It prefers `node` unless it `is_ban`."""
-
-    id: str
-    resource: str
-    node: str
-    is_ban: bool
 
 
 @dataclass(frozen=True)
@@ -235,7 +232,8 @@ class ClusterView:
         The same time, formatted for display.
     mechanisms : Mechanisms
         Votes, links, fencing, storage and timers.
-    move_constraints : tuple of MoveConstraintView
+    scheduler_input : SchedulerInput or None
+        The source of the constraints, which are evaluated only for a plot.
     """
 
     nodes: tuple[NodeView, ...]
@@ -248,7 +246,7 @@ class ClusterView:
     time: int = field(default=0, compare=False)
     clock: str = field(default="", compare=False)
     mechanisms: Mechanisms = field(default_factory=Mechanisms, compare=False)
-    move_constraints: tuple[MoveConstraintView, ...] = field(default=(), compare=False)
+    scheduler_input: SchedulerInput | None = field(default=None, compare=False, repr=False)
 
     @cached_property
     def instances(self) -> tuple[InstanceView, ...]:

@@ -10,10 +10,9 @@ from typing import Final, TypeAlias, TypeVar
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster import Simulation, World
-from hasim.cluster.daemons import events
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
-from hasim.cluster.status.http_client import find_floating_address, request_page
+from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
@@ -27,7 +26,6 @@ from hasim.views.cluster import (
     ClientView,
     ClusterView,
     HostView,
-    MoveConstraintView,
     NodeView,
     ResourceView,
 )
@@ -144,7 +142,12 @@ def _collect_cib(cib: Cib) -> ClusterView:
         for name, state in report.nodes.items()
     )
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
-    return ClusterView(nodes, tuple(_collect_resources(cib, current, {"": report}, actual, {})), has_network=False)
+    return ClusterView(
+        nodes,
+        tuple(_collect_resources(cib, current, {"": report}, actual, {})),
+        has_network=False,
+        scheduler_input=current,
+    )
 
 
 def _collect_world(world: World) -> ClusterView:
@@ -175,21 +178,13 @@ def _collect_world(world: World) -> ClusterView:
         resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
         hosts=tuple(_collect_hosts(world, cib if reports else None, mechanisms.quorum_device)),
         cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.is_connected(a, b)),
-        client=_collect_client(world),
+        client=_collect_client(world, cib, actual),
         has_status=bool(reports),
         time=world.time,
         clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
         mechanisms=mechanisms,
-        move_constraints=tuple(_collect_move_constraints(cib)) if cib and reports else (),
+        scheduler_input=current,
     )
-
-
-def _collect_move_constraints(cib: Cib) -> Iterator[MoveConstraintView]:
-    """Yield the constraints of move and ban commands, except those with a lifetime, which expire by themselves."""
-    for location in cib.constraints.all("rsc_location"):
-        resource, node = location.get("rsc"), location.get("node")
-        if resource and node and location.id.startswith(("cli-prefer-", "cli-ban-")):
-            yield MoveConstraintView(location.id, resource, node, location.id.startswith("cli-ban-"))
 
 
 def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.ClusterStatus], kind: str) -> NodeView:
@@ -245,16 +240,20 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
     return pending
 
 
-def _collect_client(world: World) -> ClientView | None:
+def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequence[str]]) -> ClientView | None:
     """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
-    pending = (event.data for event in (*world.agenda, *world.dormant.values()))
-    if next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None) is None:
+    response = probe_website(Simulation(world))
+    if response is None or cib is None:
         return None
-    sim = Simulation(world)
-    if not (address := find_floating_address(sim)):
-        return None
-    response = request_page(sim, address)
-    return ClientView(address, response.seen, response.servers)
+    client = ClientView(response.address, response.seen, response.servers)
+    names = [
+        item.id for item in list_primitives(cib) if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)
+    ]
+    if not names or any(node in running.get(name, ()) for name in names for node in response.servers):
+        return client
+    if response.seen == REFUSED:
+        return replace(client, misplaced=next((name for name in names if running.get(name)), ""))
+    return replace(client, is_served_by_workers=response.seen == OK and not any(map(running.get, names)))
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:

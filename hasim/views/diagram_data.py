@@ -27,12 +27,11 @@ class InstanceData(TypedDict):
 
 
 class RestrictionData(TypedDict):
-    """A failure, ban or move constraint of a resource on a node."""
+    """The failures of a resource on a node where it no longer runs."""
 
     id: str
     note: str
     allowed: bool
-    is_move: bool
     selection: str
 
 
@@ -198,22 +197,13 @@ class DiagramLabels(TypedDict):
     hint: str
     client: str
     inactive: str
-    replay: str
     group: str
     clone: str
     cut: str
     up: str
     dc: str
-    back: str
-    next: str
-    start: str
-    events: str
-    now: str
     link: str
-    clear: str
-    unmove: str
-    score_rule: str
-    hide_scores: str
+    why: str
 
 
 class AnimationData(TypedDict):
@@ -222,9 +212,16 @@ class AnimationData(TypedDict):
     `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
     is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
     keys to their previous node.
+
+    `revision` changes with every message. The answer to a seek has the `position` of the event to show. If it holds the
+    frames of an earlier step, `later_time` is when that step ended, and the last frame is still the current state.
     """
 
     number: int
+    revision: int
+    position: int | None
+    has_earlier: bool
+    later_time: int | None
     animation_id: str
     from_cell: bool
     session: str
@@ -256,19 +253,9 @@ class ScoreData(TypedDict):
     terms: list[list[str]]
 
 
-class ConstraintData(TypedDict):
-    """A constraint in the legend of the scores."""
-
-    icon: str
-    text: str
-
-
 class ScoreOverlayData(TypedDict):
-    """The scores and constraints of one resource."""
+    """The scores of one resource."""
 
     title: str
     members: list[str]
     nodes: dict[str, ScoreData]
-    constraints: list[ConstraintData]
-    omitted: int
-    monitors: dict[str, CountdownData | None]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from typing import Any
-from unittest.mock import patch
 
 import ipywidgets as widgets
 
@@ -19,7 +18,7 @@ def get_items(board: Board) -> dict[str, dict[str, str]]:
 
 
 def get_restrictions(board: Board) -> dict[str, list[str]]:
-    """Return {node: ["resource: note"]} for failed and banned resources in the last frame."""
+    """Return {node: ["resource: note"]} for failed resources in the last frame."""
     nodes = board.view.cluster_widget.view_data["frames"][-1]["nodes"]
     return {
         node["name"]: [f"{item['id']}: {item['note']}" for item in node["restrictions"]]
@@ -47,18 +46,9 @@ def get_widget_states(board: Board) -> set[str]:
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 
 
-def request_plot(board: Board) -> dict[str, str]:
-    """Request the image of the Plots tab and return the reply."""
-    request = {
-        "revision": board.view.plots.plot.revision,
-        "width": 550,
-        "height": 200,
-        "ratio": 1,
-        "dark": False,
-    }
-    with patch.object(board.view.plots.plot, "send") as send:
-        board.view.plots.plot._handle_custom_msg({"plot": request}, [])
-    return dict(send.call_args.args[0])
+def request_plot(board: Board) -> dict[str, Any]:
+    """Request the plots at the size that they have on a laptop, and return the reply."""
+    return dict(board.view.plots.create_reply({"width": 640, "height": 245, "dark": False, "only": "", "version": 0}))
 
 
 def _walk_widgets(widget: Any) -> Iterator[widgets.Widget]:

@@ -18,8 +18,9 @@ from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
 from hasim.lab.lesson.step import StepPanel
-from hasim.lab.panels.tabs import PANELS
+from hasim.lab.panels.area import PANELS
 from hasim.lab.widgets.base import ClickableHtml
+from hasim.lab.widgets.card import Card
 from tests.support import ROOT
 from tests.support.lesson_kernel import open_kernel, read_code_cells
 
@@ -48,6 +49,8 @@ def pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
         found.append(bundle.get("text/html", ""))
 
     def watch_widget(widget: widgets.Widget) -> None:
+        if isinstance(widget, Card):
+            widget.observe(lambda change: found.append(change.owner.html), "content")
         if isinstance(widget, widgets.HTML | ClickableHtml):
             trait = "html" if isinstance(widget, ClickableHtml) else "value"
             found.append(getattr(widget, trait))
@@ -133,7 +136,6 @@ def test_demo_script(pages: list[str]) -> None:
     board = demo([{"note": {"en": PAYLOAD, TAG: PAYLOAD}, "at": "node1", "run": f"echo '{TAG}'"}], lang="en")
     board.controller.lecture.bilingual = True
     board.controller.lecture.next_scene()
-    board.view.panels.open("script")
 
 
 def test_session_file_and_report(pages: list[str]) -> None:

@@ -1,24 +1,29 @@
 """A simulated HTTP client that requests the web page from the cluster's floating address once a second.
 
 Requests are dormant events, so idle time is free to simulate. A `ClientRecord` is written whenever the response
-changes, and downtime is measured from these records. The client switches to another configured address only once
-that address serves the page and the old one does not.
+changes. The client switches to another configured address only once that address serves the page and the old one does
+not.
+
+`probe_website` defines whether the website is available. Downtime is measured by calling it whenever the state changes,
+because the records are accurate only to a second.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections import deque
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.cib import Element
 from hasim.cluster.agents.ipaddr2 import list_shares
 from hasim.cluster.daemons import events
-from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.primitive_lookup import list_primitives_in, read_parameters
+from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.records import ClientRecord
 from hasim.cluster.world import Simulation
-from hasim.engine import EventRecord, ScheduledEvent, on
+from hasim.engine import ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
-from hasim.linux.services.httpd import HttpRequest
+from hasim.linux.services.httpd import HttpRequest, find_listeners
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -31,6 +36,9 @@ ADDRESS = "192.168.0.10"
 PORT, PATH = 80, "/"
 OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
 ADDRESS_AGENTS = ("IPaddr2", "IPaddr")
+WEB_SERVER_PREFIXES = ("apache", "httpd", "nginx")
+"""The name prefixes of agent types that serve pages."""
+_LAST_SITE: deque[tuple[Element, tuple[str, bool]]] = deque(maxlen=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,16 +48,6 @@ class ClientResponse:
     address: str
     seen: str
     servers: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, slots=True)
-class ClientOutage:
-    """An outage observed by the client, in seconds since the start. ``end`` is None if it is ongoing."""
-
-    start: float
-    end: float | None
-    seen: str
-    address: str
 
 
 def start_client(world: World) -> World:
@@ -96,6 +94,41 @@ def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientRespons
     return response if retried is None or (response is not None and response.seen == OK) else retried
 
 
+def probe_website(sim: Simulation) -> ClientResponse | None:
+    """Return the response that the client would get now, or None if the cluster has no website.
+
+    A cluster has a website if its floating address has served the page, or if it has a running web server and a single
+    floating address, which are then assumed to belong together.
+    """
+    cib = get_current_cib(sim)
+    address, is_website = _read_site(cib.resources) if cib is not None else ("", False)
+    if not address:
+        return None
+    pending = (event.data for event in sim.list_events())
+    last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
+    if last is not None and last.address != address:
+        return _get_response(sim, last)
+    response = request_page(sim, address)
+    if last is not None or response.seen == OK:
+        return response
+    # A stub or a server on another port could never answer, so its silence is not an outage.
+    is_listening = is_website and any(find_listeners(machine, address, PORT) for machine in sim.machines.values())
+    return response if is_listening else None
+
+
+def _read_site(resources: Element) -> tuple[str, bool]:
+    """Return the first floating address, and whether it is the only one and a web server is configured."""
+    for cached, site in tuple(_LAST_SITE):
+        if cached is resources:
+            return site
+    primitives = [read_parameters(primitive) for primitive in list_primitives_in(resources)]
+    addresses = [item.get("ip", "") for item in primitives if item["#type"] in ADDRESS_AGENTS]
+    has_server = any(item["#type"].startswith(WEB_SERVER_PREFIXES) for item in primitives)
+    site = next(iter(addresses), ""), has_server and len(addresses) == 1
+    _LAST_SITE.append((resources, site))
+    return site
+
+
 def _record_response(sim: Simulation, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "none"
     text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
@@ -106,11 +139,8 @@ def find_floating_address(sim: Simulation) -> str:
     """Return the first floating address in any node's CIB, or ""."""
     for node in sim.nodes:
         cib = sim.stacks[node].cib
-        for primitive in list_primitives(cib) if cib is not None else ():
-            if primitive.get("type") in ADDRESS_AGENTS:
-                addresses = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
-                         if p.get("name") == "ip")  # fmt: skip
-                return next(addresses, None) or ""
+        if cib is not None and (address := _read_site(cib.resources)[0]):
+            return address
     return ""
 
 
@@ -139,20 +169,3 @@ def request_page(sim: Simulation, address: str) -> ClientResponse:
 def _has_address(sim: Simulation, name: str, address: str) -> bool:
     machine = sim.machines[name]
     return machine.on and name not in sim.network.unplugged and address in machine.addresses
-
-
-def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
-    """Return the outages in a session's records. Multiple errors within one outage are joined with commas."""
-    periods: list[ClientOutage] = []
-    for record in records:
-        if not isinstance(record, ClientRecord):
-            continue
-        now, seen, address = record.time / 1000, record.seen, record.address
-        lasting = periods[-1] if periods and periods[-1].end is None else None
-        if lasting is not None:
-            words = lasting.seen.split(", ")
-            joined = lasting.seen if seen == OK or seen in words else f"{lasting.seen}, {seen}"
-            periods[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
-        elif seen != OK:
-            periods.append(ClientOutage(now, None, seen, address))
-    return periods

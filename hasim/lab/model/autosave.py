@@ -68,7 +68,7 @@ class Autosave:
         if earlier is not None:
             earlier.close()
         _autosaves_by_path[path] = self
-        self._has_unsaved_ticks = False
+        self._has_unsaved_changes = False
         state.observe(self._on_refresh, "revision")
         self._read_existing()
         self.watch_branches()
@@ -140,18 +140,19 @@ class Autosave:
         self._watched.clear()
 
     def _on_change(self) -> None:
-        if self._state.is_ticking:  # Each tick would rewrite the file.
-            self._has_unsaved_ticks = True
+        # Each tick would rewrite the file, and saving during a step would delay its first frame.
+        if self._state.is_ticking or self._state.is_in_step:
+            self._has_unsaved_changes = True
         else:
             self.save()
 
     def _on_refresh(self, _: object) -> None:
-        if self._has_unsaved_ticks and self._watched:
+        if self._has_unsaved_changes and self._watched:
             self.save()
 
     def save(self) -> None:
         """Write the file, unless it already starts with the same inputs and has more."""
-        self._has_unsaved_ticks = False
+        self._has_unsaved_changes = False
         if _is_replay(self._state.session, self._state.branches):
             return
         saved = replace(
@@ -248,8 +249,9 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
 
 
 def _is_replay(session: Session, branches: BranchSet) -> bool:
-    """Return whether a branch replays the setup of the others. It is not saved, because a file has only one setup."""
-    return session.header.get(SETUP_KEY) != branches.sessions[branches.names[0]].header.get(SETUP_KEY)
+    """Return whether a branch replays the setup or a solution. It is not saved, as a file has only one header."""
+    first = branches.sessions[branches.names[0]]
+    return any(session.header.get(key) != first.header.get(key) for key in (SETUP_KEY, "exercise"))
 
 
 def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:

@@ -135,7 +135,7 @@ class SearchResultsBox:
         self._table.layout = widgets.Layout(width="auto", margin="2px")
         self._table.add_class("hasim-outages-table")
         self._table.observe(lambda _: self.refresh(), "value")
-        close = create_button(translate("why.close", self.lang), control.close, icon="times")
+        close = create_button(translate("outage_search.discard", self.lang), control.close, icon="times")
         self._found = widgets.VBox()
         self._found.add_class("hasim-outages-results")
         buttons = widgets.HBox([self._stop, self._table, close])

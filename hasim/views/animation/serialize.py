@@ -8,6 +8,8 @@ from typing import Final
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
+from hasim.views.animation.captions import caption_misplaced_server
+from hasim.views.animation.sentences import format_sentence
 from hasim.views.diagram_data import (
     ClientData,
     DiagramLabels,
@@ -25,6 +27,8 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
     if view.client is None or view.client.served:
         return ""
+    if misplaced := caption_misplaced_server(view):
+        return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
     down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
     symptom = translate(f"caption.availability.{view.client.result}", lang)
     if not down:
@@ -119,28 +123,16 @@ def _serialize_node(
 
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
-    """Serialize a node's rows for failures and bans. A move constraint always has a row, from which it is cleared."""
-    allowed = {
-        item.id
-        for item in view.resources
-        if node in item.fail_counts and node not in item.banned and not item.has_reached_threshold(node)
-    }
-    moves = {
-        translate("caption.banned" if move.is_ban else "diagram.preferred", lang, constraint=move.id): move
-        for move in view.move_constraints
-        if move.node == node
-    }
-    rows = [(name, note, name in allowed) for name, note in list_restrictions(view, node, lang) if note not in moves]
-    rows += [(move.resource, note, not move.is_ban) for note, move in moves.items()]
+    """Serialize a node's rows for the resources that have failed there."""
+    allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
     return [
         {
             "id": name,
             "note": note,
-            "allowed": is_allowed,
-            "is_move": note in moves,
+            "allowed": name in allowed,
             "selection": str(cluster.Selection("resource", (name, node))),
         }
-        for name, note, is_allowed in rows
+        for name, note in list_restrictions(view, node, lang)
     ]
 
 
@@ -187,20 +179,11 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "hint": hint or translate("diagram.hint", lang),
         "client": translate("diagram.client", lang),
         "inactive": translate("diagram.inactive", lang),
-        "replay": translate("diagram.replay", lang),
         "group": translate("diagram.group", lang),
         "clone": translate("diagram.clone", lang),
         "cut": translate("diagram.cut", lang),
         "up": translate("diagram.up", lang),
         "dc": translate("diagram.dc", lang),
-        "back": translate("diagram.step.back", lang),
-        "next": translate("diagram.step.next", lang),
-        "start": translate("diagram.step.start", lang),
-        "events": translate("diagram.step.events", lang),
-        "now": translate("diagram.step.now", lang),
         "link": translate("diagram.link", lang, number="#"),
-        "clear": translate("diagram.clear", lang),
-        "unmove": translate("board.unmove", lang),
-        "score_rule": translate("diagram.scores.rule", lang),
-        "hide_scores": translate("diagram.scores.hide", lang),
+        "why": translate("panel.why", lang),
     }

@@ -33,7 +33,8 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
 
 
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
-    assert keys(board, "resource:httpd@node1") == ["why", "kill:httpd", "cleanup", "move:node2", "force:node2"]
+    expected = ["why", "kill:httpd", "cleanup", "move:node2", "force:node2", "scores"]
+    assert keys(board, "resource:httpd@node1") == expected
     board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
     assert "unmove" in keys(board, "resource:httpd@node2")
@@ -66,7 +67,7 @@ def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:
         for key in keys(board, selection):
             board.view.run_menu_item(selection, key)
             assert board.controller.outcome.error == "", (selection, key)
-            board.controller.reset()
+            board.controller.seek(0)
 
 
 def test_stopped_resource_offers_explanation(board: Board) -> None:
