@@ -8,6 +8,7 @@ Lengths are multiples of the font size, and y points down.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import lru_cache
 from itertools import pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -172,7 +173,9 @@ def draw_marks(
     for mark in dict.fromkeys(mark for marks in moments for mark in marks):
         artist: Artist
         if isinstance(mark, Edge):
-            artist = _draw_edge(ax, mark, em)
+            artist = (_draw_reusable_edge if len(moments) > 1 else _draw_edge)(ax, mark, em)
+            if artist.axes is None:
+                ax.add_artist(artist)
         else:
             artist = _create_artist(mark, em, styles)
             artist.set_transform(ax.transData if isinstance(mark, Curve) else transform)
@@ -208,3 +211,7 @@ def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
     drawn: Any = nx.draw_networkx_edges(graph, {0: edge.start, 1: edge.end}, ax=ax, hide_ticks=False, **options)
     artist: Artist = drawn[0] if options["arrows"] else drawn
     return artist
+
+
+_draw_reusable_edge: Final = lru_cache(maxsize=64)(_draw_edge)
+"""The Board empties and reuses its Axes for each step, and most edges stay the same."""

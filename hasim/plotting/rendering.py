@@ -127,9 +127,9 @@ def render_moments(
     """
     with open_figure(palette=palette) as blank:
         from matplotlib import rcParams
-        from matplotlib.backends.backend_svg import FigureCanvasSVG
 
         from hasim.plotting._axes import get_alt_text
+        from hasim.plotting._svg import render_svg
         from hasim.plotting.overview import plot_overview
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
@@ -138,13 +138,12 @@ def render_moments(
         figure = _LAST_FIGURE.pop(key, blank)
         plot_overview(session, figure=figure, width=width, height=height, recent=True, moments=moments, **options)
         figure.set_frameon(False)
-        canvas: Any = FigureCanvasSVG(figure)
-        canvas.print_svg(file := io.StringIO(), metadata=dict.fromkeys(("Creator", "Date", "Format", "Type")))
+        svg = render_svg(figure)
         _LAST_FIGURE.clear()
         _LAST_FIGURE[key] = figure
         alt_text, axis = get_alt_text(figure), _locate_time_axis(figure)
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
-    svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", file.getvalue(), flags=re.DOTALL)
+    svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
     svg = re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
     return svg, alt_text, axis
 

@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import INFINITY, CibError, Element, Unsupported
+from hasim.cib import INFINITY, CibError, Unsupported
 from hasim.cluster.status.cluster_status import read_cib_status
 from hasim.i18n import translate
 from hasim.views.cluster import ClusterView
@@ -16,7 +16,7 @@ from hasim.views.session_protocol import SchedulerInput
 RESOURCE_RELATIONS: Final = ("order", "colocation", "apart")
 """The kinds of relations whose target is a resource. All others point to a node."""
 _Constraints = list[tuple[str, str | None, dict[str, Any]]]
-_RECENT: Final[deque[tuple[Element, object, _Constraints]]] = deque(maxlen=8)
+_RECENT: Final[deque[tuple[object, _Constraints]]] = deque(maxlen=8)
 
 
 class Relation(NamedTuple):
@@ -94,15 +94,17 @@ def _read_constraints(source: SchedulerInput) -> _Constraints:
     """Evaluate the constraints. Between the events of a step, usually nothing changes that they depend on."""
     configuration, tags = source.cib.configuration, {element.tag for element in source.cib.constraints.walk()}
     inputs = (
+        [section for section in configuration.children if section.tag != "nodes"],
+        [node.get("uname") for node in source.cib.nodes.children],
         "rule" in tags and read_cib_status(source.cib, source.now, source.timezone).attributes,
         "date_expression" in tags and source.now,
     )
-    for cached, cached_inputs, constraints in tuple(_RECENT):
-        if cached is configuration and cached_inputs == inputs:
+    for cached, constraints in tuple(_RECENT):
+        if cached == inputs:
             return constraints
     try:
         constraints = list(iter_constraints(source.cib, source.decision.cluster))
     except (CibError, Unsupported):  # The placement is still known.
         constraints = []
-    _RECENT.append((configuration, inputs, constraints))
+    _RECENT.append((inputs, constraints))
     return constraints

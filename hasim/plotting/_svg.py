@@ -1,0 +1,33 @@
+"""SVG output for a figure that is redrawn after every click."""
+
+from __future__ import annotations
+
+import io
+from functools import lru_cache
+from typing import Any
+
+from matplotlib.backends.backend_svg import RendererSVG
+from matplotlib.figure import Figure
+from matplotlib.font_manager import FontProperties
+from matplotlib.textpath import text_to_path
+
+_measure_text = lru_cache(maxsize=1024)(text_to_path.get_text_width_height_descent)
+
+
+class _CachingRenderer(RendererSVG):
+    """A renderer that shares text metrics between images. matplotlib caches them only within one image."""
+
+    def get_text_width_height_descent(self, s: str, prop: FontProperties, ismath: Any) -> tuple[float, float, float]:
+        return _measure_text(s, prop.copy(), ismath)
+
+
+def render_svg(figure: Figure) -> str:
+    """Return a figure without raster images as an SVG document without metadata."""
+    figure.set_dpi(72)  # The unit of the document is the point.
+    width, height = figure.bbox.size
+    file, metadata = io.StringIO(), dict.fromkeys(("Creator", "Date", "Format", "Type"))
+    create_renderer: Any = _CachingRenderer
+    renderer = create_renderer(width, height, file, metadata=metadata)
+    figure.draw(renderer)
+    renderer.finalize()
+    return file.getvalue()
