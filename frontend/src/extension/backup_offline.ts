@@ -21,9 +21,9 @@ function downloadNotebook({ context }: NotebookPanel): void {
 /** Whether a dialog only reports a symptom of the lost server. JupyterHub's dialog is not one: it can restart the server. */
 function isConnectionError(dialog: Dialog<unknown>, { context }: NotebookPanel): boolean {
   const bundle = Dialog.translator.load("jupyterlab");
-  const title = dialog.node.querySelector(".jp-Dialog-header")?.textContent;
-  return ["Server Connection Error", "Directory not found", "File Save Error for %1"].some(
-    (text) => title === bundle.__(text, PathExt.basename(context.path)),
+  const label = dialog.node.ariaLabel ?? dialog.node.querySelector(".jp-Dialog-header")?.textContent;
+  return ["Server Connection Error", "Directory not found", "Error Starting Kernel", "File Save Error for %1"].some(
+    (text) => label?.startsWith(bundle.__(text, PathExt.basename(context.path))),
   );
 }
 
@@ -40,9 +40,11 @@ export function attachOfflineNotice(app: JupyterFrontEnd, panel: NotebookPanel, 
   const dismiss = (dialog: Dialog<unknown>) => {
     if (notice.isConnected && panel.isVisible && isConnectionError(dialog, panel)) dialog.reject();
   };
-  // The title is rendered some time after the dialog has been created.
-  const onDialogAdded = (_: unknown, dialog: Dialog<unknown>) =>
+  const onDialogAdded = (_: unknown, dialog: Dialog<unknown>) => {
+    // A plain text dialog has a label, so it never has to appear. Others are recognized when their title is rendered.
+    queueMicrotask(() => dismiss(dialog));
     new MutationObserver(() => dismiss(dialog)).observe(dialog.node, { childList: true, subtree: true });
+  };
 
   const probeServer = () =>
     app.serviceManager.contents.get("", { content: false }).then(

@@ -22,6 +22,13 @@ pytestmark = pytest.mark.browser
 LESSON = "01-failover.ipynb"
 NOTICE, OFFER, OPEN_BUTTON = ".hasim-backup-offline", ".hasim-backup-offer", ".hasim-backup-open"
 STATE = "session.world.time, len(session.history), __import__('hasim').lab.record.RECORD._record.answers"
+RECONNECT = "void window.jupyterapp.shell.currentWidget.sessionContext.session?.kernel?.reconnect()"
+RECORD_DIALOGS = """() => {
+  window.dialogs = [];
+  new MutationObserver(() => {
+    for (const dialog of document.querySelectorAll('.jp-Dialog[aria-label]')) window.dialogs.push(dialog.ariaLabel);
+  }).observe(document.body, {childList: true});
+}"""
 READ_COPIES = """() => new Promise((resolve) => {
   indexedDB.open('hasim').onsuccess = ({target: {result: database}}) => {
     const request = database.transaction('notebooks').objectStore('notebooks').getAll();
@@ -177,7 +184,7 @@ def test_file_neither_runs_code_nor_replaces_work(lab_page: LabPage, tmp_path: P
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("status", [404, 424, 503])
+@pytest.mark.parametrize("status", [404, 424, 502, 503])
 def test_one_message_is_shown_if_a_proxy_answers_for_the_server(lab_page: LabPage, tmp_path: Path, status: int) -> None:
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -191,8 +198,11 @@ def test_one_message_is_shown_if_a_proxy_answers_for_the_server(lab_page: LabPag
         Thread(target=proxy.serve_forever, daemon=True).start()
         try:
             lost.page.wait_for_selector(NOTICE)
+            lost.page.evaluate(RECORD_DIALOGS)
+            lost.page.evaluate(RECONNECT)  # Jupyter would try this after a random delay of up to 30 seconds.
             lost.page.keyboard.press("Control+s")
             lost.page.wait_for_timeout(12_000)  # Jupyter polls the server every ten seconds.
+            assert lost.page.evaluate("window.dialogs") == []
             assert lost.page.locator(".jp-Dialog").all_inner_texts() == []
             assert lost.page.is_visible(NOTICE)
             assert not lost.page.is_visible(RESTORE_BUTTON)
@@ -211,7 +221,7 @@ def test_message_disappears_when_the_connection_returns(lab_page: LabPage) -> No
         page.context.set_offline(True)
         try:
             # Emulation leaves open WebSockets connected.
-            page.evaluate("void window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.reconnect()")
+            page.evaluate(RECONNECT)
             page.wait_for_selector(NOTICE)
             lab_page.save_screenshot("backup-offline-dark")
         finally:

@@ -122,7 +122,8 @@ def test_board_without_kernel_looks_disconnected_and_can_be_restored(lab_page: L
 
 @pytest.mark.exhaustive
 def test_anywidget_renders_board_for_kernel_without_extension(lab_page: LabPage) -> None:
-    lab_page.open_lab(f"from hasim.lab.notebook import PAGE\nPAGE.has_extension = False\n{browser.BOARD}")
+    lab_page.remove_extension()
+    lab_page.open_lab()
     assert browser.evaluate_in_kernel(lab_page.page, "board.view.cluster_widget._model_module") == "anywidget"
     check_kill_reaches_board(lab_page.page)
 
