@@ -50,7 +50,10 @@ from typing import Any
 
 import nbformat
 
+from hasim.course import load_exercises
 from hasim.course.checkpoints import format_cells, get_builtin_path, parse_cells
+from hasim.course.incidents.definition import read_definition
+from hasim.course.incidents.exercise import IncidentExercise
 from hasim.course.lessons import LESSONS
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
 from hasim.i18n import translate
@@ -206,7 +209,7 @@ def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
     notebook_cells = [
         nbformat.v4.new_markdown_cell(expand_tables(cell.texts[lang], lang), id=cell.id)
         if cell.code is None
-        else nbformat.v4.new_code_cell(cell.code, id=cell.id)
+        else nbformat.v4.new_code_cell(cell.code, id=cell.id, metadata=build_cell_metadata(cell.code, lang))
         for cell in cells
     ]
     kinds = "".join("t" if cell.code is None else "p" if cell.code.startswith("%%predict") else "c" for cell in cells)
@@ -221,6 +224,15 @@ def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
         notebook_cells[0].source = "\n\n".join([title, format_header(lesson, lang), introduction])
         notebook_cells.append(nbformat.v4.new_markdown_cell(format_next_steps(lesson, lang), id="next-steps"))
     return nbformat.v4.new_notebook(cells=notebook_cells, metadata=METADATA)
+
+
+def build_cell_metadata(code: str, lang: str) -> dict[str, str]:
+    """Return the title of the exercise or incident that a cell opens, which the page shows on the cell's button."""
+    call = re.fullmatch(r'(exercise|incident)\("([\w/-]+)".*\)', code)
+    if call is None:
+        return {}
+    task = load_exercises()[call[2]] if call[1] == "exercise" else IncidentExercise(read_definition(call[2]), 0)
+    return {"hasim_title": task.title.render(lang)}
 
 
 def fold_explanation(text: str, lang: str, css_class: str = "hasim-explanation") -> str:

@@ -94,7 +94,7 @@ class BoardView:
         else:
             self.animator.forget()
             self._on_refresh(None)
-        self.controller.panel = "terminal" if change["new"] else ""
+        self.controller.panel = ""
         self._arrange_rows()
 
     def show_autosave_notices(self) -> None:

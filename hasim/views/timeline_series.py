@@ -147,7 +147,9 @@ def describe_downtime(timeline: Timeline, time: float, lang: str, since: float =
         return []
     latest = [span for span in outages if span.end / 1000 > since] or outages[-1:]
     seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (latest, outages))
-    keys = ("latest", "latest.short", "total") if seconds != total else ("downtime",)
+    keys: tuple[str, ...] = ("latest", "latest.short", "total") if seconds != total else ("downtime",)
+    if outages[-1].end / 1000 < since < inf:  # The latest outage would be mistaken for a result of this step.
+        keys = ("earlier", "total")
     return [translate(f"plot.service.{key}", lang, seconds=seconds, total=total) for key in keys]
 
 

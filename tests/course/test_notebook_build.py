@@ -113,3 +113,8 @@ def test_follow_up_of_an_explanation_is_folded_up_to_its_heading() -> None:
     sources = {cell.id: cell.source for cell in build.build_notebook("01-x", cells, "en").cells}
     assert [name for name, source in sources.items() if "<details" in source] == ["why", "result"]
     assert sources["result"].endswith("About result.\n\n</details>\n\n## Next")
+
+
+def test_exercise_cell_has_its_title() -> None:
+    cells = [build.SourceCell("task", 'exercise("fencing/build")')]
+    assert "フェンシング" in build.build_notebook("example", cells, "ja").cells[0].metadata["hasim_title"]

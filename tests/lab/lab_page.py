@@ -151,7 +151,7 @@ class LabPage:
     def open_tab(self, name: str) -> None:
         """Open a panel of the visible Board as a learner would, unless it is open, and wait for its content."""
         page, content = self.page, f".hasim-page-{name} > .jupyter-widgets:visible"
-        page.wait_for_selector(".hasim-action-more[aria-haspopup]:visible, .hasim-investigating .hasim-page:visible")
+        page.wait_for_selector(".hasim-action-more[aria-haspopup]:visible, .hasim-investigating:visible")
         if page.query_selector(content):
             return
         if name == "terminal":

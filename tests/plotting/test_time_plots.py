@@ -146,6 +146,14 @@ def test_small_figure_shows_changed_and_failed_resources_and_readable_ticks() ->
     assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "∞"]
 
 
+def test_earlier_outage_is_not_attributed_to_latest_step() -> None:
+    session = get_sample_session("failover").fork()
+    session.wait(20)
+    texts = read_texts(plot_overview(session, since=session.time - 10))
+    assert any(text.startswith("earlier downtime") for text in texts)
+    assert not any(text.startswith("down for") for text in texts)
+
+
 def test_outage_total_includes_outages_before_recent_view() -> None:
     session = get_sample_session("failover").fork()
     for _ in range(13):

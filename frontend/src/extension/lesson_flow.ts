@@ -10,6 +10,7 @@ import type { Connection } from "./connection";
 import { getLanguage, isCodeCell, isRunning } from "./notebooks";
 
 const SKIPPED_KEY = "hasim_skipped";
+const TITLE_KEY = "hasim_title";
 const ADDED_CELL_ID = /^[0-9a-f]{8}-[0-9a-f-]{27}$/; // Jupyter gives a new cell a UUID
 const ANIMATION_POLL_MS = 150;
 const PREVIEW_HEIGHT_PX = 120; // of what follows a finished cell, which shows that the lesson goes on
@@ -211,11 +212,10 @@ export class LessonFlow {
     const controls = this.controls.get(cell) ?? this.addControls(cell);
     const label = kind === "setup" && state === "finished" ? texts.refresh : texts.run[kind];
     const isResumable = state === "open" && shownState !== "running" && (kind === "step" || kind === "question");
-    const above = this.cells.slice(0, this.cells.indexOf(cell));
-    const number = above.filter(({ node }) => node.dataset.hasimCell === kind).length + 1;
+    const title = kind === "exercise" && cell.model.getMetadata(TITLE_KEY);
     const run = createButton(
       "hasim-run",
-      isResumable ? texts.resume : label.replace("#", String(number)),
+      isResumable ? texts.resume : String(title || label),
       () => void this.run(cell),
     );
     run.title = "Shift+Enter";

@@ -371,6 +371,10 @@ class ExercisePanel:
                     self.session.apply(entry)
             self.board.controller.refresh()
 
+    def _check_and_play(self) -> None:
+        self.check()
+        self.play()  # Otherwise the Board would contradict the verdict.
+
     def restart(self) -> None:
         """Rewind to the initial state and clear the answer."""
         self._rewind()
@@ -492,9 +496,7 @@ class ExercisePanel:
             )
             for choice in self._choices
         ]
-        actions.append(self._create_action("check", self.check, enabled=self.answer and not verdict))
-        if verdict:  # The simulation reveals the answer.
-            actions.append(self._create_action("play", self.play))
+        actions.append(self._create_action("check", self._check_and_play, enabled=self.answer and not verdict))
         self.card.show(
             "done" if verdict else "open",
             render_instruction(quiz.title.render(lang), quiz.text.render(lang)),

@@ -79,7 +79,7 @@ class BoardController(ObservableBoardState):
 
     def close_terminal(self) -> None:
         """Hide the terminal. Its shells and their scrollback are kept."""
-        if self.terminal_open and not self.investigating:
+        if self.terminal_open:
             self.panel = ""
 
     def pause(self, *, keep_undone: bool = True) -> None:

@@ -8,8 +8,6 @@ from hasim.i18n import translate
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.views.palette import THEME
 
-MAX_SHORT_LOG_LINES = 8
-"""On a projector, a longer log takes the place of the plot."""
 LOG_ALERT_STYLE = (
     f"background:{THEME.error_surface};color:{THEME.text};border-left:4px solid {THEME.error};"
     f"margin:4px 0;padding:4px 10px;white-space:pre-wrap"
@@ -35,8 +33,6 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
     warning = f'<strong role="alert">{escape(outcome.warning)}</strong>' if outcome.warning and not hidden else ""
     text = "\n".join(filter(None, (warning, *map(escape, outcome.lines), printed and f"<samp>{printed}</samp>")))
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
-    if text.count("\n") >= MAX_SHORT_LOG_LINES:
-        classes += " hasim-long"
     link = f'tabindex="0" data-hasim-link="commands" title="{escape(translate("panel.commands", lang))}"'
     return (f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>' if text else "") + error
 

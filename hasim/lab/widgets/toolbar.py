@@ -118,7 +118,7 @@ class Toolbar(ObservingView):
         time = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
             set_options(self._node, tuple(controller.session.machines))
-            self.widget.children = (*self._investigation_controls, *time)
+            self.widget.children = (*self._investigation_controls, *time, self._terminal)
             return
         self.widget.children = (
             self._resource,

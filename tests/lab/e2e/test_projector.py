@@ -27,6 +27,7 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     cut.push(...elements.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
+    cut.push(...all(".hasim-node-name, .hasim-resource-id").filter((each) => each.scrollWidth > each.clientWidth));
     const texts = document.createTreeWalker(board, NodeFilter.SHOW_TEXT);
     while (texts.nextNode()) {
       const { data, parentElement: parent } = texts.currentNode, { a, b } = parent.getScreenCTM?.() ?? { a: 1, b: 0 };

@@ -16,6 +16,7 @@ from hasim.views.service import list_service_spans
 from tests.support.lesson_runner import LESSONS
 
 ALL = list_demos()
+PROJECTOR_LOG_LINES = 8
 OUTPUT_WORDS = re.compile(r"\b(output|warning|log|crm_mon|shows?|reports?|says?)\b")
 
 
@@ -54,8 +55,10 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
     session, scenes = script(name)
     checked = 0
     for scene in scenes:
+        output = ""
         for row in scene.inputs:
             result = session.apply(row).result
+            output += result.stdout + result.stderr
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
             assert re.search(row.get("prints", ""), result.stdout + result.stderr), (row, result)
             if client := build_cluster_view(session).client:
@@ -69,6 +72,8 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
                     "en"
                 )
                 checked += 1
+        visible = "".join(output.splitlines(keepends=True)[-PROJECTOR_LOG_LINES:])
+        assert all(re.search(row.get("prints", ""), visible) for row in scene.inputs), output
     session.settle()
     assert checked or not session.running()
 

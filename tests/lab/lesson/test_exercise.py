@@ -237,9 +237,8 @@ def test_first_checked_answer_counts_in_record_and_session_file(folder: Path) ->
 def test_simulate_requires_a_checked_answer() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.card.click("choice:node1")
-    assert "play" not in panel.card.actions
+    assert not panel.session.history
     panel.card.click("check")
-    panel.card.click("play")
     assert (get_first_answer(panel.exercise), panel.session.running()["httpd"]) == ("node1", [])
 
 

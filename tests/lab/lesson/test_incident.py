@@ -66,12 +66,14 @@ def test_investigation_reveals_nothing(capsys: pytest.CaptureFixture[str]) -> No
     panel.session.fault("unplug", node=values["home"])
     panel.board.controller.refresh()
     assert get_widget_states(panel.board) == before
-    assert view.controller.panel == "terminal"
+    assert not view.controller.panel, "the card already has a terminal"
 
 
 def test_investigation_has_power_time_and_undo() -> None:
     panel = incident(NAME, seed=0)
-    node, power_on, power_off, wait, undo = panel.board.view.toolbar.widget.children
+    node, power_on, power_off, wait, undo, terminal = panel.board.view.toolbar.widget.children
+    terminal.click()
+    assert panel.board.controller.terminal_open
     panel.session.run(node.value, "crm configure property stonith-action=off")
     start = panel.session.time
     wait.click()

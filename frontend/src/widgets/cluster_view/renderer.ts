@@ -3,7 +3,7 @@
 import { createSvgElement } from "../../dom";
 import type { SceneData } from "../../generated/messages";
 import { createDiagram, type RenderContext } from "./diagram";
-import { canEnlarge, countColumns, DENSITIES, findScale, getMaxFontSize, type Scale } from "./layout";
+import { canEnlarge, countColumns, DENSITIES, findScale, getMaxFontSize, getMinFontSize, type Scale } from "./layout";
 import { formatPath, routeWires } from "./wires";
 
 const MOVE_DURATION_MS = 600;
@@ -40,6 +40,11 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
   diagram.append(layer); // prepending would restyle all siblings
 }
 
+const hasTruncatedName = (diagram: HTMLElement) =>
+  [...diagram.querySelectorAll(".hasim-node-name, .hasim-resource-id")].some(
+    (name) => name.scrollWidth > name.clientWidth,
+  );
+
 /** Apply a scale, and return whether all diagrams then fit in the viewport. They are laid out in one pass. */
 function applyScale(viewport: HTMLElement, diagrams: HTMLElement[], { density, size }: Scale) {
   const { clientWidth: width, clientHeight: height } = viewport;
@@ -57,7 +62,13 @@ function applyScale(viewport: HTMLElement, diagrams: HTMLElement[], { density, s
     for (const [name, value] of Object.entries(style))
       if (diagram.style.getPropertyValue(name) !== value) diagram.style.setProperty(name, value);
   }
-  return diagrams.every((diagram) => diagram.offsetHeight <= viewport.clientHeight && diagram.scrollWidth <= width);
+  const canShrink = size > getMinFontSize(0, getMaxFontSize(viewport.closest(".hasim-large") !== null, innerHeight));
+  return diagrams.every(
+    (diagram) =>
+      diagram.offsetHeight <= viewport.clientHeight &&
+      diagram.scrollWidth <= width &&
+      !(canShrink && hasTruncatedName(diagram)),
+  );
 }
 
 /** Return a string that is the same for contexts with the same diagram. */
@@ -159,8 +170,8 @@ export function createRenderer(viewport: HTMLElement) {
     const getLayoutKey = () => JSON.stringify([scale, shared, viewport.clientHeight, context.isResult]);
     if (layoutKey === getLayoutKey()) return; // most clock ticks do not change the layout
     const isPreview = context.isIncomplete && scale && viewport.clientHeight;
-    // The result stays on screen, so it shows the names of the resources even if the animation had no room for them.
-    const common = shared && context.isResult && DENSITIES[shared.scale.density].name === "minimal" ? null : shared;
+    // The result stays on screen, so it shows as much detail as fits, even if the animation had no room for it.
+    const common = shared && context.isResult && shared.scale.density > 0 ? null : shared;
     if (isPreview && scale) applyScale(viewport, [diagram], scale);
     else {
       const resultKey = [viewportKey, viewport.clientHeight, key].join();
