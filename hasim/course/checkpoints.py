@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
+from hashlib import sha256
 from itertools import takewhile
 from pathlib import Path
 from typing import Any, Final
@@ -175,6 +176,11 @@ def summarize_configuration(world: World) -> object:
     return {node: _summarize_element(cib.configuration) for node, cib in copies.items() if cib is not None}
 
 
+def hash_configuration(world: World) -> str:
+    """Return a hash of the cluster configuration that is the same in every process."""
+    return sha256(json.dumps(summarize_configuration(world), sort_keys=True).encode()).hexdigest()[:16]
+
+
 def summarize_status(world: World) -> object:
     """Return a comparable summary of the machines, the network, the membership, the placement, and the failures."""
     machines = {
@@ -195,5 +201,6 @@ def summarize_status(world: World) -> object:
 def _summarize_element(element: Element) -> object:
     """Return an element's content without the order of its constraints and the time of the last cleanup."""
     children = [_summarize_element(child) for child in element.children if child.get("name") != "last-lrm-refresh"]
-    ordered = element.tag != "constraints"
-    return element.tag, frozenset(element.attributes.items()), tuple(children) if ordered else frozenset(children)
+    if element.tag == "constraints":
+        children.sort(key=repr)
+    return element.tag, sorted(element.attributes.items()), children

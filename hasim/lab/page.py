@@ -34,10 +34,10 @@ def choose_board(key: str) -> None:
 
 
 def skip_card() -> None:
-    """Close the open step, or run the cell of the open question without an answer."""
-    run_pending_cell()
+    """Skip the open step, and run the cell of the open question without an answer."""
     if isinstance(kernel.CURRENT.lesson, LessonFollower):
-        kernel.CURRENT.lesson.leave_step()
+        kernel.CURRENT.lesson.skip_step()
+    run_pending_cell()
 
 
 def set_resuming(enabled: bool) -> None:

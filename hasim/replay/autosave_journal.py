@@ -28,7 +28,9 @@ ATTEMPT_KEY = "attempt"
 """The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
 OPEN_STEP_KEY = "open_step"
 """The session header key for the cell id of the unfinished step, and the number of inputs before that step."""
-LEARNER_KEYS = ("answer", OPEN_STEP_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
+ACCEPTED_KEY = "accepted"
+"""The header key for hashes of the configurations that correct answers have led to, by lesson position."""
+LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

@@ -28,6 +28,7 @@ export class Dock {
     private readonly panel: NotebookPanel,
     private readonly area: DockPanel,
     private readonly connection: Connection,
+    private readonly onRestored: () => void,
   ) {
     area.sidebar.addWidget(new Widget({ node: this.bar }));
     area.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
@@ -52,6 +53,7 @@ export class Dock {
     try {
       await this.connection.ensureKernel();
       await this.rerunCells();
+      this.onRestored();
     } finally {
       this.isRestoring = false;
       this.render();

@@ -39,10 +39,11 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   panel.node.lang = getLanguage(panel);
   const connection = new Connection(panel, app.serviceManager.contents);
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
-  const dock = new Dock(app, panel, layout, connection);
+  const flow = new LessonFlow(panel, connection);
+  const dock = new Dock(app, panel, layout, connection, () => flow.resume());
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection);
-  attachLessonKeys(app, panel, new LessonFlow(panel, connection));
+  attachLessonKeys(app, panel, flow);
   const autorun = attachAutorun(
     app,
     panel,

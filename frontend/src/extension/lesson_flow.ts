@@ -95,6 +95,15 @@ export class LessonFlow {
     if (next && cell === this.panel.content.activeCell && readProgress(cell).state === "finished") this.select(next);
   }
 
+  /** Reopen the card that was open when the kernel ended. */
+  resume(): void {
+    const { stop } = this;
+    if (!this.isLesson || !stop || isLive(stop) || readProgress(stop).state !== "open") return;
+    if (!canRunUnasked(getSource(stop))) return;
+    this.keepInView(stop);
+    void this.execute(stop);
+  }
+
   /** Keep as much of a growing cell in view as possible without hiding the top of `anchor`, until the learner scrolls. */
   keepInView(cell: Cell, anchor = cell): void {
     const scroller = this.panel.content.outerNode;

@@ -40,6 +40,8 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     else if (cell === flow.stop || (isCard && isRunning(cell))) {
       if (cell.node.querySelector(".hasim-live.jupyter-widgets-disconnected")) void flow.run(cell);
       else highlight(cell);
+    } else if (kind === "text" && flow.isLesson && isOriginal(cell) && next && next === flow.stop && !isEditing) {
+      highlight(next); // Jupyter would not follow the card as it grows
     } else if (isShown && next && !isEditing) {
       flow.select(next);
       flow.keepInView(next);
@@ -70,7 +72,7 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     const isEditable = ["shell", "python", "question"].includes(readProgress(cell).kind) && target === cell.node;
     const isAtEnd = event.key === "ArrowDown" && cell === flow.stop;
     if (event.key.length === 1 || isAtEnd || (event.key === "Enter" && !isEditable)) event.stopPropagation();
-    if (event.key === " " && target === cell.node) event.preventDefault(); // it would scroll past the end of the lesson
+    if (event.key === " " && target.matches(".jp-Cell, .hasim-card")) event.preventDefault(); // it would scroll past the end of the lesson
     if (/^\S$/.test(event.key)) (findTerminal(cell) ?? findTerminal(flow.stop))?.focus();
   }
 

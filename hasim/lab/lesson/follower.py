@@ -21,7 +21,15 @@ import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
-from hasim.course.checkpoints import FOLDER, SUFFIX, Checkpoints, RecordedCell, parse_cells, summarize_configuration
+from hasim.course.checkpoints import (
+    FOLDER,
+    SUFFIX,
+    Checkpoints,
+    RecordedCell,
+    hash_configuration,
+    parse_cells,
+    summarize_status,
+)
 from hasim.course.notebooks import detect_command_language
 from hasim.host_files import read_text
 from hasim.i18n import translate
@@ -35,7 +43,7 @@ from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
-from hasim.replay.autosave_journal import OPEN_STEP_KEY, has_same_start
+from hasim.replay.autosave_journal import ACCEPTED_KEY, OPEN_STEP_KEY, has_same_start
 from hasim.session import Session
 
 IDLE_DELAY_SECONDS: Final = 1.5
@@ -67,11 +75,13 @@ class LessonFollower:
         self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         """The Board on which each added cell first ran, by cell id."""
         self._last_index = 0
-        self._accepted: dict[tuple[int, int], object] = {}
-        """The configuration that the learner's correct answers have led to, by opening cell and position."""
+        self._accepted_status: object = None
+        """The status that the last correct answer has led to. Any other status is the result of an experiment."""
         self._running_index: int | None = 0 if is_lesson else None
         self.on_leave: Callable[[], None] | None = None
         """Called once when the learner leaves the open "Your turn" step."""
+        self.on_skip: Callable[[], None] | None = None
+        """Applies the solution of the open step."""
         self._timer: asyncio.TimerHandle | None = None
 
     def open_board(self, session: Session, title: str) -> Board:
@@ -135,9 +145,15 @@ class LessonFollower:
         ids = [cell.id for cell in self._cells]
         return self._uses_ids and question_id in ids and get_cell_id() not in ids[ids.index(question_id) :] + ids[:1]
 
+    def skip_step(self) -> None:
+        """Close the open step and, except in a project, apply its solution, which the following text assumes."""
+        if self.on_skip is not None and not self.is_project:
+            self.on_skip()
+        self.leave_step()
+
     def leave_step(self) -> None:
         """Close the open "Your turn" step, so that it does not take credit for later cells."""
-        callback, self.on_leave = self.on_leave, None
+        callback, self.on_leave, self.on_skip = self.on_leave, None, None
         if callback is not None:
             callback()
 
@@ -151,7 +167,14 @@ class LessonFollower:
         return partial(self._accept, opening, end), lambda: self._get_checkpoints(opening).get(start)
 
     def _accept(self, opening: int, position: int, session: Session) -> None:
-        self._accepted[opening, position] = summarize_configuration(session.world)
+        self._accepted_status = summarize_status(session.world)
+        accepted, digest = self._get_accepted(opening), hash_configuration(session.world)
+        if accepted.get(str(position)) != digest:
+            self._boards[opening].session.set_metadata(ACCEPTED_KEY, accepted | {str(position): digest})
+
+    def _get_accepted(self, opening: int) -> dict[str, str]:
+        accepted = self._boards[opening].session.header.get(ACCEPTED_KEY)
+        return accepted if isinstance(accepted, dict) else {}
 
     def _find_opening(self, index: int) -> int:
         return max(other for other in range(index) if self._cells[other].header)
@@ -206,8 +229,8 @@ class LessonFollower:
         return self._checkpoints[opening]
 
     def _is_accepted(self, opening: int, position: int) -> bool:
-        accepted = self._accepted.get((opening, position))
-        return accepted is not None and accepted == summarize_configuration(self._boards[opening].session.world)
+        accepted = self._get_accepted(opening).get(str(position))
+        return accepted is not None and accepted == hash_configuration(self._boards[opening].session.world)
 
     def _can_keep_cluster(self, opening: int, index: int, *, may_ask: bool) -> bool:
         """Return whether a cell works on a cluster whose configuration may differ from that of the sample solutions."""
@@ -246,7 +269,8 @@ class LessonFollower:
             return
         if checkpoints.can_continue(board.session, start, end):
             return
-        follows_solution = self._is_accepted(opening, start)
+        is_unchanged = self._accepted_status == summarize_status(board.session.world)
+        follows_solution = is_unchanged and self._is_accepted(opening, start)
         main, experiment = translate("panel.history.main_branch", self._lang), ""
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name

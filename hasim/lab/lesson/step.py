@@ -136,7 +136,12 @@ class StepPanel:
         self._check()
         if self.status == "open":
             self._controller.observe(self._on_refresh, "revision")
-            self._lesson.on_leave = self._close
+            self._lesson.on_leave, self._lesson.on_skip = self._close, self._skip
+
+    def _skip(self) -> None:
+        self.show_solution()
+        self.status, self._verdict = "skipped", render_note(translate("step.skipped.solved", self._controller.lang))
+        self._render()
 
     def _reopen(self) -> None:
         self._lesson.leave_step()
@@ -247,5 +252,4 @@ class StepPanel:
                 CardAction("restart", translate("exercise.restart", lang), self.restart if has_changed else None),
             ],
             has_terminal=self._has_terminal,
-            saved=render_note(translate("step.closed", lang)),
         )

@@ -12,6 +12,7 @@ from hasim.course import ExerciseError, LessonStep, TaskGoal
 from hasim.lab import Board, your_turn
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics import predict
+from hasim.lab.page import skip_card
 from hasim.lab.panels.terminal import TerminalPane
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
@@ -103,6 +104,34 @@ def test_unfinished_step_continues_in_new_kernel(tmp_path: Path) -> None:
             panel, _ = open_step(lesson, "kill-node2-2")
             lesson.board.kill("httpd")
             assert panel.status == expected
+
+
+def test_correct_solution_is_kept_in_new_kernel(tmp_path: Path) -> None:
+    cells = read_code_cells("en", "01-failover")
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start", "kill-1")
+        open_step(lesson, "kill-2")
+        type_commands(lesson.board, "node1", "crm configure property batch-limit=5", "pkill -9 httpd")
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        assert NOTICE not in lesson.run("start", "kill-3")
+        assert "batch-limit=5" in lesson.session.dumps()
+
+
+def test_undone_solution_is_not_called_correct(lesson: LessonKernel) -> None:
+    open_step(lesson, "kill-2")
+    lesson.board.kill("httpd")
+    lesson.board.undo()
+    assert "was correct" not in lesson.run("kill-3")
+
+
+def test_skip_applies_solution_without_notice(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    lesson.board.kill("httpd")
+    skip_card()
+    assert panel.status == "skipped"
+    assert NOTICE not in lesson.run("kill-node2-3")
+    panel.card.click("restart")
+    assert "Skipped" not in panel.card.html
 
 
 def test_question_stays_open_until_later_cell_runs(lesson: LessonKernel) -> None:

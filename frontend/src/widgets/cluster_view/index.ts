@@ -23,6 +23,21 @@ export function render(context: ViewContext<ClusterWidgetState>): void {
   receive();
 }
 
+/** Keep the label of the Move button, whose next target reveals the result, until the returned function is called. */
+function holdMoveLabel(view: HTMLElement): (() => void) | undefined {
+  const button = view.closest(".hasim-controls")?.querySelector<HTMLElement>(".hasim-action-move");
+  if (!button) return;
+  const label = button.textContent ?? "";
+  const observer = new MutationObserver(() => {
+    if (button.textContent !== label) button.dataset.hasimHeldLabel = label;
+  });
+  observer.observe(button, { childList: true });
+  return () => {
+    observer.disconnect();
+    delete button.dataset.hasimHeldLabel;
+  };
+}
+
 /** Show the result of the `latest` animation, and return the function that receives the following ones. */
 function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, latest: AnimationData) {
   const root = createElement("section", "hasim-board hasim-cluster-view");
@@ -46,6 +61,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   let shownPosition = 0;
   let isSeeking = false; // whether the kernel has been asked for the events of another step
   let queuedSeek: Seek | null = null;
+  let releaseMoveLabel: (() => void) | undefined;
   const isPlaying = () => root.dataset.hasimPlaying === "true";
   const isLarge = () => root.closest(".hasim-large") !== null;
   const renderer = createRenderer(viewport);
@@ -157,6 +173,8 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     timer = 0;
     root.dataset.hasimPlaying = String(data.incomplete);
     hiddenResultStyle.textContent = "";
+    releaseMoveLabel?.();
+    releaseMoveLabel = undefined;
   }
 
   function advance() {
@@ -175,6 +193,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
 
   function markPlaying() {
     root.dataset.hasimPlaying = "true";
+    releaseMoveLabel ??= holdMoveLabel(root);
     if (data.from_cell) {
       // hide the cell's result and the text that explains it until the animation has ended
       const result = `.hasim-result[data-hasim-animation="${data.animation_id}"]`;
@@ -239,7 +258,8 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     const canSkip = isPlaying() && !isResultShown; // an animation that stays incomplete must not swallow all input
     if (event instanceof KeyboardEvent) {
       if (event.key !== "Escape" || !(canSkip || (currentEvent && path.includes(root)))) return;
-      event.stopImmediatePropagation(); // this Escape must not close anything else
+      // This Escape must not close anything else, but it is the way out of a terminal.
+      if (!(path[0] as Element).matches(".hasim-terminal-input")) event.stopImmediatePropagation();
     } else {
       if (!canSkip || !path.includes(viewport)) return;
       event.stopPropagation();
