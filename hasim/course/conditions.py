@@ -312,8 +312,8 @@ class ConditionChecker:
             leaves = (leaf for leaf in resources if isinstance(leaf, Primitive))
             resources = [leaf for leaf in leaves if matches_value(":".join(filter(None, leaf.agent)), agent or {})]
         findings = (_combine(item for leaf in found.leaves() for item in compare(leaf)) for found in resources)
-        name = id or ", ".join([agent] if isinstance(agent, str) else agent or ())
-        yield _choose(findings, self._report(False, "missing", resource=name))
+        name = id or (agent if isinstance(agent, str) else next(iter(agent or ()), ""))
+        yield _choose(findings, self._report(False, "missing_agent" if agent and not id else "missing", resource=name))
 
     def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> Finding:
         # Only monitors require explicit configuration. Other operations fall back to the defaults.
