@@ -1,7 +1,7 @@
 // Presents a notebook as a lesson. It hides the calls that create cards, opens a step or a question when the learner
 // reaches it, and withholds the rest of the lesson until that card is done or skipped.
 
-import type { Cell, CodeCell } from "@jupyterlab/cells";
+import type { Cell, CodeCell, ICodeCellModel } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { createBox, createButton, createText } from "../dom";
 import { TEXTS } from "../texts";
@@ -17,6 +17,8 @@ const PREVIEW_HEIGHT_PX = 120; // of what follows a finished cell, which shows t
 const SCROLL_MARGIN_PX = 4;
 
 const getSource = (cell: Cell) => cell.model.sharedModel.getSource();
+const listOutputs = ({ outputs }: ICodeCellModel) =>
+  Array.from({ length: outputs.length }, (_, index) => outputs.get(index));
 
 /** Whether a cell came with the lesson, and was not added by the learner. */
 export const isOriginal = (cell: Cell): boolean => !ADDED_CELL_ID.test(cell.model.id);
@@ -25,6 +27,12 @@ export const isOriginal = (cell: Cell): boolean => !ADDED_CELL_ID.test(cell.mode
 export const isLive = (cell: Cell): boolean =>
   !!cell.node.querySelector(".hasim-live:not(.jupyter-widgets-disconnected)");
 
+/** Whether a cell's card has the given status, unless the learner has clicked Skip. */
+function hasCard({ model }: Cell, status: "open" | "skipped"): boolean {
+  if (!isCodeCell(model) || model.getMetadata(SKIPPED_KEY)) return false;
+  return listOutputs(model).some(({ data }) => String(data["text/html"]).includes(`data-hasim-card="${status}"`));
+}
+
 /** Read the progress from the saved outputs, which are available before the widgets are, and without a kernel. */
 export function readProgress(cell: Cell): CellProgress {
   const { model } = cell;
@@ -32,10 +40,8 @@ export function readProgress(cell: Cell): CellProgress {
   const kind = classifyCode(getSource(cell));
   if (isRunning(cell)) return { kind, state: "open" };
   if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };
-  const outputs = Array.from({ length: model.outputs.length }, (_, index) => model.outputs.get(index));
-  if (outputs.some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed
-  const isOpen = outputs.some(({ data }) => String(data["text/html"]).includes('data-hasim-card="open"'));
-  return { kind, state: isOpen && !model.getMetadata(SKIPPED_KEY) ? "open" : "finished" };
+  if (listOutputs(model).some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed
+  return { kind, state: hasCard(cell, "open") ? "open" : "finished" };
 }
 
 export class LessonFlow {
@@ -202,6 +208,10 @@ export class LessonFlow {
       this.connection.kernel?.status === "idle" &&
       progress[previous]?.state === "finished";
     if (!isReady || !this.hasUserActed || this.opened.has(cell) || !canRunUnasked(getSource(cell))) return;
+    // The learner has gone back to an earlier cell. Opening this card would replace its cluster and close its question.
+    const isInUse = (other: Cell, position: number) =>
+      progress[position].kind !== "exercise" && progress[position].state === "open" && isLive(other);
+    if (hasCard(cells[previous], "skipped") || cells.slice(0, index).some(isInUse)) return;
     const [box, viewport] = [cell.node, panel.content.outerNode].map((node) => node.getBoundingClientRect());
     if (!box.height || box.top > viewport.bottom || box.bottom < viewport.top) return;
     this.opened.add(cell);
