@@ -72,7 +72,8 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
                     "en"
                 )
                 checked += 1
-        visible = "".join(output.splitlines(keepends=True)[-PROJECTOR_LOG_LINES:])
+        commands = sum("run" in row for row in scene.inputs)
+        visible = "".join(output.splitlines(keepends=True)[min(-1, commands - PROJECTOR_LOG_LINES) :])
         assert all(re.search(row.get("prints", ""), visible) for row in scene.inputs), output
     session.settle()
     assert checked or not session.running()

@@ -41,7 +41,7 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
 }
 
 const hasTruncatedName = (diagram: HTMLElement) =>
-  [...diagram.querySelectorAll(".hasim-node-name, .hasim-resource-id")].some(
+  [...diagram.querySelectorAll(".hasim-node-header, .hasim-node-name, .hasim-resource-id")].some(
     (name) => name.scrollWidth > name.clientWidth,
   );
 
@@ -171,7 +171,10 @@ export function createRenderer(viewport: HTMLElement) {
     if (layoutKey === getLayoutKey()) return; // most clock ticks do not change the layout
     const isPreview = context.isIncomplete && scale && viewport.clientHeight;
     // The result stays on screen, so it shows as much detail as fits, even if the animation had no room for it.
-    const common = shared && context.isResult && shared.scale.density > 0 ? null : shared;
+    const density = context.isResult && shared ? shared.scale.density - 1 : -1;
+    const fitsMoreDetail =
+      density >= 0 && applyScale(viewport, [diagram], { density, size: getMinFontSize(density, getMaxSize()) });
+    const common = fitsMoreDetail ? null : shared;
     if (isPreview && scale) applyScale(viewport, [diagram], scale);
     else {
       const resultKey = [viewportKey, viewport.clientHeight, key].join();
