@@ -22,7 +22,10 @@ pytestmark = pytest.mark.browser
 LESSON = "01-failover.ipynb"
 NOTICE, OFFER, OPEN_BUTTON = ".hasim-backup-offline", ".hasim-backup-offer", ".hasim-backup-open"
 STATE = "session.world.time, len(session.history), __import__('hasim').lab.record.RECORD._record.answers"
-RECONNECT = "void window.jupyterapp.shell.currentWidget.sessionContext.session?.kernel?.reconnect()"
+RECONNECT = """() => {
+  const kernel = window.jupyterapp.shell.currentWidget.sessionContext.session?.kernel;
+  if (kernel && !kernel.isDisposed) void kernel.reconnect();
+}"""
 RECORD_DIALOGS = """() => {
   window.dialogs = [];
   new MutationObserver(() => {

@@ -67,6 +67,7 @@ def test_cluster_is_built_on_servers_from_the_form(lab_page: Any, lang: str) -> 
     lab_page.add_cell("%%on ash\npcs host auth ash elm\npcs cluster setup grove ash elm --start")
     lab_page.add_cell("%%on ash\npcs property set stonith-enabled=false\npcs resource create vip IPaddr2 ip=10.7.0.50")
     lab_page.wait_for_resource("vip", "ash")
+    lab_page.close_panel()  # The sandbox starts with the terminal in place of the diagram.
     lab_page.choose("node:ash", "power-off")
     lab_page.wait_for_resource("vip", "elm")
     lab_page.save_screenshot(f"sandbox-failover-{lang}")
