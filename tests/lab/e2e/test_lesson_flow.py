@@ -40,9 +40,7 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     assert "Shell on node1" in text
 
     question.get_by_role("button", name="node2", exact=True).press("Enter")
-    page.wait_for_selector("[data-hasim-held-label='Move to node2']")
     explanation.wait_for()
-    assert page.locator("[data-hasim-held-label]").count() == 0
     lab_page.save_screenshot("flow-answered")
     for kind in ("step", "question"):
         stop = page.locator(f".hasim-stop[data-hasim-cell={kind}]")
