@@ -49,3 +49,23 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     page.locator("p", has_text="has reached its migration threshold on both nodes").wait_for()
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == []
     lab_page.save_screenshot("flow-skipped")
+
+
+@pytest.mark.exhaustive
+def test_open_card_and_move_label_stay_in_view(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    page.emulate_media(reduced_motion="no-preference")
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    lab_page.run_cell("start")
+    card = lab_page.run_cell("kill-2").locator(".hasim-live .hasim-card")
+    card.hover()
+    page.mouse.wheel(0, 5000)
+    page.wait_for_selector("[data-hasim-playing=false]")
+    move = page.locator(".hasim-action-move")
+    width = move.bounding_box()["width"]
+    move.click()
+    held = page.wait_for_selector("[data-hasim-held-label$=node2]")
+    assert held.bounding_box()["width"] == pytest.approx(width, abs=2)
+    lab_page.save_screenshot("moving")
+    assert card.bounding_box()["y"] > 0

@@ -15,7 +15,7 @@ FILLERS = [f"print('line\\n' * 12, {number})" for number in range(6)]
 NOTEBOOK = "window.jupyterapp.shell.currentWidget.content"
 CELL = f"{NOTEBOOK}.widgets.find((cell) => cell.model.id === 'c8').node"
 OFFSET = f"({CELL}.getBoundingClientRect().top - {NOTEBOOK}.outerNode.getBoundingClientRect().top)"
-IS_ACTIVE = f"{NOTEBOOK}.activeCell.model.id === 'c9'"
+IS_ACTIVE = f"{NOTEBOOK}.activeCell.model.id === 'c8'"
 WRAPS = f"""() => {{
   const boxes = [...{NOTEBOOK}.activeCell.node.querySelectorAll('.cm-scroller, .jp-OutputArea-output')];
   return boxes.length > 1 && boxes.every((box) => box.clientWidth > 0 && box.scrollWidth <= box.clientWidth);
