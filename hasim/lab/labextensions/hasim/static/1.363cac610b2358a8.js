@@ -41,7 +41,11 @@
 .hasim-toolbar > .jupyter-button { width: auto; padding: 0 8px; border-radius: 5px; }
 .hasim-toolbar > .jupyter-button:not(.mod-danger) { background: var(--hasim-surface); box-shadow: inset 0 0 0 1px var(--hasim-divider); }
 .hasim-toolbar > .jupyter-button[aria-pressed="true"] { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
-.hasim-toolbar > .jupyter-button.hasim-action-move { max-width: 12em; }
+.hasim-toolbar > .jupyter-button.hasim-action-move { max-width: calc(12 * var(--jp-widgets-font-size)); }
+.hasim-toolbar > .jupyter-button[data-hasim-held-label] {
+  display: flex; align-items: center; font-size: 0; pointer-events: none;
+  &::after { content: attr(data-hasim-held-label); font-size: var(--jp-widgets-font-size); }
+}
 .hasim-toolbar > .hasim-action-undo { margin-left: auto; }
 /* A font size of zero hides the label visually but keeps it available to screen readers. */
 .hasim-toolbar > :is(.hasim-action-more, .hasim-action-pause) { display: flex; align-items: center; font-size: 0; }
@@ -68,10 +72,11 @@
 .hasim-panel-header { flex: none; justify-content: space-between; padding: 0 6px 0 10px; background: var(--hasim-surface); border-block: 1px solid var(--hasim-divider); }
 .hasim-printed { margin: 4px 8px; line-height: 1.35; white-space: pre-wrap; }
 
-/* During an investigation, the terminal fills the Board. */
+/* During an investigation, a note or the terminal fills the Board. */
 .hasim-investigating > .hasim-panels { flex: 1 1 0; min-height: 0; }
-.hasim-investigation-note > .widget-html-content { padding: 0 6px; color: var(--hasim-muted); }
-.hasim-controls.hasim-investigating .hasim-terminal-close { display: none; }
+.hasim-controls > .hasim-investigation-note { flex: 1 1 0; }
+.hasim-controls > .hasim-investigation-note > .widget-html-content { align-self: center; padding: 0 15%; text-align: center; color: var(--hasim-muted); }
+.hasim-terminal-open > .hasim-investigation-note { display: none; }
 
 /* The list of incidents. */
 .hasim-incidents {
@@ -408,7 +413,7 @@
     & .hasim-group { padding: .12em; max-width: 100%; }
     & .hasim-resource { padding: 0 .2em; border-left-width: 1px; max-width: 100%; }
     & .dense :is(.hasim-score-term, .hasim-score-total span, .hasim-group-name, .hasim-previous-node, .hasim-fact:not(.ok, .warning, .error), .hasim-resource:not(.dead) .hasim-countdown) { display: none; }
-    & .hasim-node:is(.off, .booting) .hasim-resource-note { display: none; }
+    & :is(.hasim-node:is(.off, .booting), .hasim-node:is(.fencing, .unclean) .dead) .hasim-resource-note { display: none; }
     & .hasim-vacancy { padding: 0 .2em; }
     & .hasim-vacancy > .hasim-icon { display: none; }
     & .hasim-resource.dead .hasim-resource-id { text-decoration: line-through; }
@@ -472,12 +477,6 @@
   grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "log log" auto "bar bar" auto / minmax(0, 58fr) minmax(0, 42fr); }
 .hasim-large > :last-child { position: absolute; } /* the input listener */
 .hasim-large .hasim-note-bar { grid-area: note; }
-/* Long command output is the subject of its scene, so it takes the place of the plot. */
-.hasim-large.hasim-controls:has(.hasim-long) {
-  grid-template-columns: minmax(0, 42fr) minmax(0, 58fr);
-  & .hasim-output { grid-area: plots; max-height: none; }
-  & .hasim-plots-pane { display: none; }
-}
 .hasim-large > * { margin: 0; }
 .hasim-large.hasim-controls > :is(.hasim-pictures, .hasim-status-bar) { display: contents; }
 .hasim-large :is(.hasim-autosave, .hasim-toolbar) { display: none !important; }
@@ -490,6 +489,9 @@
 .hasim-large .hasim-output { grid-area: log; margin: 0; max-height: 29vh; overflow: auto; display: flex; flex-direction: column-reverse; }
 .hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
+/* Long output scrolls below its commands. */
+.hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 29vh; overflow: auto; }
+.hasim-large .hasim-log > samp { display: flex; flex-direction: column-reverse; overflow: auto; }
 .hasim-large .hasim-page:not(.hasim-page-terminal) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
@@ -502,7 +504,6 @@
 /* A diagram that would have to shrink its text takes the full width instead; see renderer.ts. */
 .hasim-large.hasim-controls:has(.hasim-crowded) {
   & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
-  & .hasim-output { grid-area: log; max-height: 29vh; }
   & .hasim-plots-pane { display: none; }
 }
 `,""]),a.d(i,{},{A:t})},32(e,i,a){var r=a(16),o=a.n(r),s=a(17),t=(a.n(s))()(o());t.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
@@ -545,11 +546,14 @@
 }
 :is([data-hasim-cell="step"], [data-hasim-cell="question"])[data-hasim-state="finished"] .hasim-run,
 [data-hasim-cell]:not([data-hasim-cell="shell"], [data-hasim-cell="python"]):has(.hasim-live:not(.jupyter-widgets-disconnected)) .hasim-run,
+.hasim-connected [data-hasim-cell="setup"][data-hasim-state="new"] .hasim-run,
 .hasim-docked [data-hasim-cell="setup"][data-hasim-state="finished"] .hasim-run { display: none; }
 .hasim-continues { display: none; margin-top: 4px; color: var(--hasim-muted); }
 .hasim-stop:is([data-hasim-state="open"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
 .hasim-stop.hasim-waiting[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
+/* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
+.hasim-lesson .jp-Notebook.jp-mod-scrollPastEnd > .jp-WindowedPanel-outer::after { min-height: 40%; }
 `,""]),a.d(i,{},{A:t})},30(e,i,a){var r=a(16),o=a.n(r),s=a(17),t=(a.n(s))()(o());t.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
@@ -585,6 +589,8 @@
 
 .hasim-more-plots .widget-dropdown { width: auto; }
 .hasim-more-plots a { margin-right: 1em; color: var(--hasim-accent); text-decoration: underline; }
+/* Only the preview is dark. The saved files are meant for documents. */
+[data-jp-theme-light="false"] .hasim-more-plots img { filter: invert(.87) hue-rotate(180deg); }
 .hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
 `,""]),a.d(i,{},{A:t})},27(e,i,a){var r=a(16),o=a.n(r),s=a(17),t=(a.n(s))()(o());t.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
@@ -650,5 +656,5 @@
 .hasim-editor-command { width: 5ch; padding: 1px 2px; font-size: inherit; color: inherit; background: var(--hasim-background); border: 1px solid var(--hasim-accent); }
 .hasim-editor[data-mode="normal"] .hasim-editor-text { caret-shape: block; }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),a.d(i,{},{A:t})},15(e,i,a){var r=a(16),o=a.n(r),s=a(17),t=a.n(s),n=a(18),m=a(19),h=a(20),l=a(21),d=a(22),p=a(23),c=a(24),u=a(27),g=a(28),f=a(29),v=a(30),x=t()(o());x.i(n.A),x.i(m.A),x.i(h.A),x.i(l.A),x.i(d.A),x.i(p.A),x.i(c.A),x.i(u.A),x.i(g.A),x.i(f.A),x.i(v.A),x.push([e.id,`
-`,""]),a.d(i,{},{A:x})},17(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,s){"string"==typeof e&&(e=[[null,e,void 0]]);var t={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(t[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&t[l[0]]||(void 0!==s&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=s),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},25(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},16(e){e.exports=function(e){return e[1]}},9(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},s=[],t=0;t<e.length;t++){var n=e[t],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(p);else{var c=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(p,r);r.byIndex=t,i.splice(t,0,{identifier:l,updater:c,references:1})}s.push(l)}return s}e.exports=function(e,o){var s=r(e=e||[],o=o||{});return function(e){e=e||[];for(var t=0;t<s.length;t++){var n=a(s[t]);i[n].references--}for(var m=r(e,o),h=0;h<s.length;h++){var l=a(s[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}s=m}}},11(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},13(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},12(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},10(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,s;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(s=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(s))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},14(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},8(e,i,a){var r=a(9),o=a.n(r),s=a(10),t=a.n(s),n=a(11),m=a.n(n),h=a(12),l=a.n(h),d=a(13),p=a.n(d),c=a(14),u=a.n(c),g=a(15),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=t(),f.insertStyleElement=p(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(31),x={};x.styleTagTransform=u(),x.setAttributes=l(),x.insert=m().bind(null,"head"),x.domAPI=t(),x.insertStyleElement=p(),o()(v.A,x),v.A&&v.A.locals&&v.A.locals;var b=a(32),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=t(),w.insertStyleElement=p(),o()(b.A,w),b.A&&b.A.locals&&b.A.locals;var y=a(33),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=t(),k.insertStyleElement=p(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},26(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),a.d(i,{},{A:t})},15(e,i,a){var r=a(16),o=a.n(r),s=a(17),t=a.n(s),n=a(18),m=a(19),h=a(20),l=a(21),d=a(22),c=a(23),p=a(24),u=a(27),g=a(28),f=a(29),v=a(30),x=t()(o());x.i(n.A),x.i(m.A),x.i(h.A),x.i(l.A),x.i(d.A),x.i(c.A),x.i(p.A),x.i(u.A),x.i(g.A),x.i(f.A),x.i(v.A),x.push([e.id,`
+`,""]),a.d(i,{},{A:x})},17(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,s){"string"==typeof e&&(e=[[null,e,void 0]]);var t={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(t[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&t[l[0]]||(void 0!==s&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=s),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},25(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},16(e){e.exports=function(e){return e[1]}},9(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},s=[],t=0;t<e.length;t++){var n=e[t],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(c);else{var p=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(c,r);r.byIndex=t,i.splice(t,0,{identifier:l,updater:p,references:1})}s.push(l)}return s}e.exports=function(e,o){var s=r(e=e||[],o=o||{});return function(e){e=e||[];for(var t=0;t<s.length;t++){var n=a(s[t]);i[n].references--}for(var m=r(e,o),h=0;h<s.length;h++){var l=a(s[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}s=m}}},11(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},13(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},12(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},10(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,s;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(s=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(s))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},14(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},8(e,i,a){var r=a(9),o=a.n(r),s=a(10),t=a.n(s),n=a(11),m=a.n(n),h=a(12),l=a.n(h),d=a(13),c=a.n(d),p=a(14),u=a.n(p),g=a(15),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=t(),f.insertStyleElement=c(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(31),x={};x.styleTagTransform=u(),x.setAttributes=l(),x.insert=m().bind(null,"head"),x.domAPI=t(),x.insertStyleElement=c(),o()(v.A,x),v.A&&v.A.locals&&v.A.locals;var b=a(32),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=t(),w.insertStyleElement=c(),o()(b.A,w),b.A&&b.A.locals&&b.A.locals;var y=a(33),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=t(),k.insertStyleElement=c(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},26(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
