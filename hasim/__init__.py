@@ -1,20 +1,24 @@
 """A Pacemaker and Corosync cluster simulator with an interactive Jupyter course.
 
-The public API is :class:`hasim.session.Session`, also available as ``hasim.Session``. Everything that needs
-matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
+`Cluster` is the model alone, and `Session` runs it on simulated machines. Everything that needs matplotlib, pandas or
+ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
 """
 
 from __future__ import annotations
 
 import logging
+from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 from hasim._version import __version__
 
 if TYPE_CHECKING:
+    from hasim.cib import INFINITY
+    from hasim.core.cluster import Cluster
     from hasim.session import Session
 
-__all__ = ["Session", "__version__"]
+__all__ = ["INFINITY", "Cluster", "Session", "__version__"]
+_MODULES = {"INFINITY": "cib", "Cluster": "core.cluster", "Session": "session"}
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
 
@@ -25,9 +29,7 @@ def __dir__() -> list[str]:
 
 
 def __getattr__(name: str) -> Any:
-    """Load the session machinery on first use, so that ``import hasim`` stays cheap."""
-    if name == "Session":
-        from hasim.session import Session
-
-        return Session
+    """Load a public name on first use, so that ``import hasim`` stays cheap."""
+    if name in _MODULES:
+        return getattr(import_module(f"hasim.{_MODULES[name]}"), name)
     raise AttributeError(f"module 'hasim' has no attribute {name!r}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from copy import copy
 from dataclasses import replace
 from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
@@ -15,7 +16,10 @@ from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.support.settings import format_setting_warnings
+from hasim.core.cluster import Cluster
+from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
+from hasim.core.roles import Role
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
@@ -23,14 +27,8 @@ from hasim.linux.time_formats import get_timezone
 from hasim.replay import serialization
 from hasim.replay.admin_node import choose_viewpoint, read_resources, require_admin_node
 from hasim.replay.dataframes import build_frame
-from hasim.replay.errors import UnknownNameError, VerbError, check_name
 from hasim.replay.fault_arguments import build_fault
-from hasim.replay.inputs import (
-    FaultAction,
-    RunAction,
-    SessionError,
-    SettleAction,
-)
+from hasim.replay.inputs import FaultAction, RunAction, SettleAction
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
 from hasim.replay.share_link import decode_link, encode_link
@@ -174,7 +172,7 @@ class Session(Replay):
     @classmethod
     def from_config(
         cls,
-        source: str | bytes | PathLike[str],
+        source: Cluster | str | bytes | PathLike[str],
         *,
         nodes: Sequence[str] | None = None,
         corosync_conf: str | bytes | PathLike[str] | None = None,
@@ -189,9 +187,9 @@ class Session(Replay):
 
         Parameters
         ----------
-        source : str, bytes or pathlib.Path
+        source : Cluster, str, bytes or pathlib.Path
             CIB XML, ``crm configure show`` or ``pcs config`` output, or crm or pcs commands. A `str` is the text
-            itself, never a file name.
+            itself, never a file name. A `Cluster` keeps its placement and fail counts, but its partitions are rejoined.
         nodes : sequence of str, optional
             All cluster nodes, including any that `source` defines. By default, the nodes that it defines or mentions,
             or node1 and node2.
@@ -234,6 +232,10 @@ class Session(Replay):
         """
         from hasim.importers.loader import import_config, warn_about_differences
 
+        if isinstance(source, Cluster):
+            source = copy(source)
+            source.heal()
+            source = source.cib().text()
         config = import_config(source, nodes, lang, corosync_conf)
         options = {**config.stack_options, **options}
         session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
@@ -331,7 +333,7 @@ class Session(Replay):
         """Add a location constraint that moves a resource to a node.
 
         The constraint stays until `unmove` removes it. It does not override a ban, standby mode, or a migration
-        threshold that was reached on the destination. Use `why` if the resource does not move.
+        threshold that was reached on the destination.
 
         Parameters
         ----------
@@ -355,6 +357,11 @@ class Session(Replay):
         VerbError
             If the cluster is down or the command fails.
 
+        Warns
+        -----
+        UserWarning
+            If the cluster has settled and the resource is not on `node`. The warning gives the reason.
+
         Examples
         --------
         >>> session = Session("tutorial")
@@ -366,6 +373,15 @@ class Session(Replay):
         self._check_node(node)
         scope = "promotable" if movable.promotable else "resource"
         self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=movable.id, node=node)
+        if settle and not self._is_placed(movable.id, node):
+            lines = [translate("session.not_moved", self.lang, resource=resource, node=node), str(self.why(movable.id))]
+            warnings.warn("\n".join(lines), stacklevel=2)
+
+    def _is_placed(self, name: str, node: str) -> bool:
+        """Return whether a resource runs on a node, in the promoted role if it has one."""
+        resource = self._get_resource(name)
+        leaves = (leaf for leaf in resource.leaves() if leaf.role is Role.PROMOTED or not resource.promotable)
+        return any(host.name == node for leaf in leaves for host in leaf.active_on)
 
     def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Remove the location constraints that `move` added.
@@ -389,7 +405,7 @@ class Session(Replay):
         Examples
         --------
         >>> session = Session("tutorial")
-        >>> session.move("web", "node2")
+        >>> session.move("web", "node2", force=True)
         >>> session.unmove("web")
         >>> session.cib().by_id("cli-prefer-web") is None
         True
@@ -564,6 +580,52 @@ class Session(Replay):
             )
 
     # Tables, graphs, and plots
+
+    def status(self, seen_from: str | None = None) -> CommandResult:
+        """Return the cluster status as ``crm_mon -1rf`` prints it, without adding an input to the session.
+
+        Parameters
+        ----------
+        seen_from : str, optional
+            The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
+
+        Returns
+        -------
+        CommandResult
+            ``str()`` and a notebook show its text, which is the program's error if the cluster is down.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist or does not run Pacemaker.
+
+        Examples
+        --------
+        >>> "Online: [ node1 node2 ]" in str(Session("tutorial").status())
+        True
+        """
+        viewpoint = choose_viewpoint(self.world, seen_from, self.lang)
+        return self.fork().run(viewpoint.node if viewpoint else self.nodes[0], "crm_mon -1rf")
+
+    def to_dataframe(self) -> pd.DataFrame:
+        """Return the current state of each primitive on each node. For the history, see `placement` and `failcounts`.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``resource``, ``node``, ``running`` (bool), and ``fail_count`` (int; INFINITY is 1000000).
+
+        Examples
+        --------
+        >>> Session("tutorial").to_dataframe().query("resource == 'httpd'")
+          resource   node  running  fail_count
+        2    httpd  node1     True           0
+        3    httpd  node2    False           0
+        """
+        counts, running = cluster_status.read_fail_counts(self.world), self.running()
+        nodes = dict.fromkeys([*self.nodes, *(node for on in running.values() for node in on), *(n for _, n in counts)])
+        rows = [(id, node, node in on, counts.get((id, node), 0)) for id, on in running.items() for node in nodes]
+        return build_frame(rows, {"resource": str, "node": str, "running": bool, "fail_count": "int64"})
 
     def events(self) -> pd.DataFrame:
         """Return the events that occurred since the session started.

@@ -23,8 +23,8 @@ def render_lessons(is_core: bool, lang: str) -> Iterator[str]:
 
 
 def save_example_plot(lang: str) -> None:
-    """Run the README's Python example and save its plot."""
-    (code,) = re.findall(r"(?ms)^```python\n(.*?)^```", READMES[lang].read_text(encoding="utf-8"))
+    """Run the README's last Python example and save its plot."""
+    *_, code = re.findall(r"(?ms)^```python\n(.*?)^```", READMES[lang].read_text(encoding="utf-8"))
     namespace: dict[str, Any] = {}
     exec(code, namespace)
     namespace["session"].plot().savefig(IMAGES / f"example-{lang}.png", dpi=100)

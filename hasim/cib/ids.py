@@ -12,10 +12,10 @@ _START: Final = (
     "A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c\u200d\u2070-\u218f\u2c00-\u2fef"
     "\u3001-\ud7ff\uf900-\ufdcf\ufdf0-\ufffd\U00010000-\U000effff"
 )
-_NAME: Final = re.compile(rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]*")
-"""An NCName as defined by "Namespaces in XML 1.0"."""
+_NAME: Final = rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]*"
+"""An NCName as defined by "Namespaces in XML 1.0". It is slow to compile, so that is left to its first use."""
 
-_OTHER: Final = re.compile(rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]")
+_OTHER: Final = rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]"
 
 FREE_FORM_ID_TAGS: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role", "role_ref"})
 """Elements whose `id` attribute is free text or a reference to another element."""
@@ -27,7 +27,7 @@ def is_id(text: str) -> bool:
     >>> is_id("web-1"), is_id("1-web"), is_id("web$(reboot)")
     (True, False, False)
     """
-    return _NAME.fullmatch(text) is not None
+    return re.fullmatch(_NAME, text) is not None
 
 
 def find_invalid_ids(root: Element) -> Iterator[Element]:
@@ -45,7 +45,7 @@ def sanitize_id(text: str) -> str:
     >>> sanitize_id("nodes-1-#health-azure")
     'nodes-1-.health-azure'
     """
-    return _OTHER.sub(".", text)
+    return re.sub(_OTHER, ".", text)
 
 
 class ElementIdIndex:

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.cib.element import Element
-from hasim.cib.score import INFINITY
+from hasim.cib.score import INFINITY, format_score
 from hasim.core.node import Node
 from hasim.core.roles import Role
 from hasim.core.scores import CauseKind, ResourceDiscovery
@@ -48,6 +48,10 @@ class Location:
     discovery: ResourceDiscovery = ResourceDiscovery.ALWAYS
     kind: CauseKind = CauseKind.LOCATION
 
+    def __repr__(self) -> str:
+        scores = ", ".join(f"{entry.node.name}: {format_score(entry.score)}" for entry in self.entries)
+        return f"<Location {self.resource.id} on {scores or 'no node'}>"
+
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Colocation:
@@ -69,6 +73,9 @@ class Colocation:
     def mandatory(self) -> bool:
         """Whether the score is plus or minus INFINITY."""
         return abs(self.score) >= INFINITY
+
+    def __repr__(self) -> str:
+        return f"<Colocation {self.dependent.id} with {self.primary.id}: {format_score(self.score)}>"
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -98,3 +105,7 @@ class OrderingConstraint:
 
     id: str
     element: Element
+
+    def __repr__(self) -> str:
+        first, then = self.element.get("first"), self.element.get("then")
+        return f"<OrderingConstraint {f'{first} then {then}' if first else self.id}>"

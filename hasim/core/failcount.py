@@ -68,10 +68,13 @@ def is_fail_count(name: str) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class FailCount:
-    """The number of failures (at most INFINITY) and the Unix time of the last failure (0 if unknown)."""
+    """The number of failures (at most INFINITY), and the Unix times of the last one and of their expiry, or 0."""
 
     count: int = 0
     last: int = 0
+    expires: int = 0
+    is_blocking: bool = False
+    """Whether a failure with on-fail=block overrides the resource's failure-timeout."""
 
 
 _NO_FAILURES = FailCount()
@@ -88,8 +91,8 @@ def get_fail_count(
 ) -> FailCount:
     """Return the fail count of `resource` on `node`. If `effective` is true, expired failures are excluded.
 
-    If an operation with on-fail=block has failed, the resource's failure_timeout is set to 0 so that failures never
-    expire. Only `entry` is checked for such a failure if it is given. Otherwise, the whole history is checked.
+    The failures never expire if an operation with on-fail=block has failed. Only `entry` is checked for such a failure
+    if it is given. Otherwise, the whole history is checked.
     """
     if not any(name.startswith(FAILURE_PREFIXES) for name in node.attributes):
         return _NO_FAILURES
@@ -103,15 +106,10 @@ def get_fail_count(
         elif name.startswith(LAST_FAILURE_PREFIX) and pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
             last = max(last, parse_integer(value) or 0)
     if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
-        resource.failure_timeout = 0
-    timeout = resource.failure_timeout
-    if effective and timeout > 0 and last > 0:
-        if resource.cluster.now > last + timeout:
-            return FailCount(0, last)
-        boundaries = resource.cluster.rules.boundaries  # The scheduler must run again when the failures expire.
-        if count > 0 and last + timeout + 1 not in boundaries:
-            boundaries.append(last + timeout + 1)
-    return FailCount(count, last)
+        return FailCount(count, last, is_blocking=True)
+    expires = last + resource.failure_timeout if resource.failure_timeout > 0 and last > 0 else 0
+    has_expired = effective and 0 < expires < resource.cluster.now
+    return FailCount(0 if has_expired else count, last, expires)
 
 
 @lru_cache(maxsize=4096)
@@ -124,8 +122,10 @@ def _compile_name_pattern(name: str, unique: bool, with_operation: bool) -> re.P
 def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
+    if not blocking:
+        return False
     name = _INSTANCE_SUFFIX.sub("", resource.id)  # The histories of unique clone instances therefore never match.
-    entries = [entry] if entry is not None else _list_history(resource, node, name) if blocking else []
+    entries = [entry] if entry is not None else _list_history(resource, node, name)
     return any(
         _is_failure_of(entry, name, op.get("name") or "", parse_duration(op.get("interval")))
         for op in blocking

@@ -107,5 +107,12 @@ class Node:
         """The virtual machine or container resource that launches this guest node."""
         return self.connection.launcher if self.connection is not None else None
 
+    @property
+    def state(self) -> str:
+        """One of "unclean", "pending", "offline", "maintenance", "standby", and "online", in order of precedence."""
+        states = {"unclean": self.unclean, "pending": self.pending, "offline": not self.online}
+        states |= {"maintenance": self.maintenance, "standby": self.standby}
+        return next((name for name, applies in states.items() if applies), "online")
+
     def __repr__(self) -> str:
-        return f"<Node {self.name}>"
+        return f"<Node {self.name}: {self.state}>"

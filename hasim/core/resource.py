@@ -32,14 +32,14 @@ if TYPE_CHECKING:
 _REQUIRES_FENCING = (Requires.FENCING, Requires.UNFENCING)
 
 
-@dataclass(slots=True, eq=False)
+@dataclass(slots=True, eq=False, repr=False)
 class Resource:
     """Base class for primitives, groups, clones, and bundles. Resources compare by identity."""
 
-    cluster: WorkingSet = field(repr=False)
+    cluster: WorkingSet
     id: str
     """The full ID. The ID of a clone instance ends in ``:N``."""
-    element: Element = field(repr=False)
+    element: Element
     """The configuration, with any template expanded. For a clone instance, this is the clone's child element."""
     parent: Resource | None = None
     children: list[Resource] = field(default_factory=list)
@@ -133,6 +133,10 @@ class Resource:
 
     actions: list[Action] = field(default_factory=list)
     """The actions scheduled for this resource, oldest first."""
+
+    def __repr__(self) -> str:
+        nodes = ", ".join(node.name for node in self.current_nodes)
+        return f"<{type(self).__name__} {self.id}: {f'on {nodes}' if nodes else 'stopped'}>"
 
     @property
     def configured_id(self) -> str:
@@ -263,7 +267,7 @@ class Resource:
         return self.active_on[0] if self.active_on else None
 
 
-@dataclass(slots=True, eq=False)
+@dataclass(slots=True, eq=False, repr=False)
 class Primitive(Resource):
     """A single resource, managed by a resource agent."""
 
@@ -281,7 +285,7 @@ class Primitive(Resource):
     utilization: dict[str, int] = field(default_factory=dict)
     is_remote_connection: bool = False
     """Whether this is an ``ocf:pacemaker:remote`` resource, which connects to a remote or guest node."""
-    replica: Replica | None = field(default=None, repr=False)
+    replica: Replica | None = None
     """The bundle replica that this container, IP address, connection, or bundled resource belongs to."""
     was_launched: bool = False
     """Whether this resource was launched by another resource and both have been removed from the configuration."""
@@ -338,7 +342,7 @@ class Primitive(Resource):
         return self.next_role
 
 
-@dataclass(slots=True, eq=False)
+@dataclass(slots=True, eq=False, repr=False)
 class Group(Resource):
     """A sequence of primitives that, by default, run on the same node and start in order."""
 
@@ -346,7 +350,7 @@ class Group(Resource):
     colocated: bool = True
 
 
-@dataclass(slots=True, eq=False)
+@dataclass(slots=True, eq=False, repr=False)
 class Clone(Resource):
     """Several instances of one primitive or group."""
 
@@ -384,7 +388,7 @@ class Replica:
     """The guest node inside the container."""
 
 
-@dataclass(slots=True, eq=False)
+@dataclass(slots=True, eq=False, repr=False)
 class Bundle(Resource):
     """A set of containers that share an image, by default one per host, and the resource that runs in them."""
 

@@ -12,11 +12,11 @@ from typing import Any, Protocol, TypeVar
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.world import World
+from hasim.core.errors import UnknownNameError, VerbError
 from hasim.course.name_checks import CheckedSession, ValidNames
 from hasim.i18n import Message, translate
 from hasim.replay.admin_node import read_resources
 from hasim.replay.autosave_journal import LEARNER_KEYS
-from hasim.replay.errors import UnknownNameError, VerbError
 from hasim.replay.inputs import FORMAT_VERSION, SessionInput
 from hasim.replay.steps import SETUP_KEY
 from hasim.session import Session, SessionError

@@ -13,9 +13,9 @@ from functools import partial
 from typing import Any, Final, Self
 
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running
+from hasim.core.errors import check_name
 from hasim.i18n import translate
 from hasim.replay.admin_node import read_resources
-from hasim.replay.errors import check_name
 from hasim.session import Session
 
 STATUS_VALUES: Final = {

@@ -9,12 +9,12 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
+from hasim.core.errors import check_name
 from hasim.course import measurements
 from hasim.course.name_checks import ValidNames
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
-from hasim.replay.errors import check_name
 from hasim.session import Session
 from hasim.views.resource_hierarchy import list_primitives
 

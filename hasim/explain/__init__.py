@@ -5,6 +5,7 @@ candidate causes, `counterfactual` verifies them with the scheduler, and `remedi
 package exports only the score breakdown, which keeps its import cheap.
 """
 
-from hasim.explain.scores import ScoreBreakdown, break_down_score, describe_fact, describe_score_cause, list_scores
+from hasim.core.breakdown import ScoreBreakdown, describe_fact, describe_score_cause
+from hasim.explain.scores import break_down_score, list_scores
 
 __all__ = ["ScoreBreakdown", "break_down_score", "describe_fact", "describe_score_cause", "list_scores"]

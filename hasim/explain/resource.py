@@ -8,7 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
 from hasim.core.resource import Primitive
-from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler import Decision
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.explain.activity import Activity, describe_operations, rank_activity
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
@@ -137,13 +137,6 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
     if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
         return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
     return PrimitiveSituation(leaf, state, "running", lambda other: other.planned != state.planned)
-
-
-def find_problem_resources(
-    cib: Cib, now: int, *, zone: tzinfo = UTC, policy: VersionPolicy = PACEMAKER_3_0
-) -> list[str]:
-    """For each top-level resource that has a problem, return the id of its most seriously affected member."""
-    return _list_problems(TransitionPrediction(schedule(cib, now, zone=zone, policy=policy)))
 
 
 def find_unsettled_resources(decision: Decision) -> list[str]:

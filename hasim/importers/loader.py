@@ -7,13 +7,13 @@ from collections.abc import Sequence
 from os import PathLike, fspath
 
 from hasim.cluster import World
+from hasim.core.errors import check_name
 from hasim.host_files import read_bytes
 from hasim.i18n import LANGUAGES
 from hasim.importers.config import ImportedConfig, ImportMode, parse_config
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.import_notes import format_warnings
-from hasim.replay.errors import check_name
 from hasim.replay.scenarios.header_validation import validate_nodes
 
 

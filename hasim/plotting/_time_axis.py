@@ -15,6 +15,7 @@ from matplotlib.text import Text
 from matplotlib.ticker import MaxNLocator
 from matplotlib.transforms import ScaledTranslation
 
+from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting._axes import (
     LabelUpdater,
@@ -27,7 +28,6 @@ from hasim.plotting._axes import (
     select_fonts,
     shorten_text,
 )
-from hasim.replay.errors import check_name
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
 from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, list_outages

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias, overload
 
 from hasim.cluster.status.viewpoint import append_viewpoint
+from hasim.core.errors import check_name
 from hasim.replay.admin_node import choose_viewpoint
-from hasim.replay.errors import check_name
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import select_primitives
 
@@ -62,19 +62,29 @@ class PlotAccessor:
     def __repr__(self) -> str:
         return f"<PlotAccessor: plot(), {', '.join(f'plot.{kind}()' for kind in PLOT_KINDS)}>"
 
+    @overload
+    def __call__(self, kind: None = None, **kwargs: Any) -> Figure: ...
+
+    @overload
+    def __call__(self, kind: str, **kwargs: Any) -> Axes: ...
+
     def __call__(
         self,
+        kind: str | None = None,
         *,
         figsize: tuple[float, float] | None = None,
         title: str | None = None,
         legend: bool = True,
         lang: str | None = None,
         votes: bool = False,
-    ) -> Figure:
+        **kwargs: Any,
+    ) -> Figure | Axes:
         """Plot the placement graph beside the timeline of the service and the fail counts.
 
         Parameters
         ----------
+        kind : {"placement", "failcounts", "history", "constraints", "transition", "scores"}, optional
+            Draw only this plot, by calling the method of the same name.
         figsize : (float, float), optional
             The width and height in inches. By default, the size fits the cluster.
         title : str, optional
@@ -85,12 +95,22 @@ class PlotAccessor:
             The language of the labels. Defaults to the session's language.
         votes : bool, default False
             Whether to add a strip with the votes to the timeline.
+        **kwargs
+            Further arguments of the method that `kind` selects, such as `ax`.
 
         Returns
         -------
-        matplotlib.figure.Figure
-            A new figure. The first Axes shows the placement, and the last one shows the fail counts.
+        matplotlib.figure.Figure or matplotlib.axes.Axes
+            A new figure, whose first Axes shows the placement and whose last one shows the fail counts. With `kind`,
+            the Axes of that plot.
         """
+        if kind is not None:
+            check_name("plot", kind, PLOT_KINDS, self._session.lang)
+            kwargs |= {"votes": True} if votes else {}
+            ax: Axes = getattr(self, kind)(figsize=figsize, title=title, legend=legend, lang=lang, **kwargs)
+            return ax
+        if kwargs:
+            raise TypeError(f"plot() got an unexpected keyword argument {next(iter(kwargs))!r}; it may require kind")
         from hasim.plotting._axes import resolve_figsize
         from hasim.plotting.overview import plot_overview
 

@@ -6,9 +6,9 @@ from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import index_resources
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.core.errors import UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.i18n import translate
-from hasim.replay.errors import UnknownNameError, VerbError, check_name
 
 
 def choose_viewpoint(world: World, seen_from: str | None, lang: str) -> Viewpoint | None:

@@ -13,14 +13,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from hasim.replay.inputs import (
-    AUTOSAVE_KEY,
-    CHECKSUM_KEY,
-    SessionError,
-    SessionInput,
-    format_session_file,
-    parse_session_file,
-)
+from hasim.core.errors import SessionError
+from hasim.replay.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
 
 FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from hasim.cluster import World
+from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
 from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.replay import inputs
-from hasim.replay.errors import check_name
-from hasim.replay.inputs import FaultAction, SessionError
+from hasim.replay.inputs import FaultAction
 
 _KEYWORDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),

@@ -12,6 +12,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from hasim.core.errors import SessionError
+
 if TYPE_CHECKING:
     from hasim.linux.shell.tty import Reply
 
@@ -40,10 +42,6 @@ LINK_FAULTS = ("unplug", "plug")
 REACH_FAULTS = ("unreachable", "reachable")
 HOST_FAULTS = ("host-down", "host-up")
 DISK_FAULTS = ("disk-lost", "disk-found")
-
-
-class SessionError(ValueError):
-    """A session file or input is invalid. The message is one line that says what to correct."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,9 +14,9 @@ from hasim.cluster import Simulation, World
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.core.errors import check_name
 from hasim.i18n.display import display_text
 from hasim.replay.autosave_journal import has_same_start
-from hasim.replay.errors import check_name
 from hasim.replay.inputs import (
     CLOCK_KEY,
     JOINED_KEY,

@@ -6,12 +6,8 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from hasim.cluster.status import cluster_status
-from hasim.replay.inputs import (
-    AUTOSAVE_KEY,
-    SessionError,
-    format_session_file,
-    parse_session_file,
-)
+from hasim.core.errors import SessionError
+from hasim.replay.inputs import AUTOSAVE_KEY, format_session_file, parse_session_file
 from hasim.replay.masking import mask_header, mask_inputs
 from hasim.replay.replay import Replay
 from hasim.replay.steps import Step

@@ -12,7 +12,8 @@ import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from typing import Final
 
-from hasim.replay.inputs import CHECKSUM_KEY, SessionError, parse_session_file
+from hasim.core.errors import SessionError
+from hasim.replay.inputs import CHECKSUM_KEY, parse_session_file
 
 VERSION: Final = 1
 MAX_CHARACTERS: Final = 8_000

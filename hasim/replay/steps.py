@@ -9,18 +9,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cluster import Simulation, World, apply_fault, settle
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running, read_statuses
+from hasim.core.errors import SessionError
 from hasim.i18n.display import truncate
 from hasim.linux.shell.tty import Tty
-from hasim.replay.inputs import (
-    FaultAction,
-    RunAction,
-    SessionError,
-    SessionInput,
-    SettleAction,
-    WaitAction,
-    WriteAction,
-    parse_input,
-)
+from hasim.replay.inputs import FaultAction, RunAction, SessionInput, SettleAction, WaitAction, WriteAction, parse_input
 from hasim.tools.runtime.shell_runner import CommandResult, run_line, write_file
 from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
 

@@ -73,8 +73,8 @@ def read_conditions(source: SchedulerInput) -> ClusterConditions:
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.failure_timeout > 0 else ():
             failures = get_fail_count(leaf, node, effective=False)
-            if failures.count > 0 and failures.last > 0 and leaf.failure_timeout > 0:
-                expiries[leaf.configured_id, node.name] = failures.last + leaf.failure_timeout
+            if failures.count > 0 and failures.expires:
+                expiries[leaf.configured_id, node.name] = failures.expires
     return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes}, expiries)
 
 

@@ -8,11 +8,11 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cluster import World
+from hasim.core.breakdown import describe_score_cause
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
-from hasim.explain.scores import describe_score_cause
 from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
 from hasim.views.diagram_data import ScoreData, ScoreOverlayData

@@ -6,7 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from hasim.replay.inputs import FaultAction, RunAction, SessionError, SettleAction, parse_input
+from hasim.core.errors import SessionError
+from hasim.replay.inputs import FaultAction, RunAction, SettleAction, parse_input
 from scripts.real_nodes.hosts import ADDRESS_POOL, ADDRESSES, FAULTS
 
 SCENARIOS = ("tutorial", "two-servers", "bare")

@@ -65,7 +65,7 @@ def test_optional_dependent_runs_without_primary() -> None:
 def test_colocation_loops_and_unknown_resources_are_tolerated() -> None:
     constraints = format_colocation("a", "b") + format_colocation("b", "a") + format_colocation("a", "a", 5)
     constraints += format_colocation("a", "x") + format_colocation("", "")
-    assert len(set(get_assignments(assign_resources(cib(AB, constraints))).values())) == 1
+    assert get_assignments(assign_resources(cib(AB, constraints))) == {"a": "n1", "b": "n1"}
 
 
 def test_active_primary_ignores_dependent_without_influence() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.replay.inputs import SessionError
+from hasim.core.errors import SessionError
 
 CONF = "/etc/corosync/corosync.conf"
 RESTART = "systemctl stop pacemaker corosync; systemctl start pacemaker"

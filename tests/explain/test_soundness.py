@@ -11,9 +11,11 @@ import pytest
 from hypothesis import given
 
 from hasim.cib import Cib, CibError
+from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import VersionPolicy
-from hasim.explain.resource import explain_resource, find_problem_resources
+from hasim.explain.resource import _list_problems, explain_resource
+from hasim.explain.transition_prediction import TransitionPrediction
 from hasim.importers.scheduler_forecast import read_timestamp
 from tests.explain.verifier import ExplanationVerifier
 from tests.support import list_recordings, require_program
@@ -73,7 +75,7 @@ def test_nearly_all_problems_have_a_cause() -> None:
         try:
             cib = Cib.parse(path.read_bytes())
             now = read_timestamp(cib)
-            for name in find_problem_resources(cib, now)[:MAX_RESOURCES]:
+            for name in _list_problems(TransitionPrediction(schedule(cib, now)))[:MAX_RESOURCES]:
                 asked += 1
                 unknown += [(path.stem, name)] if not explain_resource(cib, now, name).causes else []
         except CibError:

@@ -8,10 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from hasim.core.errors import SessionError
 from hasim.replay.inputs import (
     FaultAction,
     RunAction,
-    SessionError,
     SettleAction,
     WaitAction,
     WriteAction,

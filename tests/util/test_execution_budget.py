@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.replay.inputs import SessionError
+from hasim.core.errors import SessionError
 from hasim.replay.share_link import encode_link
 from hasim.session import Session
 from tests.support.machines import in_folder, run_shell

@@ -6,11 +6,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
+from hasim.core.errors import SessionError
 from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.replay.autosave_journal import parse_journal
-from hasim.replay.inputs import SessionError
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """The maximum widths of a cell and of a problem description, in terminal columns."""

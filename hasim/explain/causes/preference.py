@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import reduce
 
 from hasim.cib.score import INFINITY, add, format_score
+from hasim.core.breakdown import describe_score_cause
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -14,7 +15,6 @@ from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
-from hasim.explain.scores import describe_score_cause
 from hasim.i18n import translate
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true
+from hasim.core.breakdown import ScoreIndex
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.roles import Role
@@ -14,7 +15,6 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
-from hasim.explain.scores import ScoreIndex
 from hasim.explain.transition_prediction import resolve_primitives
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}

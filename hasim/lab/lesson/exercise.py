@@ -12,6 +12,7 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
+from hasim.core.errors import SessionError
 from hasim.course import Exercise, ExerciseError, ExerciseResult, QuizExercise, load_exercises
 from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.exercise import Inputs, TaskExercise, list_observations
@@ -36,7 +37,7 @@ from hasim.lab.widgets.card import (
     render_verdict,
 )
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, has_same_start
-from hasim.replay.inputs import SOLUTION_KEY, SessionError, format_session_file, parse_input, parse_session_file
+from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
 from hasim.session import Session
 
 RESULT_KEY = "verdict"

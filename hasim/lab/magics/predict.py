@@ -13,6 +13,7 @@ import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
+from hasim.core.errors import UnknownNameError, check_name
 from hasim.course.feedback import explain_answer
 from hasim.course.predictions import GradedPrediction, Prediction
 from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, is_correct, list_choices
@@ -28,7 +29,6 @@ from hasim.lab.widgets.card import (
     render_instruction,
     render_note,
 )
-from hasim.replay.errors import UnknownNameError, check_name
 from hasim.session import Session
 from hasim.views.palette import THEME
 

@@ -17,11 +17,12 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
+from hasim.core.errors import SessionError
 from hasim.host_files import read_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
-from hasim.replay.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
+from hasim.replay.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.replay.steps import Step
 
 SCENE_KEYS = ("note", "hide")

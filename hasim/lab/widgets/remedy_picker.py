@@ -32,16 +32,23 @@ class RemedyPicker:
         self._following = False
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
-        self._do = create_button(translate("whatif.apply", lang), self.apply, icon="check")
-        self._try = create_button(translate("whatif.try", lang), self.apply_on_branch, icon="code-fork")
-        for control, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "apply"), (self._try, "try")):
+        self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
+        self._branch_button = create_button(translate("whatif.try", lang), self.apply_on_branch, icon="code-fork")
+        for control, kind in (
+            (self._node, "node"),
+            (self._offer, "offer"),
+            (self._apply_button, "apply"),
+            (self._branch_button, "try"),
+        ):
             control.add_class(f"hasim-remedies-{kind}")
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
         asked = widgets.HBox([create_label(translate("whatif.prompt", lang)), self._node])
-        self._acts = widgets.HBox([create_label(translate("whatif.option", lang)), self._offer, self._do, self._try])
-        self.widget = widgets.VBox([asked, self._page, self._acts])
+        self._action_row = widgets.HBox(
+            [create_label(translate("whatif.option", lang)), self._offer, self._apply_button, self._branch_button]
+        )
+        self.widget = widgets.VBox([asked, self._page, self._action_row])
 
     def set_resource(self, resource: str | None) -> None:
         """Set the resource, keeping the selected node."""
@@ -76,7 +83,7 @@ class RemedyPicker:
         if self._following:
             return
         chosen = self._get_selected()
-        update_traits(self._acts.layout, display="none" if chosen is None else None)
+        update_traits(self._action_row.layout, display="none" if chosen is None else None)
         page = render_remedies(self._found, self._offer.value, self._lang) if self._found is not None else ""
         update_traits(self._page, value=page)
 

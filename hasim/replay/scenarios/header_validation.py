@@ -15,12 +15,12 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.remote.router_node import is_remote
 from hasim.cluster.status.http_client import start_client
 from hasim.cluster.world import World
+from hasim.core.errors import check_name
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import LANGUAGES, translate
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.errors import check_name
 from hasim.replay.handlers import register_subsystems
 from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
 from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf

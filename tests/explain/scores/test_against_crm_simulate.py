@@ -19,10 +19,10 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
 from hasim.cib.score import parse_score
+from hasim.core.breakdown import ScoreIndex
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, sum_causes
 from hasim.explain import ScoreBreakdown
-from hasim.explain.scores import ScoreIndex
 from tests.explain.scores.cause_removal import predict_score, remove_cause
 from tests.support import list_recordings, require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings

@@ -5,13 +5,13 @@ from typing import Any
 
 import pytest
 
+from hasim.core.errors import SessionError
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.model.lecture import parse_scenes
 from hasim.lab.panels.area import PANELS
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCUTS
-from hasim.replay.inputs import SessionError
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_widget_states
 

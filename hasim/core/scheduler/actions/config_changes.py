@@ -9,7 +9,6 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING
 
 from hasim.cib.value_parsing import parse_boolean
-from hasim.core.failcount import get_fail_count
 from hasim.core.resource import Clone, Primitive
 from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
@@ -18,6 +17,7 @@ from hasim.core.scheduler.actions.recurring import cancel_action
 from hasim.core.scheduler.actions.requested import clear_failcount
 from hasim.core.scheduler.actions.unfencing import trigger_unfencing
 from hasim.core.scheduler.configured_operations import find_operation
+from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host, merge_operation_parameters
 from hasim.core.scheduler.reason import Reason, ReasonKind
@@ -106,7 +106,7 @@ def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operat
 
 
 def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
-    if _handle_definition_change(plan, resource, node, operation) and get_fail_count(resource, node).count:
+    if _handle_definition_change(plan, resource, node, operation) and apply_failure_timeout(resource, node).count:
         clear_failcount(plan, resource, node)
 
 
@@ -235,6 +235,6 @@ def clear_removed_failcounts(plan: ActionPlan) -> None:
         if not resource.removed or not isinstance(resource, Primitive):
             continue
         for node in plan.cluster.nodes:
-            if node.online and get_fail_count(resource, node).count:
+            if node.online and apply_failure_timeout(resource, node).count:
                 action = clear_failcount(plan, resource, node)
                 plan.order(resource, action, resource, make_key(resource.id, "stop"), ORDERED)

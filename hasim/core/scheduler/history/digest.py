@@ -8,10 +8,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from functools import lru_cache
 from hashlib import md5
-from xml.sax.saxutils import escape
 
 _EXCLUDED_ATTRIBUTES = frozenset({"id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"})
-_QUOTES = {'"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"}
+_ESCAPES = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"})
 
 
 def compute_parameter_digest(
@@ -38,7 +37,7 @@ def _compute_digest(
 ) -> str:
     """Compute a digest. Results are cached, because every scheduler run checks every recorded operation."""
     kept = sorted((name, value) for name, value in attributes if _is_digested(name, recurring) and name not in without)
-    text = "".join(f' {name}="{escape(value, _QUOTES)}"' for name, value in kept if only is None or name in only)
+    text = "".join(f' {name}="{value.translate(_ESCAPES)}"' for name, value in kept if only is None or name in only)
     return md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()
 
 

@@ -11,13 +11,13 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from hasim.cib.status import HistoryEntry
-from hasim.core.failcount import get_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
 from hasim.core.scheduler.configured_operations import get_on_fail, get_role_after_failure
 from hasim.core.scheduler.diagnostics import FailureDiagnostic, FailureEffect
+from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.history.migrations import unpack_failed_migration, unpack_successful_migration
 from hasim.core.scheduler.history.parameter_changes import has_definition_changed
 from hasim.core.scheduler.history.result_codes import (
@@ -104,8 +104,8 @@ def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
     expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
     kind: ReasonKind | None = None
     if expired:
-        if get_fail_count(resource, node, effective=False, entry=operation).count:
-            if get_fail_count(resource, node, entry=operation).count:
+        if apply_failure_timeout(resource, node, effective=False, entry=operation).count:
+            if apply_failure_timeout(resource, node, entry=operation).count:
                 expired = False
             else:
                 kind = ReasonKind.EXPIRED

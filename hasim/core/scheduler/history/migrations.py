@@ -20,17 +20,17 @@ _UNKNOWN_RC = 193
 """The exit status of an operation whose result is unknown."""
 
 
-def unpack_successful_migration(resource: Primitive, node: Node, done: HistoryEntry) -> None:
-    """Determine where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
+def unpack_successful_migration(resource: Primitive, node: Node, departure: HistoryEntry) -> None:
+    """Determine where `resource` is active after `departure`, a successful ``migrate_to`` on `node`."""
     cluster = resource.cluster
-    source, target = _get_source_and_target(done)
+    source, target = _get_source_and_target(departure)
     if source != node.name or not target:
         return
-    left_since = _has_moved_after(cluster, resource, source, done, same_node=True)
+    left_since = _has_moved_after(cluster, resource, source, departure, same_node=True)
     arrival = _find(cluster, resource, target, "migrate_from", source)
     if arrival is not None and left_since:
         return
-    changed_there = _has_newer_state(cluster, resource, target, done, arrival)
+    changed_there = _has_newer_state(cluster, resource, target, departure, arrival)
     if left_since and changed_there:
         return
     if arrival is not None and (arrival.rc, arrival.status) == (0, 0):
@@ -38,12 +38,12 @@ def unpack_successful_migration(resource: Primitive, node: Node, done: HistoryEn
         resource.dangling_sources.insert(0, node)
         return
     resource.role = Role.STARTED
-    goal = cluster.node(target)
-    arrived = goal if goal is not None and goal.online and not changed_there else None
+    target_node = cluster.node(target)
+    arrived = target_node if target_node is not None and target_node.online and not changed_there else None
     if arrival is not None and arrival.status != -1:  # The ``migrate_from`` operation failed.
         _mark_active_on(resource, arrived)
         return
-    if goal is not None and goal.online and not _has_known_result(cluster, resource, target):
+    if target_node is not None and target_node.online and not _has_known_result(cluster, resource, target):
         return  # The history was probably cleaned up, so a probe will determine the state.
     if arrived is not None:
         add_running(resource, arrived)

@@ -83,7 +83,7 @@ def propagate(
         _resolve_nested_probe(first, first_flags, edge)
     changed |= _propagate_gates(updater, first, then, first_flags, edge.flags, node)
     if edge.flags & (FIRST_IMPLIES_THEN_GRAPHED | THEN_IMPLIES_FIRST_GRAPHED):
-        _show(first, then, first_flags, then_flags, edge.flags)
+        _force_into_graph(first, then, first_flags, then_flags, edge.flags)
     if first.resource is not None and first.resource.blocked:
         changed |= _block_after_blocked_stop(first, then, first.resource, edge.flags)
     return changed
@@ -131,7 +131,7 @@ def _propagate_gates(
     return changed
 
 
-def _show(first: Action, then: Action, first_flags: int, then_flags: int, edge_flags: int) -> None:
+def _force_into_graph(first: Action, then: Action, first_flags: int, then_flags: int, edge_flags: int) -> None:
     if edge_flags & FIRST_IMPLIES_THEN_GRAPHED and first.flags & RUNNABLE and not first_flags & OPTIONAL:
         then.flags |= FORCED
     if edge_flags & THEN_IMPLIES_FIRST_GRAPHED and not then_flags & OPTIONAL:

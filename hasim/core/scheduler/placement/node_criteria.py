@@ -7,10 +7,11 @@ in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.score import INFINITY, format_score
-from hasim.core.failcount import get_fail_count, is_fail_count
+from hasim.core.failcount import is_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.ban_scores import ban
+from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseDetail, CauseKind, ResourceDiscovery
 
@@ -64,9 +65,9 @@ def is_threshold_reached(leaf: Primitive, node: Node) -> bool:
 def count_failures(leaf: Primitive, node: Node) -> int:
     """Return the total fail count on `node` of `leaf` and the resources that it launches."""
     if not leaf.launched or leaf.bundle is not None:
-        return get_fail_count(leaf, node).count
+        return apply_failure_timeout(leaf, node).count
     launched = (child for child in leaf.launched if isinstance(child, Primitive))
-    return get_fail_count(leaf, node).count + sum(get_fail_count(child, node).count for child in launched)
+    return apply_failure_timeout(leaf, node).count + sum(apply_failure_timeout(child, node).count for child in launched)
 
 
 def _check_discovery(resource: Resource, node: Node) -> None:

@@ -1,4 +1,4 @@
-"""Exceptions of the Session API, and validation of names."""
+"""Exceptions of the Cluster and Session APIs, and validation of names."""
 
 from __future__ import annotations
 
@@ -6,9 +6,12 @@ from collections.abc import Iterable
 from difflib import get_close_matches
 
 from hasim.i18n import translate
-from hasim.replay.inputs import SessionError
 
 MAX_CHOICES = 16
+
+
+class SessionError(ValueError):
+    """A session file or input is invalid. The message is one line that says what to correct."""
 
 
 class UnknownNameError(SessionError, KeyError):

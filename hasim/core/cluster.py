@@ -1,0 +1,470 @@
+"""`Cluster`: build a cluster, break it, and read its state, without XML or shell commands.
+
+All state is in the Cluster Information Base (CIB), as in Pacemaker. Each method makes a changed copy of the CIB and
+passes it to the scheduler until nothing is left to do. The result is stored last, so an error changes nothing.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from copy import copy
+from html import escape
+from itertools import chain, count
+from math import inf
+from numbers import Real
+from typing import Any, Final
+from warnings import warn
+
+from hasim.cib import INFINITY, Cib, Element
+from hasim.cib.edits.nvpairs import set_pair
+from hasim.cib.score import format_score
+from hasim.core.breakdown import ScoreBreakdown, ScoreIndex, describe_assignment
+from hasim.core.constraints import Colocation, Location, OrderingConstraint
+from hasim.core.errors import VerbError, check_name
+from hasim.core.failcount import get_fail_count
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.scheduler import schedule
+from hasim.core.simulate.injection import Injections, inject
+from hasim.core.simulate.partition import NOW_SECONDS, SettledPartition, clear_failures, merge_copies, settle_partition
+from hasim.i18n import LANGUAGES, translate
+
+_MONITOR_SECONDS: Final = 10
+_NOT_RUNNING: Final = 7  # The exit status with which a resource agent reports a dead process.
+_NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
+
+
+class Cluster:
+    """A cluster without a clock or machines, which reacts to each call at once.
+
+    Fencing is off, and a partition without quorum stops its resources. To add time, commands, and plots, pass the
+    cluster to `Session.from_config`. ``copy.copy(cluster)`` makes an independent copy.
+
+    Parameters
+    ----------
+    nodes : list of str
+        The node names. Each node has one vote.
+    lang : {"en", "ja"}, default "en"
+        The language of explanations and errors.
+
+    Raises
+    ------
+    ValueError
+        From any method, if a name is unknown, invalid, or in use, or if an action is impossible. Nothing is changed.
+
+    Examples
+    --------
+    The examples of the methods use ``hasim.core.cluster.make_example``: vip runs on a, web on b, and nothing on c.
+
+    >>> cluster = Cluster(["node1", "node2", "node3"])
+    >>> cluster.add_resource("vip")
+    >>> cluster.add_resource("web", migration_threshold=3)
+    >>> cluster.add_colocation("web", "vip")
+    >>> for _ in range(3):
+    ...     cluster.kill("web")
+    >>> cluster
+    <Cluster: vip on node2, web on node2>
+    >>> cluster.nodes[0], cluster.resources[1], cluster.constraints[0]
+    (<Node node1: online>, <Primitive web: on node2>, <Colocation web with vip: INFINITY>)
+    """
+
+    def __init__(self, nodes: Iterable[str], *, lang: str = "en") -> None:
+        check_name("language", lang, LANGUAGES, "en")
+        self.lang = lang
+        self._names = names = self._convert_names(nodes)
+        entries = [Element("node", {"id": str(number), "uname": name}) for number, name in enumerate(names, 1)]
+        options = _build_set("cluster_property_set", "cib-bootstrap-options", {"stonith-enabled": "false"})
+        cib = _append(_append(Cib.empty(), "nodes", *entries), "crm_config", options)
+        self._partitions = [self._settle(names, merge_copies(dict.fromkeys(names, cib)))]
+
+    # Building
+
+    def add_resource(self, id: str, *, migration_threshold: float = INFINITY, stickiness: float = 0) -> None:
+        """Add a monitored resource, and start it.
+
+        Parameters
+        ----------
+        id : str
+            The name of the resource.
+        migration_threshold : int, default INFINITY
+            The number of failures on a node that bans the resource from it, or 0 for no limit.
+        stickiness : int, default 0
+            The score that is added for the node on which the resource is running.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web", stickiness=100)
+        >>> cluster.resources[0].stickiness
+        100
+        """
+        self._convert_names([id])
+        meta = {
+            "migration-threshold": self._format_score(migration_threshold, minimum=0),
+            "resource-stickiness": self._format_score(stickiness),
+        }
+        interval = f"{_MONITOR_SECONDS}s"
+        monitor = Element("op", {"id": f"{id}-monitor-{interval}", "name": "monitor", "interval": interval})
+        children = _build_set("meta_attributes", f"{id}-meta_attributes", meta), Element("operations", {}, (monitor,))
+        agent = {"id": id, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
+        self._configure(_append(self.cib(), "resources", Element("primitive", agent, children)))
+
+    def add_group(self, id: str, members: Iterable[str]) -> None:
+        """Group existing resources, so that they run on one node and start in the order of `members`.
+
+        >>> cluster = make_example()
+        >>> cluster.add_group("site", ["vip", "web"])
+        >>> cluster.running()
+        {'vip': ['a'], 'web': ['a']}
+        """
+        self._convert_names([id])
+        cib, resources = self.cib(), [self._get_resource(name) for name in self._convert_names(members)]
+        for resource in resources:
+            if resource.parent or not isinstance(resource, Primitive):
+                raise self._create_error("grouped", resource=resource.id)
+            cib = cib.edit(resource.element, None)
+        group = Element("group", {"id": id}, tuple(resource.element for resource in resources))
+        self._configure(_append(cib, "resources", group))
+
+    def add_location(self, resource: str, node: str, score: float) -> None:
+        """Add `score` to a resource on a node. The highest total wins, and a negative total excludes the node.
+
+        >>> cluster = make_example()
+        >>> cluster.add_location("web", "c", 50)
+        >>> cluster.running()["web"]
+        ['c']
+        """
+        self._get_partition(node)
+        self._add_constraint("location", {"rsc": resource}, node=node, score=self._format_score(score))
+
+    def add_colocation(self, resource: str, with_resource: str, score: float = INFINITY) -> None:
+        """Place `resource` with `with_resource`, or apart if `score` is negative. A finite score is a preference.
+
+        >>> cluster = make_example()
+        >>> cluster.add_colocation("web", "vip")
+        >>> cluster.running()
+        {'vip': ['a'], 'web': ['a']}
+        """
+        resources = {"rsc": resource, "with-rsc": with_resource}
+        self._add_constraint("colocation", resources, score=self._format_score(score))
+
+    def add_order(self, first: str, then: str) -> None:
+        """Let `then` start only after `first` has started, on any node.
+
+        >>> cluster = make_example()
+        >>> cluster.add_order("vip", "web")
+        >>> cluster.constraints
+        [<OrderingConstraint vip then web>]
+        """
+        self._add_constraint("order", {"first": first, "then": then}, kind="Mandatory")
+
+    # Breaking and repairing
+
+    def kill(self, resource: str, node: str | None = None) -> None:
+        """Make a running resource, or each member of a group, fail on `node` or wherever it runs.
+
+        >>> cluster = make_example()
+        >>> cluster.kill("web")
+        >>> cluster.running()["web"], cluster.fail_count("web", "b")
+        (['b'], 1)
+        """
+        running, nodes, changes = self.running(), self._select_nodes(node), {}
+        targets = [(leaf.id, name) for leaf in self._get_resource(resource).leaves() for name in running[leaf.id]]
+        for partition in self._partitions:
+            if failures := [
+                f"{id}_monitor_{_MONITOR_SECONDS * 1000}@{name}={_NOT_RUNNING}"
+                for id, name in targets
+                if name in nodes and name in partition.members
+            ]:
+                changes[partition] = inject(partition.state, Injections(operations=failures)).cib
+        if not changes:
+            raise self._create_error("not_running_on" if node else "not_running", resource=resource, node=node)
+        self._update(changes)
+
+    def cleanup(self, resource: str, node: str | None = None) -> None:
+        """Clear the failures of a resource, and of the rest of its group, on `node` or on all reachable nodes.
+
+        >>> cluster = make_example()
+        >>> cluster.kill("web")
+        >>> cluster.cleanup("web")
+        >>> cluster.fail_count("web", "b")
+        0
+        """
+        names = [leaf.id for leaf in self._get_resource(resource).top.leaves()]
+        self._update({self._main: clear_failures(self.cib(), names, self._select_nodes(node))})
+
+    def move(self, resource: str, node: str, force: bool = False) -> None:
+        """Prefer `node` until `unmove`. `force` also bans the current node. A warning explains a move without effect.
+
+        >>> cluster = make_example()
+        >>> cluster.move("web", "c")
+        >>> cluster.constraints
+        [<Location web on c: INFINITY>]
+        """
+        self._get_partition(node)
+        current = [host.name for host in self._get_resource(resource).current_nodes]
+        if node in current and not force:
+            raise self._create_error("already_there", resource=resource, node=node)
+        scores = {f"cli-prefer-{resource}": (node, "INFINITY")}
+        scores |= {f"cli-ban-{resource}-on-{name}": (name, "-INFINITY") for name in current if force and name != node}
+        cib = _remove_constraints(self.cib(), [*scores, f"cli-ban-{resource}-on-{node}"])
+        for id, (name, score) in scores.items():
+            attributes = {"id": id, "rsc": resource, "role": "Started", "node": name, "score": score}
+            cib = _append(cib, "constraints", Element("rsc_location", attributes))
+        self._configure(cib)
+        if node not in (host.name for host in self._get_resource(resource).current_nodes):
+            notice = translate("session.not_moved", self.lang, resource=resource, node=node)
+            warn(f"{notice}\n{self.why(resource)}", stacklevel=2)
+
+    def unmove(self, resource: str) -> None:
+        """Remove the location constraints that `move` added. Without stickiness, the resource may move again.
+
+        >>> cluster = make_example()
+        >>> cluster.move("web", "c")
+        >>> cluster.unmove("web")
+        >>> cluster.constraints
+        []
+        """
+        self._get_resource(resource)
+        bans = [f"cli-ban-{resource}-on-{name}" for name in self._names]
+        self._configure(_remove_constraints(self.cib(), [f"cli-prefer-{resource}", *bans]))
+
+    def standby(self, node: str) -> None:
+        """Put a node into standby mode, in which it keeps its vote but runs no resources.
+
+        >>> cluster = make_example()
+        >>> cluster.standby("b")
+        >>> cluster.running()["web"]
+        ['c']
+        """
+        self._set_standby(node, "on")
+
+    def online(self, node: str) -> None:
+        """Take a node out of standby mode.
+
+        >>> cluster = make_example()
+        >>> cluster.standby("b")
+        >>> cluster.online("b")
+        >>> cluster.nodes[1]
+        <Node b: online>
+        """
+        self._set_standby(node, "off")
+
+    def partition(self, *groups: Iterable[str]) -> None:
+        """Split the network into lists of nodes that reach only each other. Unlisted nodes form one more partition.
+
+        Until `heal`, changes to the configuration reach only the largest partition.
+
+        >>> cluster = make_example()
+        >>> cluster.partition(["b"], ["a", "c"])
+        >>> cluster.running()["web"]
+        ['c']
+        """
+        lists = [self._convert_names([group] if isinstance(group, str) else group) for group in groups]
+        listed = [name for group in lists for name in group]
+        lists.append([name for name in self._names if name not in listed])
+        copies = {name: self._get_partition(name).cib for name in self._convert_names([*listed, *lists[-1]])}
+        ordered = [[name for name in self._names if name in group] for group in lists if group]
+        ordered.sort(key=lambda group: (-len(group), self._names.index(group[0])))
+        self._partitions = [self._settle(each, merge_copies({name: copies[name] for name in each})) for each in ordered]
+
+    def heal(self) -> None:
+        """Rejoin all partitions.
+
+        >>> cluster = make_example()
+        >>> cluster.partition(["b"])
+        >>> cluster.heal()
+        >>> cluster.has_quorum("b")
+        True
+        """
+        self.partition(self._names)
+
+    # Reading
+
+    @property
+    def nodes(self) -> list[Node]:
+        """The nodes, as the largest partition sees them. This and the next two lists are read-only snapshots."""
+        return list(self._main.state.nodes)
+
+    @property
+    def resources(self) -> list[Resource]:
+        """The resources, with each group before its members."""
+        return [resource for top in self._main.state.resources for resource in top.walk()]
+
+    @property
+    def constraints(self) -> list[Location | Colocation | OrderingConstraint]:
+        """The constraints that were added, including those of `move`."""
+        state = self._main.state
+        unpacked: list[Any] = [*state.locations, *state.colocations, *state.orderings]
+        return [item for element in self.cib().constraints.children for item in unpacked if item.id == element.id]
+
+    def running(self) -> dict[str, list[str]]:
+        """Return the sorted nodes on which each primitive runs: none if it is stopped, and two in a split brain.
+
+        >>> make_example().running()
+        {'vip': ['a'], 'web': ['b']}
+        """
+        running: dict[str, list[str]] = {}
+        for leaf in (leaf for partition in self._partitions for leaf in partition.state.leaves()):
+            running[leaf.id] = sorted([*running.get(leaf.id, ()), *(node.name for node in leaf.active_on)])
+        return running
+
+    def fail_count(self, resource: str, node: str) -> int:
+        """Return how often a resource, or the members of a group, have failed on a node since the last cleanup.
+
+        >>> make_example().fail_count("web", "a")
+        0
+        """
+        names, state = [leaf.id for leaf in self._get_resource(resource).leaves()], self._get_partition(node).state
+        return sum(get_fail_count(leaf, self._get_node(node)).count for leaf in state.leaves() if leaf.id in names)
+
+    def has_quorum(self, node: str) -> bool:
+        """Return whether a node's partition has a majority of the votes. Of two nodes, one is enough (``two_node``).
+
+        >>> cluster = make_example()
+        >>> cluster.partition(["a"])
+        >>> cluster.has_quorum("a"), cluster.has_quorum("b")
+        (False, True)
+        """
+        return self._get_partition(node).state.quorate
+
+    def why(self, resource: str, node: str | None = None) -> str | ScoreBreakdown:
+        """Explain the placement of a resource by its scores, or return the `ScoreBreakdown` for one node.
+
+        >>> cluster = make_example()
+        >>> cluster.add_location("web", "c", 50)
+        >>> cluster.why("web", "c").score
+        50
+        >>> print(cluster.why("web"))
+        web runs on c, which has the highest score of the available nodes.
+        ...
+        """
+        id = next(self._get_resource(resource).leaves()).id  # The rest of a group follows its first member.
+        decision = schedule(self.cib(), NOW_SECONDS, explain=True)
+        if node is None:
+            return describe_assignment(decision, id, self.lang)
+        return ScoreIndex(decision.scores).get_breakdown(id, self._get_node(node).name, self.lang)
+
+    def cib(self) -> Cib:
+        """Return the CIB of the largest partition. Its ``text()`` is XML that Pacemaker's tools can read.
+
+        >>> make_example().cib().by_id("web").tag
+        'primitive'
+        """
+        return self._main.cib
+
+    def __repr__(self) -> str:
+        places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]
+        return f"<Cluster: {', '.join(places) or 'no resources'}>"
+
+    def _repr_html_(self) -> str:
+        """Return a table with one row per node, and the stopped resources as its caption."""
+        running, rows = self.running(), [translate("cluster.columns", self.lang).split("|")]
+        for name in self._names:
+            counts = {leaf.id: self.fail_count(leaf.id, name) for leaf in self._main.state.leaves()}
+            state = self._get_node(name).state if self.has_quorum(name) else "inquorate"
+            hosted = ", ".join(id for id, nodes in running.items() if name in nodes)
+            failures = ", ".join(f"{id}: {count}" for id, count in counts.items() if count)
+            rows.append([name, translate(f"cluster.node.{state}", self.lang), hosted, failures])
+        head, *body = ("<tr>" + "".join(f"<td>{escape(cell)}</td>" for cell in row) + "</tr>" for row in rows)
+        stopped = ", ".join(id for id, nodes in running.items() if not nodes)
+        caption = stopped and f"<caption>{translate('cluster.stopped', self.lang, names=stopped)}</caption>"
+        return f"<table>{caption}<thead>{head.replace('td>', 'th>')}</thead><tbody>{''.join(body)}</tbody></table>"
+
+    def __deepcopy__(self, memo: object) -> Cluster:
+        return copy(self)  # The partitions are replaced, never modified.
+
+    @property
+    def _main(self) -> SettledPartition:
+        """The largest partition, in which the administrator works."""
+        return self._partitions[0]
+
+    def _settle(self, members: Sequence[str], cib: Cib) -> SettledPartition:
+        if (partition := settle_partition(members, cib)) is None:
+            raise self._create_error("unsettled")
+        return partition
+
+    def _update(self, cibs: Mapping[SettledPartition, Cib]) -> None:
+        self._partitions = [self._settle(old.members, cibs[old]) if old in cibs else old for old in self._partitions]
+
+    def _configure(self, cib: Cib) -> None:
+        """Apply a new configuration. Its higher epoch makes it replace the older copies when partitions merge."""
+        ((id, uses),) = Counter(element.id for element in cib.configuration.walk() if element.id).most_common(1)
+        if uses > 1:
+            raise self._create_error("name_in_use", name=id)
+        self._update({self._main: cib.with_root_attributes({"epoch": str(cib.version[1] + 1)})})
+
+    def _add_constraint(self, tag: str, resources: dict[str, str], **options: str) -> None:
+        cib, names = self.cib(), self._convert_names(self._get_resource(name).id for name in resources.values())
+        id = "-".join([tag, *names, *([options["node"]] if "node" in options else [])])
+        id = next(each for each in chain([id], (f"{id}-{number}" for number in count(1))) if not cib.by_id(each))
+        self._configure(_append(cib, "constraints", Element(f"rsc_{tag}", {"id": id, **resources, **options})))
+
+    def _set_standby(self, node: str, value: str) -> None:
+        if self._get_partition(node) is not self._main:  # crmsh also skips a node that it cannot reach.
+            warn(translate("session.unreachable", self.lang, node=node), stacklevel=3)
+            return
+        cib, set_id = self.cib(), f"nodes-{self._get_node(node).id}"
+        entry = cib.nodes.children[self._names.index(node)]
+        self._configure(set_pair(cib, entry, "instance_attributes", "standby", value, set_id=set_id)[0])
+
+    def _get_resource(self, id: str) -> Resource:
+        check_name("resource", id, self._main.state.by_id, self.lang)
+        return self._main.state.by_id[id]
+
+    def _get_partition(self, node: str) -> SettledPartition:
+        check_name("node", node, self._names, self.lang)
+        return next(partition for partition in self._partitions if node in partition.members)
+
+    def _get_node(self, name: str) -> Node:
+        """Return a node as it sees itself."""
+        return next(node for node in self._get_partition(name).state.nodes if node.name == name)
+
+    def _select_nodes(self, node: str | None) -> list[str]:
+        return self._names if node is None else [self._get_node(node).name]
+
+    def _convert_names(self, value: Iterable[str]) -> list[str]:
+        """Return a list of one or more valid, distinct names."""
+        names = list(value) if isinstance(value, Iterable) and not isinstance(value, str) else []
+        if not names:
+            raise self._create_error("name_list", value=value)
+        for index, name in enumerate(names):
+            if not (isinstance(name, str) and _NAME.fullmatch(name)):
+                raise self._create_error("invalid_name", name=name)
+            if name.lower() in map(str.lower, names[:index]):
+                raise self._create_error("name_in_use", name=name)
+        return names
+
+    def _format_score(self, score: float, minimum: float = -inf) -> str:
+        is_integer = isinstance(score, Real) and (abs(score) == inf or score % 1 == 0)
+        if not is_integer or score < minimum:
+            raise self._create_error("invalid_score" if minimum else "invalid_threshold", value=score)
+        return format_score(int(max(-INFINITY, min(score, INFINITY))))
+
+    def _create_error(self, key: str, **fields: object) -> VerbError:
+        return VerbError(translate(f"session.{key}", self.lang, **fields))
+
+
+def make_example() -> Cluster:
+    """Return the cluster of the examples in this module: vip on the node a, web on b, and nothing on c."""
+    cluster = Cluster(["a", "b", "c"])
+    cluster.add_resource("vip")
+    cluster.add_resource("web")
+    return cluster
+
+
+def _append(cib: Cib, section: str, *elements: Element) -> Cib:
+    parent = cib.section(section)
+    return cib.with_section(parent.with_children([*parent.children, *elements]))
+
+
+def _remove_constraints(cib: Cib, ids: Sequence[str]) -> Cib:
+    section = cib.constraints
+    return cib.with_section(section.with_children(child for child in section.children if child.id not in ids))
+
+
+def _build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
+    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
+    return Element(tag, {"id": id}, tuple(pairs))
