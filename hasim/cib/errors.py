@@ -14,7 +14,12 @@ class Unsupported(CibError):
     """
 
     def __init__(self, feature: str, element: str = "", id: str = "") -> None:
-        where = f' (<{element} id="{id}">)' if id else f" (<{element}>)" if element else ""
+        if id:
+            where = f' (<{element} id="{id}">)'
+        elif element:
+            where = f" (<{element}>)"
+        else:
+            where = ""
         super().__init__(f"not simulated by hasim: {feature}{where}")
         self.feature = feature
         self.element = element

@@ -332,7 +332,12 @@ def _add_fencing(explanation: Explanation, world: World, records: Sequence[Event
     if not was_notified or not machine.on or world.stacks[node].launcher is not None:
         return explanation
     is_early = machine.booted > latest.get("fencing", machine.booted)
-    kind = "storage" if machine.storage_fenced else "early" if is_early else "alive"
+    if machine.storage_fenced:
+        kind = "storage"
+    elif is_early:
+        kind = "early"
+    else:
+        kind = "alive"
     sentence = translate(f"actual_state.fenced.{kind}", lang, node=node)
     return replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
 

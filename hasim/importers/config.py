@@ -408,7 +408,12 @@ def _add_stack_options(
     if text:
         options["corosync_conf"], conf_notes = import_corosync_conf(text, config.cib, config.dialect)
         notes += conf_notes
-    key = "corosync.file" if conf else "corosync.pcs" if text else "corosync"
+    if conf:
+        key = "corosync.file"
+    elif text:
+        key = "corosync.pcs"
+    else:
+        key = "corosync"
     notes += iter_stack_notes(config.cib, config.dialect, options.get("corosync_conf", ""), options.get("sbd"), key)
     return replace(config, notes=(*config.notes, *notes), stack_options=options)
 

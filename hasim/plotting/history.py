@@ -134,7 +134,12 @@ def _list_resource_lanes(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_L
         several, bars = palette.muted if name in timeline.cloned else palette.error, []
         for segment in segments:
             nodes = segment.promoted or segment.nodes
-            color = several if len(nodes) > 1 else colors[nodes[0]] if nodes else ""
+            if len(nodes) > 1:
+                color = several
+            elif nodes:
+                color = colors[nodes[0]]
+            else:
+                color = ""
             bars.append(_Bar(segment.start, segment.end, _list_labels(segment, lang), color))
         yield _Lane([name], tuple(bars), False)
 

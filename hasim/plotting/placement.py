@@ -234,7 +234,14 @@ class _GraphLayout:
         scale = 1 if rect.height > 1.3 and measure_text(resource.id, 1) < rect.width - 0.3 else SMALL_FONT_SCALE
         name = shorten_text(resource.id, rect.width - 0.3, scale)
         scene.marks.append(Label(rect.x, rect.y, name, self.background if tones else color, scale=scale))
-        key = "stopped" if not tones else "orphan" if resource.orphan else "" if resource.managed else "unmanaged"
+        if not tones:
+            key = "stopped"
+        elif resource.orphan:
+            key = "orphan"
+        elif resource.managed:
+            key = ""
+        else:
+            key = "unmanaged"
         return key and translate(f"placement.{key}", self.lang)
 
     def _add_groups(self, scene: Scene, resources: Sequence[ResourceView]) -> None:

@@ -133,7 +133,12 @@ def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
     for index, row in enumerate(grid.rows, 1):
         draw(0, index, _format_name(row, lang), "left")
         # A spare clone instance is not a problem.
-        color = "text" if row.chosen else "muted" if ":" in row.resource else "error"
+        if row.chosen:
+            color = "text"
+        elif ":" in row.resource:
+            color = "muted"
+        else:
+            color = "error"
         draw(right, index, _format_chosen(row, lang), "left", color)
 
 

@@ -248,6 +248,8 @@ def _map_texts(inputs: Sequence[dict[str, Any]], convert: Callable[[str], Any]) 
         return list(map(visit, value)) if isinstance(value, list) else convert(value)
 
     def has_text(row: dict[str, Any], key: str) -> bool:
-        return key in (("run", "typed") if "run" in row else ("text",) if "write" in row else ())
+        if "run" in row:
+            return key in ("run", "typed")
+        return "write" in row and key == "text"
 
     return [{key: visit(value) if has_text(row, key) else value for key, value in row.items()} for row in inputs]

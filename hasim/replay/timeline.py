@@ -299,7 +299,12 @@ def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: 
         words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", text)]
         # Never label with an argument or an assignment, which could be a password.
         program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
-        default = "kill" if has_stopped else program[1] if program else "sh"
+        if has_stopped:
+            default = "kill"
+        elif program:
+            default = program[1]
+        else:
+            default = "sh"
         yield ActionMarker(time, next((word for word in words if word in _COMMAND_VERBS), default), is_command=True)
     yield from (
         ActionMarker(record.time / 1000, "fenced") for record in step.records if isinstance(record, FenceSuccessRecord)

@@ -345,7 +345,9 @@ def _is_word(sign: str) -> bool:
 
 def _classify_character(text: str, place: int) -> str:
     """Classify the character before a position as "w" (word character), "-" (any other character), or "" (none)."""
-    return "" if place <= 0 or not text else "w" if _is_word(text[place - 1]) else "-"
+    if place <= 0 or not text:
+        return ""
+    return "w" if _is_word(text[place - 1]) else "-"
 
 
 def _is_anchor_match(edge: str, before: str, behind: str) -> bool:

@@ -177,7 +177,9 @@ class _Parser:
         if match[3] and most < least:
             raise PatternError("Invalid content of \\{\\}")
         self.place = match.end()
-        return least, most if match[3] else None if match[2] else least
+        if match[3]:
+            return least, most
+        return least, None if match[2] else least
 
     def _parse_atom(self, start: int) -> list[RegexInstruction]:
         operator = self._peek_operator()

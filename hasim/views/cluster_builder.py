@@ -298,7 +298,12 @@ def _collect_resources(
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     for name in dict.fromkeys((*primitives, *status.resources)):
         primitive, flags = primitives.get(name), status.resources.get(name, ResourceConditions())
-        parents = [parent.id for parent in primitive.parents] if primitive else [flags.bundle] if flags.bundle else []
+        if primitive:
+            parents = [parent.id for parent in primitive.parents]
+        elif flags.bundle:
+            parents = [flags.bundle]
+        else:
+            parents = []
         roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
         pending = {**flags.pending, **operations.get(name, {})}
         yield ResourceView(

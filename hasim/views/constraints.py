@@ -75,7 +75,12 @@ def build_constraint_graph(source: SchedulerSource, seen_from: str | None = None
     for node in cluster.nodes:
         _add_target(graph, "node", node.name)
     for name, ticket in cluster.tickets.items():
-        state = "revoked" if not ticket.granted else "standby" if ticket.standby else "granted"
+        if not ticket.granted:
+            state = "revoked"
+        elif ticket.standby:
+            state = "standby"
+        else:
+            state = "granted"
         graph.nodes[_add_target(graph, "ticket", name)]["state"] = state
 
     for resource, target, options in iter_constraints(current.cib, cluster):

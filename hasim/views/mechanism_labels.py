@@ -207,7 +207,12 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
-    note = translate("diagram.host.down", lang) if host.down else f"✂ {', '.join(lost)}" if lost else ""
+    if host.down:
+        note = translate("diagram.host.down", lang)
+    elif lost:
+        note = f"✂ {', '.join(lost)}"
+    else:
+        note = ""
     if host.kind == "quorum":
         voted = [name for name, votes in view.mechanisms.votes.items() if votes.device and name not in lost]
         wires |= dict.fromkeys(voted, "vote")

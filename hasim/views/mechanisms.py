@@ -273,7 +273,12 @@ def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView
     if operation.phase is FencePhase.FAILED:
         return FencingView(origin, operation.target, "failed")
     if operation.phase is FencePhase.DONE:
-        method = "manual" if operation.delegate == HUMAN else "device" if operation.used else "watchdog"
+        if operation.delegate == HUMAN:
+            method = "manual"
+        elif operation.used:
+            method = "device"
+        else:
+            method = "watchdog"
         device = operation.used[-1] if operation.used else ""
         return FencingView(origin, operation.target, "done", method, device, action=operation.action)
     return _describe_pending_fencing(sim, operation, origin)
@@ -353,7 +358,12 @@ def _collect_replicas(sim: Simulation) -> Iterator[ReplicaView]:
             replica = drbd.load(machine, resource)
             if replica.role != drbd.DOWN:
                 has_peer = bool(drbd.list_connected_peers(sim, node, resource))
-                connection = "StandAlone" if replica.alone else "Connected" if has_peer else "Connecting"
+                if replica.alone:
+                    connection = "StandAlone"
+                elif has_peer:
+                    connection = "Connected"
+                else:
+                    connection = "Connecting"
                 yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
 
 

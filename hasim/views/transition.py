@@ -73,7 +73,12 @@ def build_transition_graph(
     [('httpd_stop_0', 'completed')]
     """
     current = find_scheduler_input(source, seen_from)
-    world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
+    if isinstance(source, Cib):
+        world = None
+    elif isinstance(source, World):
+        world = source
+    else:
+        world = source.world
     records: Sequence[EventRecord] = world.records if world else ()
     if isinstance(source, Replay):
         records = [*source.scenario_world.setup_transitions, *source.records()]

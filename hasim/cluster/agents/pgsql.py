@@ -137,7 +137,9 @@ class Pgsql(ResourceAgent):
         machine, text = call.sim.machines[primary], f"synchronous_standby_names = '{','.join(listed)}'\n"
         if postgres.read_data_file(machine, self._get_mode_file(call)) != text:
             call.sim.machines[primary] = machine.with_file(self._get_mode_file(call), text, now=call.sim.now)
-        return "sync" if call.node in names[:1] else "potential" if call.node in listed else "async"
+        if call.node in names[:1]:
+            return "sync"
+        return "potential" if call.node in listed else "async"
 
     def _get_mode_file(self, call: AgentCall) -> str:
         return f"{call.parameters.get('tmpdir') or DEFAULT_TMPDIR}/rep_mode.conf"

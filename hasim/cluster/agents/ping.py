@@ -49,7 +49,9 @@ def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
     timeout = re.fullmatch(r"([0-9]{1,9})(.*)", call.parameters.get("timeout", ""))
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
     seconds = int(timeout[1]) * _UNITS.get(timeout[2], 1000) // 1000 if timeout else share
-    return 5 if seconds < 1 else 300 if seconds > 1000 else seconds
+    if seconds < 1:
+        return 5
+    return 300 if seconds > 1000 else seconds
 
 
 @register_agent("ocf:pacemaker:ping")

@@ -41,7 +41,8 @@ class Stateful(ResourceAgent):
 
     def _become(self, call: AgentCall, promoted: bool) -> ActionOutcome:
         old = call.machine.dialect.has_master_role_names
-        word = ("master" if old else "Promoted") if promoted else ("slave" if old else "Unpromoted")
+        promoted_word, unpromoted_word = ("master", "slave") if old else ("Promoted", "Unpromoted")
+        word = promoted_word if promoted else unpromoted_word
         path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
         call.set_machine(call.machine.with_file(path, word + "\n", now=call.sim.now))
         self._score(call, PROMOTED_SCORE if promoted else UNPROMOTED_SCORE)

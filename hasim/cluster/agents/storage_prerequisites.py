@@ -191,13 +191,12 @@ def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[
             ]
             nearest = max(around, key=len, default="")
             if nearest:
-                rc = (
-                    EMPTY_DIRECTORY_STATUS[name]
-                    if own == nearest
-                    else NOT_CONFIGURED
-                    if type_ in AGENTS_REQUIRING_PATHS
-                    else NOT_INSTALLED
-                )
+                if own == nearest:
+                    rc = EMPTY_DIRECTORY_STATUS[name]
+                elif type_ in AGENTS_REQUIRING_PATHS:
+                    rc = NOT_CONFIGURED
+                else:
+                    rc = NOT_INSTALLED
                 on = tuple(candidate for candidate in known if mounts.get(candidate.id) == nearest)
                 yield Prerequisite(
                     on, ActionResult(rc, f"{own} does not exist" if own != nearest else f"{own} is empty")

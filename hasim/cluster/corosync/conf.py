@@ -280,7 +280,12 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
 def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
     """Return the number of rings or links. Raise ConfError if the nodes or the transport do not support that many."""
     having = [node for node in nodes if node.second]
-    count = 2 if having else 1 if nodes else max(len(totem.all("interface")), 1)
+    if having:
+        count = 2
+    elif nodes:
+        count = 1
+    else:
+        count = max(len(totem.all("interface")), 1)
     if dialect.has_corosync_2:
         mode = totem.keys.get("rrp_mode", "none")
         if mode not in ("none", "active", "passive"):

@@ -187,7 +187,9 @@ def _find_bind_address(sim: Simulation, node: str, conf: CorosyncConf) -> str:
     machine = sim.machines[node]
     held = [address for interface in machine.interfaces if interface.name != "lo" for address in interface.addresses]
     fitting = [address.ip for address in held if _is_in_network(address, conf.network)]
-    return own if own in fitting else (fitting[0] if fitting else LOOPBACK)
+    if own in fitting:
+        return own
+    return fitting[0] if fitting else LOOPBACK
 
 
 def _is_in_network(address: InterfaceAddress, network: str) -> bool:

@@ -232,7 +232,10 @@ def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
             attribute = parse_name(pair.get("name") or "")
             if attribute and attribute.is_count and attribute.resource == resource:
                 text = pair.get("value") or "0"
-                total += INFINITY if text == "INFINITY" else int(text) if is_number(text) else 0
+                if text == "INFINITY":
+                    total += INFINITY
+                elif is_number(text):
+                    total += int(text)
     return min(total, INFINITY)
 
 

@@ -378,7 +378,12 @@ def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
 
 def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
     left = len(run.graph.actions) - len(run.fired)
-    word = "Complete" if not left else "Stopped" if run.aborted else "Terminated"
+    if not left:
+        word = "Complete"
+    elif run.aborted:
+        word = "Stopped"
+    else:
+        word = "Terminated"
     counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
     severity = "warning" if word == "Terminated" else "notice"
     log(sim, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}): {word}", severity)

@@ -88,9 +88,12 @@ def on_fencing_result(sim: Simulation, event: ScheduledEvent[events.FencingEnded
 def _notify_controller(sim: Simulation, node: str, operation: FenceOperation) -> None:
     verb = "was" if operation.phase is FencePhase.DONE else "was not"
     by = operation.delegate or "the cluster"
-    outcome = (
-        "OK" if operation.phase is FencePhase.DONE else operation.reason if operation.reason == NO_DEVICE else "Error"
-    )
+    if operation.phase is FencePhase.DONE:
+        outcome = "OK"
+    elif operation.reason == NO_DEVICE:
+        outcome = operation.reason
+    else:
+        outcome = "Error"
     text = f"Peer {operation.target} {verb} terminated ({operation.action}) by {by} on behalf of"
     log(sim, node, "handle_fence_notification", f"{text} {operation.client}@{operation.origin}: {outcome}")
 

@@ -189,7 +189,12 @@ def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, in
             failure = parse_name(name)
             if failure and failure.is_count:
                 resource = failure.resource.partition(":")[0]
-                number = INFINITY if value == "INFINITY" else int(value) if is_number(value) else 0
+                if value == "INFINITY":
+                    number = INFINITY
+                elif is_number(value):
+                    number = int(value)
+                else:
+                    number = 0
                 if number:
                     by_node = counts.setdefault(resource, {})
                     by_node[node] = min(INFINITY, by_node.get(node, 0) + number)

@@ -132,7 +132,12 @@ def _merge_inputs(action: Action) -> None:
 def build_graph_action(plan: ActionPlan, action: Action) -> GraphAction:
     """Convert a scheduled action to a `GraphAction`."""
     pseudo = bool(action.flags & PSEUDO)
-    kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
+    if pseudo:
+        kind = "pseudo_event"
+    elif action.task in _CLUSTER_TASKS:
+        kind = "crm_event"
+    else:
+        kind = "rsc_op"
     node = action.node if not pseudo or action.task == "stonith" else None
     router = find_router_node(action) if node is not None else None
     history_key = _get_history_key(action)

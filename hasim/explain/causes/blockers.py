@@ -211,7 +211,12 @@ class BlockerSearch:
             yield self.lost_nodes.blame_unclean(node)
         elif not node.online:
             problem = self.facts.missing_nodes.get(node.name)
-            key = "pending" if node.pending else f"offline-{problem}" if problem else "offline"
+            if node.pending:
+                key = "pending"
+            elif problem:
+                key = f"offline-{problem}"
+            else:
+                key = "offline"
             yield Cause(key, {}, start.edit, nodes, self.lost_nodes.suggest_rejoin(node))
         elif node.shutting_down:
             yield Cause("shutting-down", {}, start.edit, nodes, (start,))
@@ -311,7 +316,12 @@ class BlockerSearch:
         promoted = any(
             location.id == constraint.id and location.role is Role.PROMOTED for location in self.cluster.locations
         )
-        kind = "promotion-ban" if promoted else "cli-ban" if constraint.id.startswith("cli-") else "location"
+        if promoted:
+            kind = "promotion-ban"
+        elif constraint.id.startswith("cli-"):
+            kind = "cli-ban"
+        else:
+            kind = "location"
         fields = {"id": constraint.id, "resource": owner.top.configured_id}
         if kind == "location" and cause.score > -INFINITY:
             kind, fields = "location-negative", fields | {"score": str(cause.score)}

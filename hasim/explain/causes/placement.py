@@ -114,7 +114,14 @@ def explain_placement(
     restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
     if restart or recovers:
         parts = [restart] if restart and not failed else parts[:1]
-    situation = "moves" if old_nodes else "restarts" if restart or recovers else "starts" if new_nodes else "running"
+    if old_nodes:
+        situation = "moves"
+    elif restart or recovers:
+        situation = "restarts"
+    elif new_nodes:
+        situation = "starts"
+    else:
+        situation = "running"
     if old_nodes and not new_nodes:
         situation = "instance.leaves"
     staying = [node for node in state.planned if node in state.current]

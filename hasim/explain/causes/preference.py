@@ -51,7 +51,12 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
 
     def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
         fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
-        id_ = "" if term is None else "resource-stickiness" if term.kind is CauseKind.STICKINESS else term.id
+        if term is None:
+            id_ = ""
+        elif term.kind is CauseKind.STICKINESS:
+            id_ = "resource-stickiness"
+        else:
+            id_ = term.id
         constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
         fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
         depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
@@ -71,7 +76,12 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     elif promoted or search.cluster.options.placement_strategy != "default":
         yield build("equal")
     else:
-        yield build("equal-stays" if stays else "equal-balanced" if is_current else "equal-starts")
+        if stays:
+            yield build("equal-stays")
+        elif is_current:
+            yield build("equal-balanced")
+        else:
+            yield build("equal-starts")
 
 
 def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> list[ScoreCause]:

@@ -128,7 +128,12 @@ def _build_error(
     cluster: WorkingSet, option: _Option, intended: _Option, *, is_certain: bool = True, choices: str = ""
 ) -> ConfigError:
     is_in_place = (option.place, option.owner) == (intended.place, intended.owner)
-    kind = "value" if choices else "misspelled" if is_in_place else "misplaced"
+    if choices:
+        kind = "value"
+    elif is_in_place:
+        kind = "misspelled"
+    else:
+        kind = "misplaced"
     owner = option.owner.configured_id if option.owner else ""
     affected = [option.owner] if option.owner else cluster.resources if intended.place != "property" else []
     # A parameter that is also set correctly cannot be the reason for a failure.

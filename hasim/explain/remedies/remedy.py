@@ -29,7 +29,12 @@ class SideEffect:
 
     def describe(self, lang: str = "en") -> str:
         """Return the effect as a clause in the language `lang`."""
-        key = "moves" if self.before and self.after else "starts" if self.after else "stops"
+        if self.before and self.after:
+            key = "moves"
+        elif self.after:
+            key = "starts"
+        else:
+            key = "stops"
         return translate(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
 
 

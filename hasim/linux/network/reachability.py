@@ -149,7 +149,9 @@ def get_source_address(sim: MutableWorld, node: str, address: str) -> str:
     if address.startswith("127."):
         return "127.0.0.1"
     own = sim.machines[node].addresses
-    return address if address in own else (own[0] if own else "")
+    if address in own:
+        return address
+    return own[0] if own else ""
 
 
 def connect(sim: MutableWorld, node: str, address: str, port: int) -> str | ConnectFailure:

@@ -139,7 +139,12 @@ def _build_databases(os: OsProfile, product: str, version: str) -> list[Package]
         files = {"/etc/my.cnf": f"{settings}\n!includedir /etc/my.cnf.d\n", "/etc/my.cnf.d/server.cnf": "[mysqld]\n"}
     else:
         files = {"/etc/my.cnf": "!includedir /etc/my.cnf.d\n", f"/etc/my.cnf.d/{product}-server.cnf": settings}
-    unit = "mariadb" if is_mariadb else "mysql" if is_debian else "mysqld"
+    if is_mariadb:
+        unit = "mariadb"
+    elif is_debian:
+        unit = "mysql"
+    else:
+        unit = "mysqld"
     program = "/usr/sbin/mariadbd" if is_renamed else "/usr/sbin/mysqld"
     name = product if os.family == "suse" else f"{product}-server"
     summary = f"{'MariaDB' if is_mariadb else 'MySQL'} database server"

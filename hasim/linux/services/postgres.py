@@ -185,7 +185,12 @@ def _rank_standbys(rows: list[StandbyStatus], setting: str) -> list[StandbyStatu
     for priority, name in enumerate(names, 1):
         for index, row in enumerate(ranked):
             if not row.sync_priority and name in ("*", row.application_name.lower()):
-                state = "quorum" if method == "any" else "sync" if count > 0 else "potential"
+                if method == "any":
+                    state = "quorum"
+                elif count > 0:
+                    state = "sync"
+                else:
+                    state = "potential"
                 ranked[index] = row._replace(sync_priority=1 if method == "any" else priority, sync_state=state)
                 count -= 1
     return ranked

@@ -306,7 +306,12 @@ class _Parser(ConditionParser):
                 if target.text
                 else word_parser.ShellSyntaxError("syntax error near unexpected token `newline'")
             )
-        fd = token.fd if token.fd is not None else (0 if operator.startswith("<") else 1)
+        if token.fd is not None:
+            fd = token.fd
+        elif operator.startswith("<"):
+            fd = 0
+        else:
+            fd = 1
         if operator in ("<<", "<<-"):
             self.numbers += 1
             literal = any(isinstance(part, syntax_tree.LiteralText) and part.quoted for part in target.word)

@@ -189,5 +189,10 @@ class Tty:
 
 def format_echo(prompt: str, line: str, *, echo: bool = True) -> str:
     """Return the text that remains on the screen after a line or control key is typed at a prompt."""
-    shown = "^C" if line == CTRL_C else line if echo and line != CTRL_D else ""
+    if line == CTRL_C:
+        shown = "^C"
+    elif echo and line != CTRL_D:
+        shown = line
+    else:
+        shown = ""
     return f"{prompt}{shown}\n" if prompt or line != CTRL_D else ""

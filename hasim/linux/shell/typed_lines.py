@@ -62,6 +62,11 @@ def format_paste_hint(text: str, lang: str, *, has_failed: bool) -> str:
         return translate(f"paste-hint.{'crm-prompt' if 'crm(' in prompt[1] else 'prompt'}", lang, prompt=prompt[1])
     command = _JAPANESE.sub("", _LITERAL.sub("", text.partition("<<")[0]))
     if found := next((char for char in command if char in _LOOKALIKES), ""):
-        key = "space" if found.isspace() else "dash" if found == "\u2013" else "character"
+        if found.isspace():
+            key = "space"
+        elif found == "\u2013":
+            key = "dash"
+        else:
+            key = "character"
         return translate(f"paste-hint.{key}", lang, found=found, code=f"U+{ord(found):04X}", plain=_LOOKALIKES[found])
     return ""

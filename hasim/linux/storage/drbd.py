@@ -54,7 +54,9 @@ class DrbdReplica:
     @property
     def disk_state(self) -> str:
         """The disk state as ``drbdadm`` reports it."""
-        return "UpToDate" if self.up_to_date else "Inconsistent" if self.generations == (0,) else "Outdated"
+        if self.up_to_date:
+            return "UpToDate"
+        return "Inconsistent" if self.generations == (0,) else "Outdated"
 
 
 def get_state_path(resource: str) -> str:

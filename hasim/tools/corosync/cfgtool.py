@@ -99,7 +99,12 @@ def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool 
     others = [context.sim.network.addresses[name] for _, name in states if name != context.node]
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
     for link in range(count_links(context.sim, context.node)):
-        address = _get_local_id(context, link) if link else corosync.bind_address if knet or not others else others[-1]
+        if link:
+            address = _get_local_id(context, link)
+        elif knet or not others:
+            address = corosync.bind_address
+        else:
+            address = others[-1]
         text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {address}\n"
         if brief:
             text += f"\tstatus\t= {''.join(BRIEF[_get_link_state(context, name, link)] for _, name in states)}\n"

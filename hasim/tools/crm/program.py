@@ -86,7 +86,9 @@ def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
 def _format_unpack_error(count: int) -> str:
     """Return Python's error message for unpacking `count` values into two, as crm shows it, or "" if `count` is 2."""
     few = f"not enough values to unpack (expected 2, got {count})"
-    return "" if count == 2 else few if count < 2 else "too many values to unpack (expected 2)"
+    if count == 2:
+        return ""
+    return few if count < 2 else "too many values to unpack (expected 2)"
 
 
 def _split(arguments: list[str]) -> tuple[list[str], list[str]]:

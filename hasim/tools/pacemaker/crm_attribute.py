@@ -165,9 +165,12 @@ def _update(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: Attrib
         _report_multiple(context, parsed, matches, parsed.get("name"))
         choose = "Please choose from one of the matches below and supply the 'id' with --attr-id"
         return context.fail(f"crm_attribute: {choose}", 109)
-    names = (
-        [match.pair.get("name") or "" for match in matches] if matches else [name] if "pattern" not in parsed else []
-    )
+    if matches:
+        names = [match.pair.get("name") or "" for match in matches]
+    elif "pattern" not in parsed:
+        names = [name]
+    else:
+        names = []
     for attribute in names:
         if place.scope == "status" and context.cluster.live and not place.utilization:
             context.cluster.update_attribute(node, attribute, value)

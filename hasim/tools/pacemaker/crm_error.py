@@ -33,7 +33,9 @@ def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 def _parse_leading_int(word: str) -> int:
     digits = re.match(r"\s*[+-]?\d+", word)
-    return int(digits[0]) if digits else 0 if not word else _NO_NUMBER
+    if digits:
+        return int(digits[0])
+    return 0 if not word else _NO_NUMBER
 
 
 def _select_table(parsed: ParsedArgs) -> dict[int, list[str]]:

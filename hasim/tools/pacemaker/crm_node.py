@@ -67,7 +67,10 @@ def _print_name_for_id(context: ProgramContext, members: list[ClusterMember], id
     name = next((member.name for member in members if str(member.node_id) == id), None)
     if context.dialect.misreads_large_node_ids:
         number = int(id) if id.isdecimal() else 0
-        name = context.node if not number else None if number > _INT32_MAX else name
+        if not number:
+            name = context.node
+        elif number > _INT32_MAX:
+            name = None
         if name is None:
             return context.fail("Node is not known to cluster", 68)
     if name is None:

@@ -103,7 +103,12 @@ def _validate_parameters(context: ProgramContext, parsed: ParsedArgs, agent: str
         text += f"ERROR:root:{error}\n\n" if unknown else ""
         text += format_errors([error], datetime.fromtimestamp(context.now, context.timezone))
     # Pacemaker reports any failure that mentions a timeout as a timeout.
-    code, status = (0, 0) if not errors else (-62, _TIMED_OUT) if "timeout" in text else (-201, 1)
+    if not errors:
+        code, status = 0, 0
+    elif "timeout" in text:
+        code, status = -62, _TIMED_OUT
+    else:
+        code, status = -201, 1
     context.out(f"Validation of {agent} {'failed' if errors else 'succeeded'}\n" + (f"{text}\n" if text else ""))
     output = (Element("output", {"source": "stderr"}, (), text),) if text else ()
     command = Element("command", {"code": str(code)}, output)
@@ -140,7 +145,9 @@ def _list_targets(context: ProgramContext, access: FencerClient, parsed: ParsedA
 
 def _query(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
     problem = access.fence_device_problem(parsed.get("query"))
-    return _NO_DEVICE if problem is None else 1 if problem else 0
+    if problem is None:
+        return _NO_DEVICE
+    return 1 if problem else 0
 
 
 def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:

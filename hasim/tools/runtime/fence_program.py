@@ -101,7 +101,12 @@ def _parse_options(name: str, arguments: Sequence[str]) -> dict[str, str]:
         option, equals, value = word.removeprefix("--").partition("=")
         option = option.replace("-", "_")
         if word.startswith("--") and metadata and option in metadata.parameters.keys() - {"help", "version"}:
-            parameters[option] = value if equals else "1" if option in _LONG_FLAGS else next(words, "")
+            if equals:
+                parameters[option] = value
+            elif option in _LONG_FLAGS:
+                parameters[option] = "1"
+            else:
+                parameters[option] = next(words, "")
         elif word.startswith("-") and word[1:2] in _SHORT_OPTIONS:
             parameters[_SHORT_OPTIONS[word[1]]] = word[2:] or next(words, "")
         elif not word.startswith("-") or word[1:].strip(_SHORT_FLAGS):

@@ -345,7 +345,12 @@ class EventCaptioner:
 def caption_failure(resource: str, node: str, failures: int, context: CaptionContext) -> Caption:
     """Caption a failed monitor that raised the fail count to `failures`."""
     limit = context.thresholds.get(resource)
-    key = "detected.no_threshold" if not limit else "detected" if failures < limit else "detected.threshold"
+    if not limit:
+        key = "detected.no_threshold"
+    elif failures < limit:
+        key = "detected"
+    else:
+        key = "detected.threshold"
     return Caption(key, RESULT, (resource,), (node,), {"failures": failures, "limit": limit})
 
 

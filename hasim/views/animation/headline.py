@@ -156,9 +156,19 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
         elif key == "fenced.confirmed" and down.issuperset(caption.nodes):
             priority = HINT
         elif key.startswith(REACTION_KEYS):
-            priority = MINOR if is_secondary else REACTION if has_cause else CAUSE
+            if is_secondary:
+                priority = MINOR
+            elif has_cause:
+                priority = REACTION
+            else:
+                priority = CAUSE
         elif caption.key in MONITOR_KEYS:
-            priority = MINOR if is_secondary else HINT if has_cause else CAUSE
+            if is_secondary:
+                priority = MINOR
+            elif has_cause:
+                priority = HINT
+            else:
+                priority = CAUSE
         elif key.startswith("split") or (key in ("contact_lost", "node_left", "attribute") and not has_cause):
             priority = MINOR if has_cause else CAUSE
         else:

@@ -159,13 +159,10 @@ def _caption_element(element: Element, make: Callable[..., Caption], *, new: boo
         rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
         resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
         if is_cli_constraint(element) and node:
-            key = (
-                ("ban" if new else "ban_removed")
-                if element.id.startswith("cli-ban")
-                else "move_requested"
-                if new
-                else "cleared"
-            )
+            if element.id.startswith("cli-ban"):
+                key = "ban" if new else "ban_removed"
+            else:
+                key = "move_requested" if new else "cleared"
             return make(key, resources=(resource,), nodes=(node,))
         kind = element.tag.removeprefix("rsc_")
         return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})

@@ -127,7 +127,12 @@ class SapHana(HanaAgent):
         """Update the promotion score and the replication state."""
         mode = self._mode(call)
         synced = mode == PRIMARY or (mode == SECONDARY and self._is_in_sync(call))
-        state = "PRIM" if mode == PRIMARY else "SOK" if synced else "SFAIL"
+        if mode == PRIMARY:
+            state = "PRIM"
+        elif synced:
+            state = "SOK"
+        else:
+            state = "SFAIL"
         self._publish(call, "sync_state", state)
         score = SCORES[mode] if synced or mode == UNREGISTERED else DISCONNECTED_SCORE
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)

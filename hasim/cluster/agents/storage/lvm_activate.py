@@ -80,7 +80,11 @@ class LvmActivate(ResourceAgent):
         return self._check_setup(call, group) or group
 
     def _mode(self, group: VolumeGroup) -> str:
-        return "lvmlockd" if group.lock_type else "system_id" if group.system_id else "tagging" if group.tags else ""
+        if group.lock_type:
+            return "lvmlockd"
+        if group.system_id:
+            return "system_id"
+        return "tagging" if group.tags else ""
 
     def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
         """Return an error if lvm.conf or the daemons do not match the access mode."""

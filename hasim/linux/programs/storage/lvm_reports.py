@@ -51,7 +51,9 @@ def format_size(mib: int) -> str:
 
 
 def _vg_attr(row: ReportRow) -> str:
-    return "wz--ns" if row.volume_group.lock_type else "wz--nc" if row.volume_group.clustered else "wz--n-"
+    if row.volume_group.lock_type:
+        return "wz--ns"
+    return "wz--nc" if row.volume_group.clustered else "wz--n-"
 
 
 def _lv_attr(row: ReportRow) -> str:

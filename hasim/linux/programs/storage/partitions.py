@@ -128,7 +128,9 @@ def _parse_position(text: str, size: int, unit: str) -> int:
 
 def _format_decimal(mib: int) -> str:
     size = mib * _MIB
-    return f"{size / 1e9:.1f}GB" if size >= 1e10 else f"{size / 1e6:.0f}MB" if size >= 1e7 else f"{size / 1e3:.0f}kB"
+    if size >= 1e10:
+        return f"{size / 1e9:.1f}GB"
+    return f"{size / 1e6:.0f}MB" if size >= 1e7 else f"{size / 1e3:.0f}kB"
 
 
 def _format_parted_table(editor: TableEditor) -> str:

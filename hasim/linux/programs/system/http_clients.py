@@ -151,13 +151,12 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
     quiet = parsed.has("q", "quiet")
     host, port, answer = _fetch(context, url)
     if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
-        reason = (
-            "unable to resolve host address"
-            if answer is None
-            else str(answer)
-            if isinstance(answer, ConnectFailure)
-            else "timed out"
-        )
+        if answer is None:
+            reason = "unable to resolve host address"
+        elif isinstance(answer, ConnectFailure):
+            reason = str(answer)
+        else:
+            reason = "timed out"
         if reason == "timed out":
             context.wait(float(parsed.get("T") or parsed.get("timeout") or 60))
         if not quiet:

@@ -183,7 +183,12 @@ def ufw(context: MachineContext, arguments: list[str]) -> int:
         policy, message = _UFW_TARGETS[words[0]], f"Default incoming policy changed to '{words[0]}'"
     else:
         rules = _edit_ufw_rules(rules, [verb, *words])
-        message = "Rules updated" if enabled != "yes" else "Rule deleted" if verb == "delete" else "Rule added"
+        if enabled != "yes":
+            message = "Rules updated"
+        elif verb == "delete":
+            message = "Rule deleted"
+        else:
+            message = "Rule added"
     machine = context.machine.with_file(
         firewall.UFW_CONF, f"ENABLED={enabled}\nDEFAULT_INPUT_POLICY={policy}\n", now=context.now
     )
@@ -196,7 +201,12 @@ def ufw(context: MachineContext, arguments: list[str]) -> int:
 
 def _edit_ufw_rules(rules: list[FilterRule], words: list[str]) -> list[FilterRule]:
     verb = words.pop(0) if words[0] in ("delete", "insert", "prepend") else ""
-    index = int(words.pop(0)[:9]) - 1 if words and words[0].isdecimal() else 0 if verb else len(rules)
+    if words and words[0].isdecimal():
+        index = int(words.pop(0)[:9]) - 1
+    elif verb:
+        index = 0
+    else:
+        index = len(rules)
     if verb == "delete" and not words:
         if not 0 <= index < len(rules):
             raise CommandUsageError(f"ERROR: Could not find rule '{index + 1}'")

@@ -341,7 +341,12 @@ def _send_packets(context: MachineContext, parsed: ParsedOptions, host: str, add
             if "q" not in parsed:
                 sender = _format_sender(context, source, is_numeric)
                 context.out(f"From {sender} icmp_seq={number} Destination Host Unreachable\n")
-        pause = interval if number < count else 0 if received == number else timeout
+        if number < count:
+            pause = interval
+        elif received == number:
+            pause = 0
+        else:
+            pause = timeout
         if deadline is not None:
             pause = min(pause, (deadline - context.sim.time) / 1000)
         context.wait(pause)

@@ -177,7 +177,12 @@ def _list_devices(context: MachineContext) -> int:
     unplugged = context.node in context.sim.network.unplugged
     rows = []
     for interface in _list_ethernet_interfaces(context):
-        state = "unavailable" if unplugged or not interface.up else "connected" if interface.active else "disconnected"
+        if unplugged or not interface.up:
+            state = "unavailable"
+        elif interface.active:
+            state = "connected"
+        else:
+            state = "disconnected"
         rows.append((interface.name, "ethernet", state, interface.name if state == "connected" else "--"))
     return _print(context, [("DEVICE", "TYPE", "STATE", "CONNECTION"), *rows, ("lo", "loopback", "unmanaged", "--")])
 

@@ -103,7 +103,9 @@ def _comm(process: Process) -> str:
 
 
 def _state(process: Process) -> str:
-    return "T" if process.stopped else "Ss" if process.parent == 1 else "S"
+    if process.stopped:
+        return "T"
+    return "Ss" if process.parent == 1 else "S"
 
 
 def _format_start_time(context: MachineContext, process: Process) -> str:
@@ -222,7 +224,12 @@ def pgrep(context: MachineContext, arguments: list[str]) -> int:
         return int(not matches)
     lines = []
     for process in matches:
-        text = f" {process.command}" if "a" in parsed else f" {_comm(process)}" if "l" in parsed else ""
+        if "a" in parsed:
+            text = f" {process.command}"
+        elif "l" in parsed:
+            text = f" {_comm(process)}"
+        else:
+            text = ""
         lines.append(f"{process.pid}{text}")
     if lines:
         context.out((parsed.get("d") or "\n").join(lines) + "\n")

@@ -175,7 +175,8 @@ _ACTIONS = {"start": systemd.start, "stop": systemd.stop, "restart": systemd.res
 def _refuses_manual_request(context: MachineContext, verb: str, name: str) -> bool:
     """Return whether the unit refuses manual start or stop, as sbd does."""
     unit = systemd.get_unit_file(context.machine, name)
-    keys = ("RefuseManualStart",) if verb == "start" else ("RefuseManualStop",) if verb == "stop" else _BOTH_REFUSALS
+    refusals: dict[str, tuple[str, ...]] = {"start": ("RefuseManualStart",), "stop": ("RefuseManualStop",)}
+    keys = refusals.get(verb, _BOTH_REFUSALS)
     return unit is not None and any(unit.get("Unit", key).lower() in ("true", "yes", "on", "1") for key in keys)
 
 
@@ -373,7 +374,9 @@ def _is_active(context: MachineContext, parsed: ParsedOptions, verb: str, names:
             exists = systemd.get_unit_file(context.machine, name) is not None or not context.dialect.has_systemd_219
             context.out(f"{state if exists else 'unknown'}\n")
     hit = any(state == expected for state in states)
-    return 0 if hit else 1 if verb == "is-failed" else 3
+    if hit:
+        return 0
+    return 1 if verb == "is-failed" else 3
 
 
 def _is_enabled(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:

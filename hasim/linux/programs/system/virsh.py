@@ -121,7 +121,10 @@ def _signal(context: MachineContext, name: str, signal: int) -> None:
 
 def _state(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     process = find_process(context.machine, _get_domain(context, rest))
-    context.out(f"{'shut off' if process is None else 'paused' if process.stopped else 'running'}\n\n")
+    if process is None:
+        context.out("shut off\n\n")
+    else:
+        context.out("paused\n\n" if process.stopped else "running\n\n")
 
 
 def _dump(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:

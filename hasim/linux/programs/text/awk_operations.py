@@ -119,7 +119,9 @@ def calculate(operator: str, left: float, right: float) -> float:
         return left - right * int(left / right)
     if operator == "^":
         return power(left, right)
-    return left * right if operator == "*" else left + right if operator == "+" else left - right
+    if operator == "*":
+        return left * right
+    return left + right if operator == "+" else left - right
 
 
 def build_arithmetic(operator: str, left: Expression, right: Expression) -> Expression:

@@ -109,7 +109,12 @@ def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:
 
 def _print_normal(context: MachineContext, old: list[str], new: list[str], changes: list[_Change]) -> None:
     for first, last, start, end in changes:
-        letter = "a" if first == last else "d" if start == end else "c"
+        if first == last:
+            letter = "a"
+        elif start == end:
+            letter = "d"
+        else:
+            letter = "c"
         left = _format_range(first, last) if letter != "a" else str(first)
         right = _format_range(start, end) if letter != "d" else str(start)
         context.out(f"{left}{letter}{right}\n")

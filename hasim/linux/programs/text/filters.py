@@ -164,7 +164,12 @@ def wc(context: MachineContext, arguments: list[str]) -> int:
     ]
     columns = columns or [0, 1, 3]
     single = len(columns) == 1 and len(rows) == 1
-    width = 1 if single else 7 if not parsed.operands or "-" in parsed.operands else len(str(total[3]))
+    if single:
+        width = 1
+    elif not parsed.operands or "-" in parsed.operands:
+        width = 7
+    else:
+        width = len(str(total[3]))
     for name, counts in rows:
         context.out(" ".join(f"{counts[index]:{width}d}" for index in columns) + (f" {name}" if name else "") + "\n")
     return status
@@ -327,7 +332,9 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
         inside = (char in first) != inverted
         if inside and delete:
             continue
-        new = (second[-1] if inverted else table[char]) if inside and second else char
+        new = char
+        if inside and second:
+            new = second[-1] if inverted else table[char]
         held = new in squeezed if second or not inverted else inside
         if squeeze and held and result and result[-1] == new:
             continue

@@ -31,7 +31,10 @@ def apply_conf(conf: CorosyncConf, hosts: list[Host], *, reload: bool = True) ->
     """Update the vote settings, write corosync.conf to all hosts, and trigger a reload from the first host."""
     nodes, has_device = conf.count("nodelist.node"), bool(conf.count("quorum.device"))
     if nodes:
-        votes = (nodes - 1 if conf.get_all("quorum.device.net.algorithm") == ["lms"] else 1) if has_device else 0
+        if has_device:
+            votes = nodes - 1 if conf.get_all("quorum.device.net.algorithm") == ["lms"] else 1
+        else:
+            votes = 0
         conf.set("quorum.device.votes", str(votes))
         conf.set("quorum.expected_votes", str(nodes + votes))
         conf.set("quorum.two_node", str(int(nodes == 2 and not has_device)))
@@ -118,7 +121,12 @@ def init_corosync(dialog: Dialog) -> None:
 
 def _build_conf(name: str, rings: dict[str, str], dialect: Dialect, *, multicast: bool) -> CorosyncConf:
     """Return a configuration without nodes. `rings` maps each local address to its port."""
-    transport = "udp" if multicast else "udpu" if dialect.has_corosync_2 else "knet"
+    if multicast:
+        transport = "udp"
+    elif dialect.has_corosync_2:
+        transport = "udpu"
+    else:
+        transport = "knet"
     totem = {"version": "2", "cluster_name": name, "clear_node_high_bit": "yes", "transport": transport, **_TIMING}
     if dialect.has_corosync_2 or not multicast:  # Corosync 3 encrypts only with knet.
         totem |= {"crypto_hash": "sha1", "crypto_cipher": "aes256"}

@@ -78,9 +78,12 @@ def _format_resources(report: status_report.StatusReport) -> list[str]:
     if style.by_node and not style.inactive:
         return []
     lines = render_entries(build_resource_entries(report.cluster, style), style.dialect)
-    title = (
-        "Inactive resources" if style.by_node else "Full list of resources" if style.inactive else "Active resources"
-    )
+    if style.by_node:
+        title = "Inactive resources"
+    elif style.inactive:
+        title = "Full list of resources"
+    else:
+        title = "Active resources"
     return ["", f"{title}:", "", *lines] if lines else ["", status_report.format_no_resources(style), ""]
 
 

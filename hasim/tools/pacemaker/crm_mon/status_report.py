@@ -121,7 +121,12 @@ def _add_resources(node: Node, report: StatusReport) -> ListEntry | None:
 
 def format_no_resources(style: DisplayOptions) -> str:
     """Return the text for an empty resource list."""
-    which = "inactive " if style.by_node else "" if style.inactive else "active "
+    if style.by_node:
+        which = "inactive "
+    elif style.inactive:
+        which = ""
+    else:
+        which = "active "
     return f"No {which}resources"
 
 

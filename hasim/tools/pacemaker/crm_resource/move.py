@@ -185,7 +185,12 @@ def _ban(run: Invocation, resource_id: str, node: Node, until: str, promoted: bo
 def _build_constraint(run: Invocation, id: str, resource_id: str, node: Node, until: str, promoted: bool) -> Element:
     preferred = id.startswith("cli-prefer-")
     score = "INFINITY" if preferred else "-INFINITY"
-    role = "Started" if not promoted else "Master" if run.dialect.has_master_role_names else "Promoted"
+    if not promoted:
+        role = "Started"
+    elif run.dialect.has_master_role_names:
+        role = "Master"
+    else:
+        role = "Promoted"
     head = {"id": id, "rsc": resource_id, "role": role}
     if not until:
         return Element("rsc_location", head | {"node": node.name, "score": score})

@@ -253,7 +253,12 @@ class _Simulation:
             return
         rows = list(text_output.collect_score_rows(decision, scores=scores, utilization=utilization))
         lines = [text_output.format_score_row(row) for row in rows]
-        name = "utilizations" if not scores else "allocations_utilizations" if utilization else "allocations"
+        if not scores:
+            name = "utilizations"
+        elif utilization:
+            name = "allocations_utilizations"
+        else:
+            name = "allocations"
         self.content.append(Element(name, {}, tuple(text_output.build_score_element(row) for row in rows)))
         if self.quiet:
             self.context.out("".join(f"{line}\n" for line in ["", *lines]))

@@ -123,7 +123,12 @@ def is_selected(resource: Resource, style: DisplayOptions) -> bool:
 def _list_state_flags(resource: Resource, style: DisplayOptions) -> list[str]:
     disabled = ["disabled"] if is_disabled(resource) else []
     if style.dialect.uses_extended_status_format:
-        unmanaged = ["maintenance"] if resource.maintenance else [] if resource.managed else ["unmanaged"]
+        if resource.maintenance:
+            unmanaged = ["maintenance"]
+        elif resource.managed:
+            unmanaged = []
+        else:
+            unmanaged = ["unmanaged"]
         return disabled + unmanaged
     unmanaged = [] if resource.managed else ["unmanaged"]
     return unmanaged if style.dialect.uses_legacy_status_format else unmanaged + disabled

@@ -70,7 +70,9 @@ def _get_health_sign(value: str) -> int:
 def format_node_status(node: Node) -> str:
     """Return the text for a node's state, which is shown after its name."""
     if node.unclean:
-        return f"UNCLEAN ({'online' if node.online else 'pending' if node.pending else 'offline'})"
+        if node.online:
+            return "UNCLEAN (online)"
+        return "UNCLEAN (pending)" if node.pending else "UNCLEAN (offline)"
     if node.pending:
         return "pending"
     if node.standby_on_fail and node.online:

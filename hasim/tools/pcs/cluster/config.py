@@ -207,7 +207,9 @@ def _describe_node(node: ConfSection) -> dict[str, object]:
 
 
 def _get_address_type(address: str) -> str:
-    return "IPv6" if ":" in address else "IPv4" if address.replace(".", "").isdecimal() else "FQDN"
+    if ":" in address:
+        return "IPv6"
+    return "IPv4" if address.replace(".", "").isdecimal() else "FQDN"
 
 
 @command(

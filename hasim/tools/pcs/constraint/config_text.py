@@ -60,7 +60,8 @@ def _format_date_lines(expression: Element, with_ids: bool) -> list[str]:
         return [" ".join(["Expression:", *_format_id(expression, with_ids)]), *_indent([inner])]
     start, end = expression.get("start"), expression.get("end")
     parts = ["Expression:", "date", operation]
-    parts += [start, "to"] if start and operation == "in_range" else [start] if start else []
+    if start:
+        parts += [start, "to"] if operation == "in_range" else [start]
     parts += [end] if end else []
     if operation != "in_range" or duration is None:
         return [" ".join([*parts, *_format_id(expression, with_ids)])]
@@ -166,7 +167,8 @@ def _format_date_words(expression: Element) -> list[str]:
     start, end = expression.get("start"), expression.get("end")
     operation = expression.get("operation") or ""
     words = ["date", operation]
-    words += [start, "to"] if start and operation == "in_range" else [start] if start else []
+    if start:
+        words += [start, "to"] if operation == "in_range" else [start]
     words += [end] if end else []
     return [*words, "duration", *_format_options(duration)] if duration is not None else words
 
@@ -191,7 +193,12 @@ def format_order(element: Element, *, with_ids: bool) -> str:
     """Format an ordering constraint between two resources on one line."""
     given = element.attributes
     kind, score = given.get("kind", ""), given.get("score", "")
-    strength = f"(kind:{kind})" if kind else f"(score:{score})" if score else "(kind:Mandatory)"
+    if kind:
+        strength = f"(kind:{kind})"
+    elif score:
+        strength = f"(score:{score})"
+    else:
+        strength = "(kind:Mandatory)"
     words = [given.get("first-action", ""), given.get("first", ""), "then", given.get("then-action", "")]
     words += [given.get("then", ""), strength]
     if "symmetrical" in given and not is_true(given["symmetrical"]):

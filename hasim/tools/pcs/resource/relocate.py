@@ -158,7 +158,12 @@ def _relocate(run: Invocation, words: list[str], *, dry: bool) -> None:
     problem = ""
     if not dry:
         status, text = run.run_program("crm_resource", "--wait")
-        problem = "" if status == 0 else "waiting timeout" if status == 124 else text.strip()
+        if status == 0:
+            problem = ""
+        elif status == 124:
+            problem = "waiting timeout"
+        else:
+            problem = text.strip()
         if problem:
             run.err(f"Error: {problem}")
         cib = run.cib
