@@ -177,7 +177,7 @@ class Session(Replay):
         nodes: Sequence[str] | None = None,
         corosync_conf: str | bytes | PathLike[str] | None = None,
         dialect: str | None = None,
-        lang: str = "en",
+        lang: str | None = None,
         **options: Any,
     ) -> Self:
         r"""Create a running cluster from an existing configuration.
@@ -198,8 +198,9 @@ class Session(Replay):
             By default, these come from pcs commands or output in `source`, or else from the release's defaults.
         dialect : {"1.1", "2.1", "3.0"}, optional
             By default, inferred from `source`.
-        lang : {"en", "ja"}, default "en"
-            Language of explanations and errors. Command output is not translated.
+        lang : {"en", "ja"}, optional
+            Language of explanations and errors. By default, that of a `Cluster`, or else "en".
+            Command output is not translated.
         **options
             Passed to `Session`, for example `start` or `timezone`.
 
@@ -232,6 +233,8 @@ class Session(Replay):
         """
         from hasim.importers.loader import import_config, warn_about_differences
 
+        if lang is None:
+            lang = source.lang if isinstance(source, Cluster) else "en"
         if isinstance(source, Cluster):
             source = copy(source)
             source.heal()

@@ -100,7 +100,7 @@ class Cluster:
         >>> cluster.resources[0].stickiness
         100
         """
-        self._convert_names([id])
+        (id,) = self._convert_names([id])
         meta = {
             "migration-threshold": self._format_score(migration_threshold, minimum=0),
             "resource-stickiness": self._format_score(stickiness),
@@ -119,7 +119,7 @@ class Cluster:
         >>> cluster.running()
         {'vip': ['a'], 'web': ['a']}
         """
-        self._convert_names([id])
+        (id,) = self._convert_names([id])
         cib, resources = self.cib(), [self._get_resource(name) for name in self._convert_names(members)]
         for resource in resources:
             if resource.parent or not isinstance(resource, Primitive):
@@ -397,7 +397,9 @@ class Cluster:
         self._update({self._main: cib.with_root_attributes({"epoch": str(cib.version[1] + 1)})})
 
     def _add_constraint(self, tag: str, resources: dict[str, str], **options: str) -> None:
-        cib, names = self.cib(), self._convert_names(self._get_resource(name).id for name in resources.values())
+        cib, names = self.cib(), [self._get_resource(name).id for name in resources.values()]
+        if len(set(names)) < len(names):
+            raise self._create_error("name_in_use", name=names[0])
         id = "-".join([tag, *names, *([options["node"]] if "node" in options else [])])
         id = next(each for each in chain([id], (f"{id}-{number}" for number in count(1))) if not cib.by_id(each))
         self._configure(_append(cib, "constraints", Element(f"rsc_{tag}", {"id": id, **resources, **options})))
@@ -435,7 +437,7 @@ class Cluster:
                 raise self._create_error("invalid_name", name=name)
             if name.lower() in map(str.lower, names[:index]):
                 raise self._create_error("name_in_use", name=name)
-        return names
+        return list(map(str, names))  # NumPy strings would show their type in the results.
 
     def _format_score(self, score: float, minimum: float = -inf) -> str:
         is_integer = isinstance(score, Real) and (abs(score) == inf or score % 1 == 0)

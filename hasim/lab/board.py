@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from hasim.core.cluster import Cluster
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -54,6 +55,8 @@ class Board:
 
     Raises
     ------
+    TypeError
+        If `session` is a `Cluster`. Convert it with `Session.from_config`.
     SessionError
         If `script` has an invalid input or was written for another scenario.
 
@@ -79,6 +82,8 @@ class Board:
         script: ScriptRows | str | Path | None = None,
         title: str = "",
     ) -> None:
+        if isinstance(session, Cluster):
+            raise TypeError(translate("cluster.needs_session", lang or session.lang))
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)

@@ -13,6 +13,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+import numpy as np
 import pytest
 from hypothesis import given, note
 from hypothesis import strategies as st
@@ -186,6 +187,23 @@ def test_move_without_effect_says_why() -> None:
         session.move("httpd", "node2")
     with warnings.catch_warnings(action="error"):
         session.move("httpd", "node2", force=True)
+
+
+def test_numpy_arguments_give_plain_results() -> None:
+    cluster = Cluster(np.array(["a", "b"]))
+    cluster.add_resource(np.str_("web"), stickiness=np.float64(5))
+    assert repr(cluster.running()) == "{'web': ['a']}"
+
+
+def test_resource_names_are_case_sensitive() -> None:
+    cluster = make_example()
+    cluster.add_resource("Web")
+    cluster.add_colocation("Web", "web")
+    assert cluster.running()["Web"] == cluster.running()["web"]
+
+
+def test_session_inherits_language() -> None:
+    assert Session.from_config(Cluster(["a"], lang="ja")).lang == "ja"
 
 
 def test_session_resumes_from_cluster() -> None:
