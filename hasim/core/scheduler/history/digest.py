@@ -10,7 +10,9 @@ from functools import lru_cache
 from hashlib import md5
 
 _EXCLUDED_ATTRIBUTES = frozenset({"id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"})
-_ESCAPES = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"})
+_ESCAPES = str.maketrans(
+    {"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#x0A;", "\t": "&#x09;", "\r": "&#x0D;"}
+)
 
 
 def compute_parameter_digest(
