@@ -27,6 +27,7 @@ from tests.support.cib_strategies import make_settings
 from tests.support.scheduler_oracle import run_real
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*did not move", "ignore:.*another partition")
+RECHECK_SECONDS = 900
 SCORES = (-INFINITY, -70, 30, 200, INFINITY)
 
 
@@ -84,6 +85,8 @@ def compare_with_session(random: Random, log: Callable[[str], None] = note) -> N
         action = choose_action(random, cluster)
         log(f"{cluster} {action}")
         assert apply_action(cluster, *action) == apply_action(session, *action)
+        if cluster.running() != session.running():  # The result of a transition can change the scores.
+            session.wait(3 * RECHECK_SECONDS + 60)
         for node in session.nodes:
             view = session.view(node)
             assert view is not None
