@@ -16,7 +16,7 @@ from hasim.cli.console import (
 )
 from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.class_progress import (
     LearnerProgress,
     SavedSessionFile,
@@ -26,7 +26,6 @@ from hasim.course.grading.class_progress import (
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
-from hasim.i18n import translate
 
 WATCH_INTERVAL_SECONDS = 15
 """Seconds between updates with ``--watch``."""
@@ -66,7 +65,7 @@ def run(args: Namespace) -> ExitStatus:
         while True:
             submissions = find_submissions([args.folder], args.lang, exclude=args.exercises)
             rows = [
-                _summarize_submission(submission, grades, args.lang)
+                _summarize_submission(submission, grades)
                 for submission, grades in zip(submissions, grader.grade_all(submissions), strict=True)
             ]
             if args.watch:
@@ -79,7 +78,7 @@ def run(args: Namespace) -> ExitStatus:
 
 
 def _summarize_submission(
-    submission: LearnerSubmission, grades: Mapping[SubmittedSession, SessionGrade], lang: str
+    submission: LearnerSubmission, grades: Mapping[SubmittedSession, SessionGrade]
 ) -> LearnerProgress:
     """Build a learner's row from the sessions and their grades."""
     now = time.time()
@@ -91,8 +90,9 @@ def _summarize_submission(
         for item in sessions
     ]
     text = newest.text if newest else ""
-    unanswered = translate("grade.no-answer", lang)
     problems = [
-        f"{item.name}: {grade.remark}" for item, grade in grades.items() if grade.remark not in ("", unanswered)
+        f"{item.name}: {grade.remark}"
+        for item, grade in grades.items()
+        if grade.status not in (GradeStatus.GRADED, GradeStatus.UNANSWERED)
     ]
     return replace(summarize_progress(submission.learner, files, text), problems=(*submission.remarks, *problems))

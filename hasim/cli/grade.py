@@ -17,6 +17,7 @@ from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course import load_exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
+from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
@@ -75,7 +76,9 @@ def run(args: Namespace) -> ExitStatus:
     incidents = [ID_PREFIX + name for name in list_incident_ids()]
     built_in = [name for name in (*load_exercises(), *incidents) if name in attempted]
     text = format_gradebook(learners, exam_tasks or list(dict.fromkeys([*built_in, *own])), args.lang)
-    errors = {grade.remark for learner in learners for grade in learner.grades if grade.has_exercise_error}
+    errors = {
+        grade.remark for learner in learners for grade in learner.grades if grade.status is GradeStatus.EXERCISE_ERROR
+    }
     for message in sorted(errors):
         print_error(f"{args.exercises}: {message}")
     status = ExitStatus.INVALID_DATA if errors else ExitStatus.OK

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
+from enum import StrEnum, auto
 from hashlib import blake2b
+from itertools import islice
 
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult, TaskExercise
+from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult
+from hasim.course.quiz import QuizExercise
 from hasim.course.registry import add_exercises, find_attempted_exercise
 from hasim.i18n import translate
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, drop_partial_line
 from hasim.replay.inputs import (
     SOLUTION_KEY,
+    RunAction,
     SessionInput,
     SettleAction,
     WaitAction,
@@ -25,6 +29,19 @@ from hasim.session import Session, SessionError
 
 MAX_INPUTS = 5_000
 """The maximum number of inputs. Longer sessions are rejected without being replayed."""
+MAX_ID_CHARACTERS, MAX_ACTION_CHARACTERS, MAX_REMARK_CHARACTERS = 100, 200, 300
+MAX_ACTIONS, MAX_HINTS = 500, 99
+"""The limits on what a grade repeats from a submission."""
+
+
+class GradeStatus(StrEnum):
+    """Whether a session was graded, or why it was not."""
+
+    GRADED = auto()
+    UNANSWERED = auto()
+    OTHER_VERSION = auto()
+    REJECTED = auto()
+    EXERCISE_ERROR = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +59,8 @@ class SessionGrade:
     goals_met, goals : int
         The number of goals met and the total number of goals.
     points : int
-        100 if solved. Otherwise the net number of goals gained, as a percentage of those initially unmet.
+        100 if solved, or else the percentage of the initially unmet goals that are now met. If they all are, but
+        something else is broken, one of them counts half. Meaningful only if `status` is ``"graded"``.
     misconception : str
         The id of the detected misconception, or ``""``.
     inputs : int
@@ -56,12 +74,29 @@ class SessionGrade:
         Why the session could not be graded, or ``""``.
     is_quiz : bool
         Whether the exercise is a question rather than a task.
-    has_exercise_error : bool
-        Whether ``hasim grade`` could not grade the session because the exercise is defined incorrectly.
+    status : str
+        ``"graded"``, ``"unanswered"``, ``"other_version"`` (made with a version that this one cannot grade),
+        ``"rejected"`` (invalid, altered, or too large), or ``"exercise_error"`` (the exercise is defined incorrectly).
     is_first_answer : bool
         Whether the session holds the first answer that the learner checked. Later answers are then ignored.
     uses_solution : bool
         Whether Show me did part of the work. This does not affect `points`.
+    hints : int
+        The number of hints that the learner asked for. This does not affect `points`.
+    unmet_goals : tuple of (int, str)
+        The number, counted from 1, and the description of each unmet goal of a task.
+    answer, answer_label : str
+        The answer to a question, and the label of that choice.
+    seed : int or None
+        The variant of the task. None in the exam and if the task has no variants.
+    actions : tuple of str
+        The learner's commands, written files, and faults, for finding similar work. Long ones are shortened.
+    version : str
+        The version of hasim that saved the session, or ``""`` if it is unknown.
+    revision : str
+        The revision of the exercise that was used for grading.
+    is_superseded : bool
+        Whether the exercise has changed since that revision.
     """
 
     learner: str
@@ -76,9 +111,28 @@ class SessionGrade:
     fingerprint: str = ""
     remark: str = ""
     is_quiz: bool = False
-    has_exercise_error: bool = False
+    status: GradeStatus = GradeStatus.GRADED
     is_first_answer: bool = False
     uses_solution: bool = False
+    hints: int = 0
+    unmet_goals: tuple[tuple[int, str], ...] = ()
+    answer: str = ""
+    answer_label: str = ""
+    seed: int | None = None
+    actions: tuple[str, ...] = ()
+    version: str = ""
+    revision: str = ""
+    is_superseded: bool = False
+
+
+def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
+    """Return at most `limit` characters of untrusted text, replacing those that cannot be encoded."""
+    return (text if len(text) <= limit else text[: limit - 1] + "…").encode(errors="replace").decode()
+
+
+def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.REJECTED) -> SessionGrade:
+    """Return a copy of `grade` that says why the session has no points."""
+    return replace(grade, status=status, remark=shorten(remark, MAX_REMARK_CHARACTERS))
 
 
 def grade_session(
@@ -127,58 +181,80 @@ def grade_session(
     by_name = add_exercises(own, exam, lang)
     try:
         if text.count("\n") > MAX_INPUTS:
-            return replace(grade, remark=translate("grade.too-many-steps", lang, count=MAX_INPUTS))
+            return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
         header, _ = parse_session_file(text)
-        grade = replace(grade, exercise=str(header.get("exercise", "")))
+        grade = replace(grade, exercise=shorten(str(header.get("exercise", ""))))
         exercise = find_attempted_exercise(header, by_name)
         if exercise is None:
-            return replace(grade, remark=translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
+            return mark_ungraded(grade, translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
         if exercise in own:
             exercise.validate(lang)
         if any(header.get(name) != value for name, value in exercise.setup.metadata.items()):
-            return replace(grade, remark=translate("grade.other-exam", lang, number=exam))
+            return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam))
         localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
         session = Session.loads(localized)
         if not exercise.setup.is_origin_of(session):
-            return replace(grade, remark=translate("grade.wrong-initial-state", lang))
+            return mark_ungraded(grade, translate("grade.wrong-initial-state", lang))
         return _evaluate_session(grade, exercise, session, lang)
     except SessionError as error:
-        return replace(grade, remark=translate("grade.no-session", lang, reason=error))
+        return mark_ungraded(grade, translate("grade.no-session", lang, reason=error))
     except (MemoryError, ExerciseError):
         raise
     except Exception as error:  # Submitted files are untrusted.
-        return replace(grade, remark=translate("grade.error", lang, reason=f"{type(error).__name__}: {error}"))
+        return mark_ungraded(grade, translate("grade.error", lang, reason=f"{type(error).__name__}: {error}"))
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
-    first_answer = session.header.get(FIRST_ANSWER_KEY)
-    result = exercise.evaluate(session, str(first_answer or session.header.get("answer", "")), lang)
-    return replace(
+    first_answer, help_used = session.header.get(FIRST_ANSWER_KEY), session.header.get(ATTEMPT_KEY, {})
+    answer = str(first_answer or session.header.get("answer", ""))
+    result = exercise.evaluate(session, answer, lang)
+    grade = replace(
         grade,
         done=bool(result.done),
         goals_met=result.goals_met,
         goals=len(result.goals),
-        points=_compute_points(result, exercise),
+        points=100 if result.done else 0,
         misconception=result.misconception,
         inputs=len(session.history),
         seconds=(session.world.time - session.initial_world.time) / 1000,
-        fingerprint=_hash_actions(session.history) if isinstance(exercise, TaskExercise) else "",
-        remark=translate("grade.no-answer", lang) if result.done is None else "",
-        is_quiz=not isinstance(exercise, TaskExercise),
-        is_first_answer=bool(first_answer),
-        uses_solution=SOLUTION_KEY in session.header.get(ATTEMPT_KEY, {})
-        or any(SOLUTION_KEY in step.input.metadata for step in session.history),
+        uses_solution=SOLUTION_KEY in help_used or any(SOLUTION_KEY in step.input.metadata for step in session.history),
+        hints=min(max(int(help_used.get("hints", 0)), 0), MAX_HINTS),
+        seed=exercise.setup.metadata.get("seed"),
+    )
+    if isinstance(exercise, QuizExercise):
+        grade = replace(grade, is_quiz=True, is_first_answer=bool(first_answer))
+        if not answer:
+            return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
+        return replace(grade, answer=shorten(answer), answer_label=shorten(exercise.format_choice(answer, lang)))
+    if not result.done and session.history:
+        start = session.fork()
+        start.reset()
+        grade = replace(grade, points=compute_partial_points(exercise.evaluate(start), result))
+    return replace(
+        grade,
+        unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
+        actions=tuple(islice(_describe_actions(session.history), MAX_ACTIONS)),
+        fingerprint=_hash_actions(session.history),
     )
 
 
-def _compute_points(result: ExerciseResult, exercise: Exercise) -> int:
-    """Score the net goals gained as a percentage of the goals initially unmet."""
-    if result.done or not isinstance(exercise, TaskExercise):
-        return 100 if result.done else 0
-    initial = exercise.evaluate(exercise.setup.create_session())
-    remaining = len(initial.goals) - initial.goals_met  # 0 if the task is to keep all goals met.
-    return max(0, 100 * (result.goals_met - initial.goals_met) // remaining) if remaining else 0
+def compute_partial_points(initial: ExerciseResult, final: ExerciseResult) -> int:
+    """Return the points for an unsolved task, as described in `SessionGrade`."""
+    outcomes = [is_met for (_, was_met), (_, is_met) in zip(initial.goals, final.goals, strict=False) if not was_met]
+    return (100 * sum(outcomes) - 50 * all(outcomes)) // len(outcomes) if outcomes else 0
+
+
+def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
+    for step in steps:
+        match action := step.input.action:
+            case WaitAction() | SettleAction():
+                continue
+            case RunAction(node, line, typed):
+                words = [f"{node}#", line, *(typed or ())]
+            case _:
+                words = list(SessionInput(action).to_json().values())
+        yield shorten(" ".join(" ".join(map(str, words)).split()), MAX_ACTION_CHARACTERS)
 
 
 def _hash_actions(steps: Iterable[Step]) -> str:

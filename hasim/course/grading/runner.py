@@ -20,7 +20,14 @@ from pathlib import Path
 from threading import Event
 
 from hasim.course.exercise import Exercise, ExerciseError
-from hasim.course.grading.autograde import SessionGrade, grade_session
+from hasim.course.grading.autograde import (
+    MAX_REMARK_CHARACTERS,
+    GradeStatus,
+    SessionGrade,
+    grade_session,
+    mark_ungraded,
+    shorten,
+)
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
@@ -39,6 +46,7 @@ TIMEOUT_FACTOR = 20 if resource else 2
 """The wall-clock timeout as a multiple of the CPU time limit, which allows for a busy machine."""
 MAX_WORKERS = 8
 MAX_LISTED_FILES = 3
+MAX_REMARKS = 20
 MAX_TIMEOUTS = 3
 """How many of a learner's sessions may exceed the time limit before the rest are skipped."""
 CHILD = (
@@ -87,7 +95,7 @@ class SessionGrader:
             if canceled.is_set() or has_passed or not _should_grade(name, tasks):
                 continue
             if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
-                grades[session] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))
+                grades[session] = _reject(translate("grade.skipped", self._options.lang))
             else:
                 grades[session] = self._grade_text(session.text)
         return grades
@@ -121,13 +129,29 @@ def grade_class(
             remarks.append(translate("grade.no-work", lang, files=names))
         elif not grades and not remarks:
             remarks.append(translate("grade.nothing", lang))
-        learners.append(LearnerGrades(submission.learner, grades, tuple(dict.fromkeys(remarks))))
+        learners.append(LearnerGrades(submission.learner, grades, _limit_remarks(remarks, lang)))
         progress(len(learners), len(submissions))
     return learners
 
 
+def _limit_remarks(remarks: Sequence[str], lang: str) -> tuple[str, ...]:
+    unique = tuple(dict.fromkeys(shorten(remark, MAX_REMARK_CHARACTERS) for remark in remarks))
+    omitted = len(unique) - MAX_REMARKS
+    return (*unique[:MAX_REMARKS], translate("explanation.more", lang, count=omitted)) if omitted > 0 else unique
+
+
+def _reject(remark: str) -> SessionGrade:
+    return mark_ungraded(SessionGrade(""), remark)
+
+
+def _parse_grade(output: bytes) -> SessionGrade:
+    grade = SessionGrade(**json.loads(output))
+    unmet_goals = tuple((number, text) for number, text in grade.unmet_goals)
+    return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=tuple(grade.actions))
+
+
 def _create_timeout_grade(options: GradingOptions) -> SessionGrade:
-    return SessionGrade("", remark=translate("grade.time-limit", options.lang, count=options.seconds))
+    return _reject(translate("grade.time-limit", options.lang, count=options.seconds))
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
@@ -158,12 +182,10 @@ def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
     if resource and process.returncode == -signal.SIGXCPU:
         return timed_out
     try:
-        return SessionGrade(**json.loads(process.stdout))
+        return _parse_grade(process.stdout)
     except ValueError:
         last_line = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-        return SessionGrade(
-            "", remark=translate("grade.error", options.lang, reason=last_line or f"status {process.returncode}")
-        )
+        return _reject(translate("grade.error", options.lang, reason=last_line or f"status {process.returncode}"))
 
 
 def main(options_json: str) -> None:
@@ -176,9 +198,9 @@ def main(options_json: str) -> None:
             _set_resource_limits(options.seconds, exclude_current_usage=bool(options.exercise_file))
             grade = grade_session("", text, exercises=exercises, exam=options.exam, lang=options.lang)
     except ExerciseError as error:
-        grade = SessionGrade("", remark=str(error), has_exercise_error=True)
+        grade = mark_ungraded(SessionGrade(""), str(error), GradeStatus.EXERCISE_ERROR)
     except MemoryError:
-        grade = SessionGrade("", remark=translate("grade.memory-limit", options.lang, megabytes=MEMORY_LIMIT_MB))
+        grade = _reject(translate("grade.memory-limit", options.lang, megabytes=MEMORY_LIMIT_MB))
     print(json.dumps(asdict(grade)))
 
 

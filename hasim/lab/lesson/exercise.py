@@ -281,7 +281,8 @@ class ExercisePanel:
 
     def show_hint(self) -> None:
         """Check the cluster, and show the hint for its current state."""
-        self.check()
+        if not self.check() and not self._shows_hint:
+            self._record_help("hints", self.session.header.get(ATTEMPT_KEY, {}).get("hints", 0) + 1)
         self._shows_hint = True
         self._render()
 

@@ -1,0 +1,87 @@
+"""Identify the revisions of graded activities, and archive the superseded ones.
+
+The archive is the ``revisions`` entry of a compiled lesson. ``changes[id][revision]`` lists the keys in which an old
+table differs from the current one. Their values are stored in ``parts`` by hash, so that a part that many activities
+share, such as the base of the incidents, is stored once.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from hashlib import blake2b
+from typing import Any, Final
+
+Table = Mapping[str, Any]
+
+_UNGRADED_KEYS: Final = {
+    *("title", "text", "hint", "hints", "notes", "labels", "misconceptions", "live", "node"),
+    *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
+}
+"""The keys of an activity that affect neither its initial cluster nor the points."""
+
+
+def compute_revision(table: Table) -> str:
+    """Hash the parts of a compiled activity that determine its grades.
+
+    >>> compute_revision({"setup": "bare", "text": "Begin."}) == compute_revision({"setup": "bare", "text": "Start."})
+    True
+    """
+    return blake2b(json.dumps(_select_graded_parts(table), sort_keys=True).encode(), digest_size=4).hexdigest()
+
+
+def _select_graded_parts(table: Table) -> Table:
+    parts = {key: value for key, value in table.items() if key not in _UNGRADED_KEYS}
+    if goals := parts.get("goals"):
+        goals = goals if isinstance(goals, list) else [goals]
+        parts["goals"] = [{key: goal[key] for key in goal.keys() - {"text", "hint"}} for goal in goals]
+    if "base" in parts:
+        parts["base"] = _select_graded_parts(parts["base"])
+    if "one_of" in parts:
+        parts["one_of"] = list(map(_select_graded_parts, parts["one_of"]))
+    return parts
+
+
+def list_graded_ids(compiled: Table) -> list[str]:
+    """List the graded activities of a compiled lesson, followed by those that have been removed from it."""
+    current = (name for name, table in compiled.get("activities", {}).items() if _is_graded(table))
+    return list(dict.fromkeys([*current, *compiled.get("revisions", {}).get("changes", {})]))
+
+
+def _is_graded(table: Table) -> bool:
+    return bool(table.keys() & {"setup", "trigger", "one_of"})
+
+
+def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
+    """Return the tables of a graded activity by revision, oldest first. The result is empty for any other id."""
+    archive, current = compiled.get("revisions", {}), compiled.get("activities", {}).get(name, {})
+    tables: dict[str, Table] = {
+        revision: {key: value for key, value in current.items() if key not in changes}
+        | {key: archive["parts"][digest] for key, digest in changes.items() if digest}
+        for revision, changes in archive.get("changes", {}).get(name, {}).items()
+    }
+    if _is_graded(current):
+        tables[compute_revision(current)] = current
+    return tables
+
+
+def update_archive(previous: Table, activities: Mapping[str, Table]) -> dict[str, Any]:
+    """Return the archive for a new build. It has each revision of the `previous` build that is no longer current."""
+    changes: dict[str, dict[str, Table]] = {}
+    parts: dict[str, Any] = {}
+
+    def store(value: Any) -> str:
+        digest = blake2b(json.dumps(value).encode(), digest_size=8).hexdigest()
+        parts[digest] = value
+        return digest
+
+    for name in sorted(list_graded_ids(previous)):
+        current, tables = activities.get(name, {}), read_revisions(previous, name)
+        tables.pop(compute_revision(current), None)
+        for revision, table in tables.items():
+            changes.setdefault(name, {})[revision] = {
+                key: store(table[key]) if key in table else None
+                for key in sorted({*table, *current})
+                if json.dumps(table.get(key)) != json.dumps(current.get(key))  # The order of `values` matters.
+            }
+    return {"changes": changes, "parts": parts} if changes else {}
